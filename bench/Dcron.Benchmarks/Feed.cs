@@ -1,9 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Measures what it costs the scheduler node to update another node's read model, while a thousand jobs change several
-/// times a second.
-/// </summary>
+/// <summary>Measures what it costs the scheduler node to update another node's read model, while a thousand jobs change
+/// several times a second.</summary>
 internal sealed class Feed(int jobCount, Timing timing) : Scenario
 {
     public override string Title =>

@@ -15,10 +15,8 @@ internal static class Jobs
     private const int PageSize = 1000;
     private const int MaxPutAttempts = 10;
 
-    /// <summary>
-    /// Creates the jobs, <see cref="MaxConcurrentRequests"/> at a time, retrying on 503. Returns the response times in
-    /// milliseconds, ascending.
-    /// </summary>
+    /// <summary>Creates the jobs, <see cref="MaxConcurrentRequests"/> at a time, retrying on 503. Returns the response
+    /// times in milliseconds, ascending.</summary>
     public static async Task<List<double>> PutAsync(
         NodeUnderTest node,
         int count,

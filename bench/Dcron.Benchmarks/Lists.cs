@@ -4,9 +4,8 @@ using System.Text;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Measures the response time of job list pages with various filters and sort orders, on an idle node.
-/// </summary>
+/// <summary>Measures the response time of job list pages with various filters and sort orders, on an idle
+/// node.</summary>
 internal sealed class Lists(int jobCount) : Scenario
 {
     private const int MeasuredRequestCount = 300;

@@ -2,10 +2,9 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Measures the memory of many daily jobs, and their recovery time after a restart. Each partition also has a canary
-/// job that is due every second. Its first start after a restart shows that the partition is scheduling again.
-/// </summary>
+/// <summary>Measures the memory of many daily jobs, and their recovery time after a restart. Each partition also has a
+/// canary job that is due every second. Its first start after a restart shows that the partition is scheduling
+/// again.</summary>
 internal sealed class ManyJobsScenario(int jobCount, TimeSpan warmUpTime) : Scenario
 {
     private const int SecondsPerDay = 24 * 60 * 60;

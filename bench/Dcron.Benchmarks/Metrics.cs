@@ -10,9 +10,8 @@ internal sealed class Metrics(string[] lines, long at)
     public static async Task<Metrics> ScrapeAsync(NodeUnderTest node) =>
         new((await node.Http.GetStringAsync("metrics")).Split('\n'), TimeProvider.System.GetTimestamp());
 
-    /// <summary>
-    /// A counter's increase per second, summed over all its series or over those that contain the label.
-    /// </summary>
+    /// <summary>A counter's increase per second, summed over all its series or over those that contain the
+    /// label.</summary>
     public double GetRateSince(Metrics before, string name, string label = "") =>
         GetIncreaseSince(before, name, label)
         / TimeProvider.System.GetElapsedTime(before.scrapeTimestamp, scrapeTimestamp).TotalSeconds;

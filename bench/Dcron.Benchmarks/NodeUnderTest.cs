@@ -6,9 +6,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// A real dcrond process on loopback, configured by single.conf, with SQLite in a temporary directory.
-/// </summary>
+/// <summary>A real dcrond process on loopback, configured by single.conf, with SQLite in a temporary
+/// directory.</summary>
 internal sealed class NodeUnderTest : IAsyncDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(120);
@@ -72,9 +71,8 @@ internal sealed class NodeUnderTest : IAsyncDisposable
         / 1024.0
         / 1024;
 
-    /// <summary>
-    /// Runs <c>dcrond init</c> before the first start, and gives <see cref="Http"/> the administrator's token.
-    /// </summary>
+    /// <summary>Runs <c>dcrond init</c> before the first start, and gives <see cref="Http"/> the administrator's
+    /// token.</summary>
     public async Task InitAsync(IReadOnlyList<string> extraSettings)
     {
         var words = await RunProgramAsync(
@@ -172,10 +170,8 @@ internal sealed class NodeUnderTest : IAsyncDisposable
     public static Process Launch(string program, IEnumerable<string> arguments) =>
         Process.Start(CreateStartInfo(program, arguments))!;
 
-    /// <summary>
-    /// Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that is unset. The CLI also falls
-    /// back, because CI does not publish it.
-    /// </summary>
+    /// <summary>Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that is unset. The CLI also
+    /// falls back, because CI does not publish it.</summary>
     public static string FindExecutable(string program)
     {
         var beside = Path.Combine(AppContext.BaseDirectory, program);

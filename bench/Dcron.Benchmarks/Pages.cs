@@ -2,10 +2,8 @@ using Microsoft.Playwright;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Measures the web UI with many jobs in a real browser: page load time, search latency, and what open pages cost the
-/// active scheduler.
-/// </summary>
+/// <summary>Measures the web UI with many jobs in a real browser: page load time, search latency, and what open pages
+/// cost the active scheduler.</summary>
 internal sealed class Pages(int jobCount, int runningJobCount, int openPageCount, Timing timing) : Scenario
 {
     private const int MeasurementRounds = 12;

@@ -20,9 +20,8 @@ internal static class ProcessStats
 
     public static double ReadResidentMiB(int process) => SumProcFieldMiB(process, "status", "VmRSS:");
 
-    /// <summary>
-    /// The proportional set size (PSS), which divides each shared page among the processes that map it.
-    /// </summary>
+    /// <summary>The proportional set size (PSS), which divides each shared page among the processes that map
+    /// it.</summary>
     public static double ReadProportionalSetMiB(int process) => SumProcFieldMiB(process, "smaps_rollup", "Pss:");
 
     /// <summary>The peak RSS. For a node with a shim, the sum of both peaks.</summary>

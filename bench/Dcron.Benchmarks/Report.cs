@@ -53,10 +53,8 @@ internal sealed class Report(string title)
     /// <summary>The node's log lines, at warning level and above.</summary>
     public IReadOnlyList<string> NodeLog { get; set; } = [];
 
-    /// <summary>
-    /// Takes each figure's median over the runs that have it (the lower middle value for an even count), and the worst
-    /// background load.
-    /// </summary>
+    /// <summary>Takes each figure's median over the runs that have it (the lower middle value for an even count), and
+    /// the worst background load.</summary>
     public static Report FromMedians(IReadOnlyList<Report> runs)
     {
         var median = new Report($"{runs[0].Title}: medians of {runs.Count} runs")

@@ -1,9 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Measures what many event stream subscribers on an API node cost the active scheduler. Every subscriber receives the
-/// events of all jobs.
-/// </summary>
+/// <summary>Measures what many event stream subscribers on an API node cost the active scheduler. Every subscriber
+/// receives the events of all jobs.</summary>
 internal sealed class Watchers(int watcherCount, Timing timing) : Scenario
 {
     private const int JobsPerSecond = 20;

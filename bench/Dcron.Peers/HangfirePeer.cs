@@ -4,10 +4,8 @@ using Hangfire.Server;
 
 namespace Dcron.Peers;
 
-/// <summary>
-/// Hangfire on PostgreSQL. More workers or faster polling take CPU from its scheduler. At its default 15 s poll
-/// interval, it cannot run a job every second.
-/// </summary>
+/// <summary>Hangfire on PostgreSQL. More workers or faster polling take CPU from its scheduler. At its default 15 s
+/// poll interval, it cannot run a job every second.</summary>
 public sealed class HangfirePeer : IPeer
 {
     public HangfirePeer(string database)

@@ -2,10 +2,8 @@ using Quartz;
 
 namespace Dcron.Peers;
 
-/// <summary>
-/// Quartz.NET in memory, or clustered on PostgreSQL, with the settings that were fastest on two cores. Its batch size
-/// depends on the thread count.
-/// </summary>
+/// <summary>Quartz.NET in memory, or clustered on PostgreSQL, with the settings that were fastest on two cores. Its
+/// batch size depends on the thread count.</summary>
 internal sealed class QuartzPeer(IScheduler scheduler) : IPeer
 {
     public static async Task<QuartzPeer> StartAsync(string? database, int threads)

@@ -2,10 +2,8 @@ using System.IO.Compression;
 
 namespace Dcron.Pack;
 
-/// <summary>
-/// Writes the tar.gz and zip archives. The connectors archive has the same top-level directory, so it unpacks into the
-/// main one.
-/// </summary>
+/// <summary>Writes the tar.gz and zip archives. The connectors archive has the same top-level directory, so it unpacks
+/// into the main one.</summary>
 internal static class Archives
 {
     private const int UnixRegularFileFlag = 0x8000;

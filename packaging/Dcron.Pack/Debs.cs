@@ -3,10 +3,8 @@ using System.Text;
 
 namespace Dcron.Pack;
 
-/// <summary>
-/// Builds the dcron, dcron-connectors and dcron-cron packages from packaging/debian. It does not use dpkg, so it works
-/// on any machine.
-/// </summary>
+/// <summary>Builds the dcron, dcron-connectors and dcron-cron packages from packaging/debian. It does not use dpkg, so
+/// it works on any machine.</summary>
 internal sealed class Debs(Plan plan, string platform, string architecture)
 {
     // Nothing runs from this directory: see postinst.

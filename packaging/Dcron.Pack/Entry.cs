@@ -4,10 +4,8 @@ using System.Text;
 
 namespace Dcron.Pack;
 
-/// <summary>
-/// A file in a package. Its mode is explicit rather than read from disk, so that every machine and account builds the
-/// same package.
-/// </summary>
+/// <summary>A file in a package. Its mode is explicit rather than read from disk, so that every machine and account
+/// builds the same package.</summary>
 internal sealed record Entry(string Name, Func<Stream> OpenContent)
 {
     public const UnixFileMode ReadableMode =
@@ -29,9 +27,8 @@ internal sealed record Entry(string Name, Func<Stream> OpenContent)
     public static Entry FromText(string name, string text) =>
         new(name, () => new MemoryStream(Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n"))));
 
-    /// <summary>
-    /// Reads a text file from the packaging directory, with Unix line endings regardless of git's conversion.
-    /// </summary>
+    /// <summary>Reads a text file from the packaging directory, with Unix line endings regardless of git's
+    /// conversion.</summary>
     public static Entry FromSourceFile(string name, string file) =>
         FromText(name, File.ReadAllText(Path.Combine("packaging", file)));
 

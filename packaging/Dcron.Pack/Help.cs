@@ -4,9 +4,8 @@ namespace Dcron.Pack;
 
 internal static class Help
 {
-    /// <summary>
-    /// Generates the man pages and shell completions by running the programs. Entry names start with <c>share/</c>.
-    /// </summary>
+    /// <summary>Generates the man pages and shell completions by running the programs. Entry names start with
+    /// <c>share/</c>.</summary>
     public static async Task<Entry[]> GenerateAsync(Plan plan)
     {
         var cli = Path.Combine(plan.GetBuildDirectory("Dcron.Cli"), "dcron.dll");

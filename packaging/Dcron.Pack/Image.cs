@@ -2,9 +2,8 @@ using System.Text.Json;
 
 namespace Dcron.Pack;
 
-/// <summary>
-/// Writes an OCI image layout as one tar with two layers: the base from packaging/image/base.sh, and Dcron.
-/// </summary>
+/// <summary>Writes an OCI image layout as one tar with two layers: the base from packaging/image/base.sh, and
+/// Dcron.</summary>
 internal static class Image
 {
     private const string MediaTypePrefix = "application/vnd.oci.image.";

@@ -2,10 +2,8 @@ using Dcron.Suite;
 
 namespace Dcron.Pack;
 
-/// <summary>
-/// Publishes one directory per platform with the node, the CLI and their shared runtime. The same build creates the
-/// NuGet packages.
-/// </summary>
+/// <summary>Publishes one directory per platform with the node, the CLI and their shared runtime. The same build
+/// creates the NuGet packages.</summary>
 internal static class Layouts
 {
     private const string GlibcPlatform = "linux-x64";

@@ -4,10 +4,8 @@ using Akka.Persistence.Etcd.Keys;
 
 namespace Akka.Persistence.Etcd;
 
-/// <summary>
-/// The etcd connections of one actor system. Plugins with the same settings share a connection. The public members
-/// refer to the one configured under <c>akka.persistence.etcd</c>.
-/// </summary>
+/// <summary>The etcd connections of one actor system. Plugins with the same settings share a connection. The public
+/// members refer to the one configured under <c>akka.persistence.etcd</c>.</summary>
 public sealed class EtcdPersistence : IExtension
 {
     private readonly ExtendedActorSystem system;
@@ -40,15 +38,12 @@ public sealed class EtcdPersistence : IExtension
     /// <summary>The settings under <c>akka.persistence.etcd</c>.</summary>
     public EtcdSettings Settings { get; }
 
-    /// <summary>
-    /// The connection for <see cref="Settings"/>, used by leases and by every plugin without its own <c>connection</c>.
-    /// </summary>
+    /// <summary>The connection for <see cref="Settings"/>, used by leases and by every plugin without its own
+    /// <c>connection</c>.</summary>
     public EtcdConnection Connection => SharedAccess.Connection;
 
-    /// <summary>
-    /// The cached result of the health check that runs every <c>status-interval</c>. Null before the first check, or if
-    /// the check is disabled.
-    /// </summary>
+    /// <summary>The cached result of the health check that runs every <c>status-interval</c>. Null before the first
+    /// check, or if the check is disabled.</summary>
     public EtcdHealth? LatestHealth => SharedAccess.LatestHealth;
 
     internal EtcdKeys Keys => SharedAccess.Keys;

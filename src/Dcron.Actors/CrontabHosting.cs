@@ -5,10 +5,8 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors;
 
-/// <summary>
-/// Starts the actors for a node's per-node crontab lines, in a separate actor system that needs no cluster, store or
-/// certificate.
-/// </summary>
+/// <summary>Starts the actors for a node's per-node crontab lines, in a separate actor system that needs no cluster,
+/// store or certificate.</summary>
 public static class CrontabHosting
 {
     private const string StuckScanMessage =

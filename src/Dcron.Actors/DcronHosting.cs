@@ -23,10 +23,9 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Actors;
 
-/// <summary>
-/// One extension for each part of a cluster member. Actors start in the order of the calls, and later parts find
-/// earlier ones in the actor registry. The scheduler and its features are in <see cref="SchedulerHosting"/>.
-/// </summary>
+/// <summary>One extension for each part of a cluster member. Actors start in the order of the calls, and later parts
+/// find earlier ones in the actor registry. The scheduler and its features are in
+/// <see cref="SchedulerHosting"/>.</summary>
 public static class DcronHosting
 {
     private static readonly TimeSpan DeregisterTimeout = TimeSpan.FromSeconds(3);
@@ -132,10 +131,8 @@ public static class DcronHosting
             }
         );
 
-    /// <summary>
-    /// Adds Dcron's own transport if certificates or linked executors need it, and the gateway for linked executors.
-    /// Requires the scheduler's proxy.
-    /// </summary>
+    /// <summary>Adds Dcron's own transport if certificates or linked executors need it, and the gateway for linked
+    /// executors. Requires the scheduler's proxy.</summary>
     public static AkkaConfigurationBuilder WithTransport(
         this AkkaConfigurationBuilder builder,
         DcronSettings settings,

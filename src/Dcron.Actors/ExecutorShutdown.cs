@@ -4,19 +4,16 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors;
 
-/// <summary>
-/// Shortens the <see cref="Draining"/> of an actor system's executor, for reasons that only the process knows.
-/// </summary>
+/// <summary>Shortens the <see cref="Draining"/> of an actor system's executor, for reasons that only the process
+/// knows.</summary>
 public static class ExecutorShutdown
 {
     private static readonly TimeSpan DrainGracePeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KillGracePeriod = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// For a node whose store is failing, where the drain would wait until its timeout for acknowledgements that cannot
-    /// come. It shuts down without them, unless an attempt is running. The next process reports those results from the
-    /// start ledger.
-    /// </summary>
+    /// <summary>For a node whose store is failing, where the drain would wait until its timeout for acknowledgements
+    /// that cannot come. It shuts down without them, unless an attempt is running. The next process reports those
+    /// results from the start ledger.</summary>
     public static async Task SkipDrainIfIdleAsync(
         ActorSystem system,
         NodeCrontabs? crontabs,

@@ -26,9 +26,8 @@ public sealed record LinkedExecutor(
 /// <summary>Starts the actors of a linked executor, in a system without remoting, gossip or a store.</summary>
 public static class LinkHosting
 {
-    /// <summary>
-    /// More than one, because a scheduler node that is starting or stopping also closes the connection once.
-    /// </summary>
+    /// <summary>More than one, because a scheduler node that is starting or stopping also closes the connection
+    /// once.</summary>
     private const int MaxConsecutiveDisconnects = 3;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(300);

@@ -18,10 +18,8 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors;
 
-/// <summary>
-/// The scheduler and its features. Add the features before <see cref="WithScheduler"/>: each term starts them in that
-/// order.
-/// </summary>
+/// <summary>The scheduler and its features. Add the features before <see cref="WithScheduler"/>: each term starts them
+/// in that order.</summary>
 public static class SchedulerHosting
 {
     internal const string SingletonManagerName = "scheduler";

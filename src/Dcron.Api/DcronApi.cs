@@ -10,10 +10,8 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Dcron.Api;
 
-/// <summary>
-/// The native HTTP API: everything under <c>/api</c> and <c>/health</c>. It needs the services of
-/// <see cref="DcronAccess"/>.
-/// </summary>
+/// <summary>The native HTTP API: everything under <c>/api</c> and <c>/health</c>. It needs the services of
+/// <see cref="DcronAccess"/>.</summary>
 public static class DcronApi
 {
     public static IServiceCollection AddDcronApi(this IServiceCollection services, ApiSettings? settings = null)

@@ -14,10 +14,8 @@ namespace Dcron.Application;
 
 public static class ApplicationServices
 {
-    /// <summary>
-    /// Registers the use cases. A scope is one request or one open UI page, and its services act for its
-    /// <see cref="CallerContext"/>.
-    /// </summary>
+    /// <summary>Registers the use cases. A scope is one request or one open UI page, and its services act for its
+    /// <see cref="CallerContext"/>.</summary>
     public static IServiceCollection AddDcronApplication(this IServiceCollection services) =>
         services
             .AddSingleton<Sessions>()

@@ -4,10 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Dcron.Connectors;
 
-/// <summary>
-/// Settings shared by all connectors. Each attempt opens its own connection, so that no job can use another's
-/// credentials.
-/// </summary>
+/// <summary>Settings shared by all connectors. Each attempt opens its own connection, so that no job can use another's
+/// credentials.</summary>
 internal static class Connections
 {
     public const string ClientName = "dcron";

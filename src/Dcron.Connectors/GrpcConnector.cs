@@ -6,9 +6,8 @@ using Grpc.Net.Client;
 
 namespace Dcron.Connectors;
 
-/// <summary>
-/// Discovers a gRPC method by server reflection, calls it with the job's JSON, and writes each response as a JSON line.
-/// </summary>
+/// <summary>Discovers a gRPC method by server reflection, calls it with the job's JSON, and writes each response as a
+/// JSON line.</summary>
 public sealed class GrpcConnector : IConnector
 {
     public string Kind => ConnectorKind.Grpc;

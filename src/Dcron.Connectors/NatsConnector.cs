@@ -3,11 +3,9 @@ using NATS.Client.Core;
 
 namespace Dcron.Connectors;
 
-/// <summary>
-/// Publishes one message. Core NATS has no acknowledgements, but responds in order: a PONG on the same connection, with
-/// no preceding error, shows that the server accepted the message. With <c>jetstream</c>, it also waits for the
-/// stream's acknowledgement.
-/// </summary>
+/// <summary>Publishes one message. Core NATS has no acknowledgements, but responds in order: a PONG on the same
+/// connection, with no preceding error, shows that the server accepted the message. With <c>jetstream</c>, it also
+/// waits for the stream's acknowledgement.</summary>
 public sealed class NatsConnector : IConnector
 {
     public string Kind => ConnectorKind.Nats;

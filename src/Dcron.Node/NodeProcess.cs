@@ -10,11 +10,9 @@ namespace Dcron.Node;
 /// <summary>Sets up what a node needs once per process, such as its log and signals, and runs it.</summary>
 internal static class NodeProcess
 {
-    /// <summary>
-    /// Starting a process blocks a thread. With the default of one thread per core, launches in the same second queue
-    /// up. The slowest of 100 launches is then 50 ms late (100 ms during a failover), compared with 10 ms at this
-    /// minimum.
-    /// </summary>
+    /// <summary>Starting a process blocks a thread. With the default of one thread per core, launches in the same
+    /// second queue up. The slowest of 100 launches is then 50 ms late (100 ms during a failover), compared with 10 ms
+    /// at this minimum.</summary>
     private const int MinWorkerThreads = 16;
 
     /// <param name="load">Reads the configuration again.</param>

@@ -3,10 +3,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
 
-/// <summary>
-/// Catches SIGHUP and SIGUSR1, whose default action ends the process. An early SIGHUP is deferred until the node can
-/// reload.
-/// </summary>
+/// <summary>Catches SIGHUP and SIGUSR1, whose default action ends the process. An early SIGHUP is deferred until the
+/// node can reload.</summary>
 internal sealed class ReloadSignals : IDisposable
 {
     private const PosixSignal LinuxSigUsr1 = (PosixSignal)10;

@@ -3,9 +3,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
 
-/// <summary>
-/// Handles stop signals for the lifetime of the process, including the moment when a rejoining node has no host.
-/// </summary>
+/// <summary>Handles stop signals for the lifetime of the process, including the moment when a rejoining node has no
+/// host.</summary>
 internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource stopSource;

@@ -6,10 +6,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners;
 
-/// <summary>
-/// Runs an unrecorded no-op shell command while the node joins, if its policy allows. A process's first launch spends
-/// about 100 ms loading and compiling code, which would delay the first job after each restart.
-/// </summary>
+/// <summary>Runs an unrecorded no-op shell command while the node joins, if its policy allows. A process's first launch
+/// spends about 100 ms loading and compiling code, which would delay the first job after each restart.</summary>
 public static class LaunchWarmUp
 {
     public static async Task<RunEnd> RunAsync(RunnerSet runners, string node, int outputLimit, TimeProvider clock)

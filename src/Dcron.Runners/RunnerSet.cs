@@ -14,9 +14,8 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Runners;
 
-/// <summary>
-/// A node's runners. It checks the node's policy, resolves secrets and dispatches each attempt by its work kind.
-/// </summary>
+/// <summary>A node's runners. It checks the node's policy, resolves secrets and dispatches each attempt by its work
+/// kind.</summary>
 public sealed class RunnerSet
 {
     private readonly FrozenDictionary<string, IWorkRunner> runnersByKind;
@@ -51,17 +50,13 @@ public sealed class RunnerSet
     /// <summary>Null if commands run as direct children of this process.</summary>
     public Shims? Shims { get; private init; }
 
-    /// <summary>
-    /// Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for
-    /// another thread.
-    /// </summary>
+    /// <summary>Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait
+    /// for another thread.</summary>
     internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> RunSetUpStep { get; init; } =
         SetUpStep.RunAsync;
 
-    /// <summary>
-    /// Given the descriptors that a fully loaded executor needs, returns the open file usage, or null if the limit is
-    /// not at risk.
-    /// </summary>
+    /// <summary>Given the descriptors that a fully loaded executor needs, returns the open file usage, or null if the
+    /// limit is not at risk.</summary>
     public Func<long, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.MeasureIfNearLimit;
 
     public IEnumerable<string> Kinds => runnersByKind.Keys.Order(StringComparer.Ordinal);

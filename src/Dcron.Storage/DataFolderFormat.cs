@@ -1,9 +1,7 @@
 namespace Dcron.Storage;
 
-/// <summary>
-/// Guards against running on a newer release's data directory. A release that writes incompatible data first raises the
-/// number in the <c>format</c> file. A directory without that file has format 1.
-/// </summary>
+/// <summary>Guards against running on a newer release's data directory. A release that writes incompatible data first
+/// raises the number in the <c>format</c> file. A directory without that file has format 1.</summary>
 public static class DataFolderFormat
 {
     private const int SupportedFormat = 1;

@@ -9,9 +9,8 @@ using Npgsql;
 
 namespace Dcron.Storage;
 
-/// <summary>
-/// Opens the stores before the node starts, so that a failure gives one clear error instead of journal retries.
-/// </summary>
+/// <summary>Opens the stores before the node starts, so that a failure gives one clear error instead of journal
+/// retries.</summary>
 public static class StoreCheck
 {
     /// <returns>Warnings that do not prevent the start.</returns>

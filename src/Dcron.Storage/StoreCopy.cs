@@ -7,10 +7,9 @@ using Serilog.Core;
 
 namespace Dcron.Storage;
 
-/// <summary>
-/// Migrates a stopped node from SQLite to its configured store. The marker file next to the SQLite files is the commit
-/// point: before it is written the node can start only on SQLite, and afterwards only on the new store.
-/// </summary>
+/// <summary>Migrates a stopped node from SQLite to its configured store. The marker file next to the SQLite files is
+/// the commit point: before it is written the node can start only on SQLite, and afterwards only on the new
+/// store.</summary>
 public sealed class StoreCopy(StorageOptions config, TextWriter output)
 {
     private static readonly TimeSpan EtcdStartupTimeout = TimeSpan.FromMinutes(1);

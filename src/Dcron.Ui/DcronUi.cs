@@ -47,10 +47,8 @@ public static class DcronUi
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Timelines);
     }
 
-    /// <summary>
-    /// Prefixes all links with the public URL's path, whether or not the proxy strips it. Call before any middleware
-    /// that writes a response.
-    /// </summary>
+    /// <summary>Prefixes all links with the public URL's path, whether or not the proxy strips it. Call before any
+    /// middleware that writes a response.</summary>
     public static WebApplication UsePublicUrl(this WebApplication app, Uri? url)
     {
         if (url?.AbsolutePath.TrimEnd('/') is not { Length: > 0 } path)

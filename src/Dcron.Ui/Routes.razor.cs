@@ -5,10 +5,8 @@ using RouteData = Microsoft.AspNetCore.Components.RouteData;
 
 namespace Dcron.Ui;
 
-/// <summary>
-/// Routes to a page if the caller has the required right and a valid session. Navigation within a circuit makes no HTTP
-/// request, so this is the only place that can authorize it.
-/// </summary>
+/// <summary>Routes to a page if the caller has the required right and a valid session. Navigation within a circuit
+/// makes no HTTP request, so this is the only place that can authorize it.</summary>
 public sealed partial class Routes : IDisposable
 {
     private CancellationTokenRegistration sessionEndRegistration;

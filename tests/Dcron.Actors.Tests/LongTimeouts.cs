@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Tests;
 
-/// <summary>
-/// Long test kit timeouts for busy machines. They cost nothing when the expected message arrives promptly.
-/// </summary>
+/// <summary>Long test kit timeouts for busy machines. They cost nothing when the expected message arrives
+/// promptly.</summary>
 internal static class LongTimeouts
 {
     public const string Settings =

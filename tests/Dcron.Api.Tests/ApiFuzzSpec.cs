@@ -5,10 +5,8 @@ using Dcron.Api.Tests.Description;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>
-/// Sends malformed, huge, deeply nested, wrongly typed and hostile requests to every endpoint in the OpenAPI document.
-/// Runs alone, because it measures memory.
-/// </summary>
+/// <summary>Sends malformed, huge, deeply nested, wrongly typed and hostile requests to every endpoint in the OpenAPI
+/// document. Runs alone, because it measures memory.</summary>
 [Collection(nameof(ApiFuzzSpec))]
 [CollectionDefinition(nameof(ApiFuzzSpec), DisableParallelization = true)]
 public sealed class ApiFuzzSpec : ApiSpec

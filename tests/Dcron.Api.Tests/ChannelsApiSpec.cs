@@ -4,9 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>
-/// These tests send no notifications. Every credential contains "hush", which must not appear in any response.
-/// </summary>
+/// <summary>These tests send no notifications. Every credential contains "hush", which must not appear in any
+/// response.</summary>
 public sealed class ChannelsApiSpec : ApiSpec
 {
     private const string Url = "https://a.example.org/hush";

@@ -7,9 +7,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>
-/// Undo of changes that were not made through <c>/api/changes</c>. JSON is written with single quotes here.
-/// </summary>
+/// <summary>Undo of changes that were not made through <c>/api/changes</c>. JSON is written with single quotes
+/// here.</summary>
 public sealed class UndoApiSpec : ApiSpec
 {
     private const string NoopJobFields = "'schedule': '@daily', 'work': {'kind': 'noop'}";

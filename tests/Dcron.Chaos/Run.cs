@@ -9,10 +9,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos;
 
-/// <summary>
-/// One chaos run, from creating the machines to collecting the evidence. Disposing it removes everything except the
-/// logs.
-/// </summary>
+/// <summary>One chaos run, from creating the machines to collecting the evidence. Disposing it removes everything
+/// except the logs.</summary>
 internal sealed class Run(Options options, Action<string> log) : IAsyncDisposable
 {
     // Counted from when all nodes are back, so it needs no allowance for the return grace.

@@ -3,9 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>
-/// Migrates jobs as Dkron 4.0.9 lists them with <c>dcron migrate dkron</c>, and reads them back through the Dkron API.
-/// </summary>
+/// <summary>Migrates jobs as Dkron 4.0.9 lists them with <c>dcron migrate dkron</c>, and reads them back through the
+/// Dkron API.</summary>
 public sealed partial class DkronFidelitySpec
 {
     private const string DkronJobs = """

@@ -1,8 +1,7 @@
 namespace Dcron.Cli.Tests;
 
-/// <summary>
-/// Covers the checks that <c>dcron doctor</c> adds to the server's findings, which FindingsApiSpec covers.
-/// </summary>
+/// <summary>Covers the checks that <c>dcron doctor</c> adds to the server's findings, which FindingsApiSpec
+/// covers.</summary>
 public sealed class DoctorSpec
 {
     private const string VersionsFinding =

@@ -2,9 +2,8 @@ using Dcron.Application.Dkron;
 
 namespace Dcron.Cli.Tests;
 
-/// <summary>
-/// Commands warn about cron expressions of other schedulers, and describe schedules in English on a terminal.
-/// </summary>
+/// <summary>Commands warn about cron expressions of other schedulers, and describe schedules in English on a
+/// terminal.</summary>
 public sealed class ScheduleWarningsSpec : ApiSpec
 {
     private const string Document = """{"name":"a","schedule":"0 12 * * ? *","work":{"kind":"noop"}}""";

@@ -3,9 +3,8 @@ using System.Xml.Linq;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>
-/// Enforces the layers in docs/internals/contributing.md. FolderCyclesSpec checks the directories within each project.
-/// </summary>
+/// <summary>Enforces the layers in docs/internals/contributing.md. FolderCyclesSpec checks the directories within each
+/// project.</summary>
 public sealed class ArchitectureSpec
 {
     private static readonly Dictionary<string, string[]> AllowedReferences = new()

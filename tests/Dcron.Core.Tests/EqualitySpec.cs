@@ -15,10 +15,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>
-/// Records with collections implement Equals themselves, because collections compare by reference. If Equals omits a
-/// member, an edit of that member is ignored, because saving an equal job changes nothing.
-/// </summary>
+/// <summary>Records with collections implement Equals themselves, because collections compare by reference. If Equals
+/// omits a member, an edit of that member is ignored, because saving an equal job changes nothing.</summary>
 public sealed class EqualitySpec
 {
     private static readonly ImmutableSortedDictionary<string, string> EmptyMap = ImmutableSortedDictionary<

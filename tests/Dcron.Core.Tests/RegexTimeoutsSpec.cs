@@ -2,10 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>
-/// A match timeout is wall-clock time, so it rejects valid input on a busy or paused machine. Bound the work instead:
-/// keep the pattern unambiguous, limit the input, or use <see cref="RegexOptions.NonBacktracking"/>.
-/// </summary>
+/// <summary>A match timeout is wall-clock time, so it rejects valid input on a busy or paused machine. Bound the work
+/// instead: keep the pattern unambiguous, limit the input, or use <see cref="RegexOptions.NonBacktracking"/>.</summary>
 public sealed class RegexTimeoutsSpec
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture;

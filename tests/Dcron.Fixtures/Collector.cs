@@ -18,9 +18,8 @@ internal sealed record ReceivedSpan(
     Dictionary<string, string> Tags
 );
 
-/// <summary>
-/// An OTLP collector on loopback, for HTTP and gRPC. Requests without <see cref="Header"/> or for other paths get 503.
-/// </summary>
+/// <summary>An OTLP collector on loopback, for HTTP and gRPC. Requests without <see cref="Header"/> or for other paths
+/// get 503.</summary>
 internal sealed class Collector : IAsyncDisposable
 {
     public const string Header = "x-key=open-sesame";

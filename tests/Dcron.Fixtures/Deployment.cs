@@ -21,9 +21,8 @@ internal sealed record Container(string[] Args, Dictionary<string, string> Varia
     }
 }
 
-/// <summary>
-/// Copies a deployment from <c>packaging</c> and simulates how a kubelet or Compose starts its containers.
-/// </summary>
+/// <summary>Copies a deployment from <c>packaging</c> and simulates how a kubelet or Compose starts its
+/// containers.</summary>
 internal sealed class Deployment : IDisposable
 {
     private static readonly Lazy<List<object>> Manifests = new(ReadManifests);

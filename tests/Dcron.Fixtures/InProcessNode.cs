@@ -15,9 +15,8 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// A node inside the test's process, where its code is already compiled. It starts commands itself, without a shim.
-/// </summary>
+/// <summary>A node inside the test's process, where its code is already compiled. It starts commands itself, without a
+/// shim.</summary>
 internal sealed class InProcessNode : INodeRun
 {
     // This node cannot be killed, so a test would otherwise wait for its commands at shutdown.

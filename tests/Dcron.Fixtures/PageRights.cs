@@ -4,10 +4,8 @@ namespace Dcron.Fixtures;
 
 internal static class PageRights
 {
-    /// <summary>
-    /// The permission that each page requires. PageRightsSpec compares them with the pages, and RolesInPagesSpec visits
-    /// each page in every role.
-    /// </summary>
+    /// <summary>The permission that each page requires. PageRightsSpec compares them with the pages, and
+    /// RolesInPagesSpec visits each page in every role.</summary>
     public static readonly SortedDictionary<string, Right?> Rows = new(StringComparer.Ordinal)
     {
         ["/"] = Right.See,

@@ -4,9 +4,8 @@ using YamlDotNet.RepresentationModel;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// The PromQL queries of the dashboard and the alert rules, each with the template text that references its labels.
-/// </summary>
+/// <summary>The PromQL queries of the dashboard and the alert rules, each with the template text that references its
+/// labels.</summary>
 internal static class ShippedQueries
 {
     private static readonly string[] PrometheusTargetLabels = ["job", "instance"];
@@ -30,9 +29,8 @@ internal static class ShippedQueries
         ];
     }
 
-    /// <summary>
-    /// Returns the metrics, labels and label values that a query uses but the <c>/metrics</c> response lacks.
-    /// </summary>
+    /// <summary>Returns the metrics, labels and label values that a query uses but the <c>/metrics</c> response
+    /// lacks.</summary>
     public static IEnumerable<string> FindMissingSeries(string scraped, string query, string texts)
     {
         const string grouping = @"\b(?:by|on) \(([^)]*)\)";

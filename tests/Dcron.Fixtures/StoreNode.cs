@@ -71,10 +71,8 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public void MoveToOtherPorts() => Options = [.. Options, .. NewPorts()];
 
-    /// <summary>
-    /// Makes etcd take a snapshot after a few writes instead of ten thousand, so that its membership comes from a
-    /// snapshot.
-    /// </summary>
+    /// <summary>Makes etcd take a snapshot after a few writes instead of ten thousand, so that its membership comes
+    /// from a snapshot.</summary>
     public void SnapshotFrequently()
     {
         var program = Path.Combine(DataDir, "etcd");
@@ -129,9 +127,8 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
             Settings.KnownEtcdMembers.LatestReport?.Text.Contains(words, StringComparison.Ordinal) == true
         );
 
-    /// <summary>
-    /// Waits until every member responds and has registered its node's key, which revocation requires.
-    /// </summary>
+    /// <summary>Waits until every member responds and has registered its node's key, which revocation
+    /// requires.</summary>
     public async Task UntilAllKeysRegisteredAsync()
     {
         using var admin = new EtcdAdmin(Settings);

@@ -7,10 +7,8 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// A simulated machine with a home directory, a data directory and two loopback ports. It runs dcron and dcrond in the
-/// test process.
-/// </summary>
+/// <summary>A simulated machine with a home directory, a data directory and two loopback ports. It runs dcron and
+/// dcrond in the test process.</summary>
 internal sealed class TestMachine(string name) : IAsyncDisposable
 {
     private readonly int[] ports = FreePorts.Next(2);

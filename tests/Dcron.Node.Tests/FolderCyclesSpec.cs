@@ -3,10 +3,8 @@ using Mono.Cecil;
 
 namespace Dcron.Node.Tests;
 
-/// <summary>
-/// The top-level directories of each project have no dependency cycle. The project's root directory counts as one of
-/// them.
-/// </summary>
+/// <summary>The top-level directories of each project have no dependency cycle. The project's root directory counts as
+/// one of them.</summary>
 public sealed partial class FolderCyclesSpec
 {
     private const string Root = "(root)";

@@ -7,9 +7,8 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Tests;
 
-/// <summary>
-/// The runners of a node with its own data directory and settings. It never looks for the machine's cgroups.
-/// </summary>
+/// <summary>The runners of a node with its own data directory and settings. It never looks for the machine's
+/// cgroups.</summary>
 internal sealed class ConfiguredNode : IDisposable
 {
     public ConfiguredNode()

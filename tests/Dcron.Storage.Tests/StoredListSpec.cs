@@ -3,9 +3,8 @@ using Dcron.Storage.Formats;
 
 namespace Dcron.Storage.Tests;
 
-/// <summary>
-/// The JSON here was stored by the first version with a membership table. Every later version must be able to read it.
-/// </summary>
+/// <summary>The JSON here was stored by the first version with a membership table. Every later version must be able to
+/// read it.</summary>
 public sealed class StoredListSpec
 {
     private const string MembershipTableJson = """

@@ -2,9 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Suite;
 
-/// <summary>
-/// CPU ticks of the whole machine, because nodes and servers outlive their parent processes. Zero outside Linux.
-/// </summary>
+/// <summary>CPU ticks of the whole machine, because nodes and servers outlive their parent processes. Zero outside
+/// Linux.</summary>
 internal readonly record struct CpuTicks(long Busy, long All)
 {
     public static CpuTicks Read()

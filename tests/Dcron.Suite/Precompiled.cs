@@ -3,10 +3,8 @@ using System.Reflection.PortableExecutable;
 
 namespace Dcron.Suite;
 
-/// <summary>
-/// Gives tests the ReadyToRun libraries from publishing, so that the processes they start need not JIT-compile them
-/// again.
-/// </summary>
+/// <summary>Gives tests the ReadyToRun libraries from publishing, so that the processes they start need not JIT-compile
+/// them again.</summary>
 internal static class Precompiled
 {
     private static readonly string[] PublishedPrograms = ["dcrond", "dcron"];

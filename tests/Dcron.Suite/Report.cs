@@ -2,9 +2,8 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Suite;
 
-/// <summary>
-/// Prints results as they arrive, and finally the stage times, slowest specs, skips, failures and totals.
-/// </summary>
+/// <summary>Prints results as they arrive, and finally the stage times, slowest specs, skips, failures and
+/// totals.</summary>
 internal sealed class Report
 {
     private readonly ConcurrentQueue<Result> results = [];

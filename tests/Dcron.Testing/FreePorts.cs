@@ -4,10 +4,8 @@ using System.Net.Sockets;
 
 namespace Dcron.Testing;
 
-/// <summary>
-/// Hands out each loopback port once, for servers that a test may restart. The range is below the ephemeral ports
-/// (32768 and up on Linux), so no client takes a port while its server is down.
-/// </summary>
+/// <summary>Hands out each loopback port once, for servers that a test may restart. The range is below the ephemeral
+/// ports (32768 and up on Linux), so no client takes a port while its server is down.</summary>
 public static class FreePorts
 {
     private const int First = 10_000;

@@ -1,9 +1,7 @@
 namespace Dcron.Testing;
 
-/// <summary>
-/// Fixed inputs that are expensive to create, such as builds of earlier releases. All clones of a user share them, and
-/// they can be deleted.
-/// </summary>
+/// <summary>Fixed inputs that are expensive to create, such as builds of earlier releases. All clones of a user share
+/// them, and they can be deleted.</summary>
 public static class TestCache
 {
     private static string Root =>

@@ -2,11 +2,9 @@ using CsCheck;
 
 namespace Dcron.Testing;
 
-/// <summary>
-/// How much random input the tests use. By default, simulations and fuzzers run a tenth of their cases.
+/// <summary>How much random input the tests use. By default, simulations and fuzzers run a tenth of their cases.
 /// <c>TEST_DEPTH=ci</c> runs four tenths, <c>full</c> runs all, and <c>explore</c> also draws new seeds. Otherwise
-/// every run has the same input.
-/// </summary>
+/// every run has the same input.</summary>
 public static class TestDepth
 {
     private static readonly string? Level = Environment.GetEnvironmentVariable("TEST_DEPTH");
@@ -22,10 +20,8 @@ public static class TestDepth
             _ => full / 10,
         };
 
-    /// <summary>
-    /// Makes the generator deterministic. Call it before <c>Sample</c>, whose <c>seed</c> parameter fixes only the
-    /// first value.
-    /// </summary>
+    /// <summary>Makes the generator deterministic. Call it before <c>Sample</c>, whose <c>seed</c> parameter fixes only
+    /// the first value.</summary>
     public static Gen<T> Seeded<T>(this Gen<T> values) => IsExploring ? values : new SeededGen<T>(values);
 
     private sealed class SeededGen<T>(Gen<T> values) : Gen<T>

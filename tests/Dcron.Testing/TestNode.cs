@@ -5,16 +5,13 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.Testing;
 
-/// <summary>
-/// One real dcrond on loopback. It runs as a separate process unless it is started with <c>InProcessNode</c>, which is
-/// much cheaper and suffices if the node needs no kill, signals, shim, variables or metrics of its own.
-/// </summary>
+/// <summary>One real dcrond on loopback. It runs as a separate process unless it is started with <c>InProcessNode</c>,
+/// which is much cheaper and suffices if the node needs no kill, signals, shim, variables or metrics of its
+/// own.</summary>
 public sealed class TestNode : IAsyncDisposable
 {
-    /// <summary>
-    /// The default for test nodes, so that a node starved of CPU is not downed. A crash is still detected at once by
-    /// its closed port.
-    /// </summary>
+    /// <summary>The default for test nodes, so that a node starved of CPU is not downed. A crash is still detected at
+    /// once by its closed port.</summary>
     public const string ToleratesPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=2m";
 
     /// <summary>The product's default, for specs that test failure detection.</summary>
@@ -24,10 +21,8 @@ public sealed class TestNode : IAsyncDisposable
     private Func<Command, INodeRun> start;
     private string earlierLog = "";
 
-    /// <summary>
-    /// Starts this command, which may be another release or build of dcrond. The static methods start the one under
-    /// test.
-    /// </summary>
+    /// <summary>Starts this command, which may be another release or build of dcrond. The static methods start the one
+    /// under test.</summary>
     public TestNode(string name, HttpClient http, Command command, Func<Command, INodeRun>? start = null)
     {
         Dictionary<string, string?> variables = new()
@@ -177,9 +172,8 @@ public sealed class TestNode : IAsyncDisposable
             () => Log
         );
 
-    /// <summary>
-    /// Waits until the current process has logged this text, and fails as soon as it has ended without it.
-    /// </summary>
+    /// <summary>Waits until the current process has logged this text, and fails as soon as it has ended without
+    /// it.</summary>
     public Task UntilLoggedAsync(string text) => Process.WaitForOutputAsync(text);
 
     public Task UntilResponseContainsAsync(string path, string text) =>

@@ -14,10 +14,8 @@ public sealed class TimedFactAttribute : FactAttribute
     )
         : base(sourceFilePath, sourceLineNumber) => Timeout = DefaultTimeout;
 
-    /// <summary>
-    /// In milliseconds. Longer than <see cref="Until.Patience"/>, which fails with a better message. Explore mode has
-    /// no timeout.
-    /// </summary>
+    /// <summary>In milliseconds. Longer than <see cref="Until.Patience"/>, which fails with a better message. Explore
+    /// mode has no timeout.</summary>
     internal static int DefaultTimeout =>
         TestDepth.IsExploring
             ? 0

@@ -10,26 +10,23 @@ internal interface ICaller : IAsyncDisposable
     /// <summary>Resource usage so far, including the store's server.</summary>
     ProcessResourceUsage CumulativeUsage { get; }
 
-    /// <summary>
-    /// Starts the scheduler and loads all jobs. Returns false if that exceeds <see cref="PeerCaller.GetLoadTimeout"/>.
-    /// </summary>
+    /// <summary>Starts the scheduler and loads all jobs. Returns false if that exceeds
+    /// <see cref="PeerCaller.GetLoadTimeout"/>.</summary>
     Task<bool> StartAsync(Workload work, string receiverUrl);
 
     /// <summary>Waits for the window to end, and reports the figures specific to this scheduler.</summary>
     Task MeasureWindowAsync(Window window, long fires, Report report);
 
-    /// <summary>
-    /// Reports API response times under load. Runs after the window, because the requests would distort it.
-    /// </summary>
+    /// <summary>Reports API response times under load. Runs after the window, because the requests would distort
+    /// it.</summary>
     Task MeasureQueriesAsync(Report report);
 }
 
 /// <summary>One scheduler's CPU cost and p99 lateness for a workload.</summary>
 internal sealed record CallCost(double CpuMillisPerFire, double LatenessP99Millis)
 {
-    /// <summary>
-    /// Returns null, and adds a note to the report, if the scheduler could not load the jobs or keep up.
-    /// </summary>
+    /// <summary>Returns null, and adds a note to the report, if the scheduler could not load the jobs or keep
+    /// up.</summary>
     public static async Task<CallCost?> MeasureAsync(ICaller caller, Workload work, Timing timing, Report report)
     {
         await using var receiver = new Receiver();

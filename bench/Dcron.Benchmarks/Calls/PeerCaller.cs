@@ -1,8 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// A third-party scheduler. It loads a file with one line per job: the due second within the period, and the URL.
-/// </summary>
+/// <summary>A third-party scheduler. It loads a file with one line per job: the due second within the period, and the
+/// URL.</summary>
 internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
 {
     /// <summary>Three periods, plus startup time.</summary>

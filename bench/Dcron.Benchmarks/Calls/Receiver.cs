@@ -4,10 +4,8 @@ using System.Text;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// An nginx on loopback that receives the jobs' requests. Its access log measures lateness independently of the
-/// scheduler.
-/// </summary>
+/// <summary>An nginx on loopback that receives the jobs' requests. Its access log measures lateness independently of
+/// the scheduler.</summary>
 internal sealed class Receiver : IAsyncDisposable
 {
     private const string ResponseBody = """

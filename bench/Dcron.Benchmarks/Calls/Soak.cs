@@ -2,10 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Runs all workloads on one node for long enough to reveal a leak. Retention is low, so the history is full after four
-/// minutes.
-/// </summary>
+/// <summary>Runs all workloads on one node for long enough to reveal a leak. Retention is low, so the history is full
+/// after four minutes.</summary>
 internal sealed class Soak(bool isShort, Timing timing) : Scenario
 {
     private const string ShellJobJson =

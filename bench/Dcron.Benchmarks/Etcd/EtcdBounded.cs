@@ -5,10 +5,8 @@ using Akka.Persistence.Etcd;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Checks that etcd's database stays bounded. As on a node, several persistence ids save periodic snapshots and delete
-/// the events and snapshots before them, while old revisions are compacted.
-/// </summary>
+/// <summary>Checks that etcd's database stays bounded. As on a node, several persistence ids save periodic snapshots
+/// and delete the events and snapshots before them, while old revisions are compacted.</summary>
 internal sealed class EtcdBounded(long eventCount) : Scenario
 {
     private const int PersistenceIdCount = 8;

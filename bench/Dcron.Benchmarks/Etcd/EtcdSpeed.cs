@@ -157,9 +157,8 @@ internal sealed class EtcdSpeed(int eventCount) : Scenario
         return TimeProvider.System.GetElapsedTime(since).TotalSeconds;
     }
 
-    /// <summary>
-    /// Measures this process's transactions, allocations and CPU per event, including actor overhead.
-    /// </summary>
+    /// <summary>Measures this process's transactions, allocations and CPU per event, including actor
+    /// overhead.</summary>
     private sealed class EventCostMeter
     {
         private readonly long allocatedBytesAtStart = GC.GetTotalAllocatedBytes(precise: true);

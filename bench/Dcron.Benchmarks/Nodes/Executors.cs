@@ -1,8 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Runs the same jobs on a growing number of real executor processes. Finally, one more joins and is killed.
-/// </summary>
+/// <summary>Runs the same jobs on a growing number of real executor processes. Finally, one more joins and is
+/// killed.</summary>
 internal sealed class Executors(int[] executorCounts, int jobCount, Timing timing) : Scenario
 {
     /// <summary>Starting more executors at once would starve the scheduler nodes of CPU.</summary>

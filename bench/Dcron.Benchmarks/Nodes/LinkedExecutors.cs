@@ -2,10 +2,8 @@ using System.Diagnostics;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Measures what thousands of simulated linked executors cost the scheduler nodes: idle, under load and during a
-/// failover.
-/// </summary>
+/// <summary>Measures what thousands of simulated linked executors cost the scheduler nodes: idle, under load and during
+/// a failover.</summary>
 internal sealed class LinkedExecutors(int executorCount, int jobCount, Timing timing) : Scenario
 {
     /// <summary>With three connections per executor, a process stays below 4,096 open files.</summary>

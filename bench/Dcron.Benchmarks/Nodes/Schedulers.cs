@@ -3,10 +3,8 @@ using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Three nodes with the scheduler and api roles on one PostgreSQL. The scenario's own node is the youngest, so it
-/// survives the failover.
-/// </summary>
+/// <summary>Three nodes with the scheduler and api roles on one PostgreSQL. The scenario's own node is the youngest, so
+/// it survives the failover.</summary>
 internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
 {
     public static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);

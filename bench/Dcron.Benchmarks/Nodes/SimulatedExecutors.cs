@@ -15,10 +15,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Simulates many linked executors in one child process. Each has the real actors and its own connections, but no start
-/// ledger file and no port.
-/// </summary>
+/// <summary>Simulates many linked executors in one child process. Each has the real actors and its own connections, but
+/// no start ledger file and no port.</summary>
 internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecutorNumber, int executorCount)
     : IDisposable
 {

@@ -8,9 +8,8 @@ internal static class BareSpawn
 {
     private const int CloseOnExec = 0x80000;
 
-    /// <summary>
-    /// Counts the shells that complete in the given time, using enough loops to keep every core busy.
-    /// </summary>
+    /// <summary>Counts the shells that complete in the given time, using enough loops to keep every core
+    /// busy.</summary>
     public static async Task<long> CountCompletedShellsAsync(string command, TimeSpan time, long maxCount)
     {
         var arguments = ToNativeStrings(["/bin/sh", "-c", command]);

@@ -9,9 +9,8 @@ internal sealed class DcronContender(NodeUnderTest node, Store storeKind) : ICon
     private StoreUnderTest? store;
     private int jobCount;
 
-    /// <summary>
-    /// From the last measurement: bytes allocated per fire, the GC pause fraction, history lag in seconds and peak RSS.
-    /// </summary>
+    /// <summary>From the last measurement: bytes allocated per fire, the GC pause fraction, history lag in seconds and
+    /// peak RSS.</summary>
     public (double Allocated, double Paused, double Lag, double PeakMiB) LastNodeStats { get; private set; }
 
     public static string GetJobName(int number) => $"bench-{number:000000}";

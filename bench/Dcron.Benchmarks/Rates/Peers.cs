@@ -1,8 +1,7 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// Compares other .NET schedulers with Dcron in turn, with the same jobs, the same timing and a new database each.
-/// </summary>
+/// <summary>Compares other .NET schedulers with Dcron in turn, with the same jobs, the same timing and a new database
+/// each.</summary>
 internal sealed class Peers(int[] dcronJobCountSteps, Timing timing, bool isShort) : Scenario
 {
     // The steps are dense around the rates that the peers sustain on two cores, and continue for larger machines.

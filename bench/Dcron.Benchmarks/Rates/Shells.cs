@@ -10,10 +10,8 @@ internal sealed class Shells(int maxJobs, Timing timing) : Scenario
     private const string Command = "echo hello";
     private const string AttemptsEndedMetric = "dcron_attempts_ended_total";
 
-    /// <summary>
-    /// Percentages of the bare loop's rate. The offered load is only slightly above the target, because planning runs
-    /// that never start wastes CPU.
-    /// </summary>
+    /// <summary>Percentages of the bare loop's rate. The offered load is only slightly above the target, because
+    /// planning runs that never start wastes CPU.</summary>
     private const int TargetPercentOfBaseline = 75,
         OfferedPercentOfBaseline = 80;
 

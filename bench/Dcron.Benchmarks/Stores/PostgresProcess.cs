@@ -3,9 +3,8 @@ using System.Security.Cryptography;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>
-/// A PostgreSQL server on loopback, with its data in a temporary directory. Every commit is flushed to disk.
-/// </summary>
+/// <summary>A PostgreSQL server on loopback, with its data in a temporary directory. Every commit is flushed to
+/// disk.</summary>
 internal sealed class PostgresProcess : IAsyncDisposable
 {
     private const string DebianInstallRoot = "/usr/lib/postgresql";

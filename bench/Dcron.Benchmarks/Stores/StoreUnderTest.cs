@@ -7,9 +7,8 @@ internal enum Store
     Etcd,
 }
 
-/// <summary>
-/// The store for a node's journal and history: a server started for this run, or the node's own files.
-/// </summary>
+/// <summary>The store for a node's journal and history: a server started for this run, or the node's own
+/// files.</summary>
 internal sealed class StoreUnderTest(IAsyncDisposable? server, int? serverProcessId, string[] settings)
     : IAsyncDisposable
 {

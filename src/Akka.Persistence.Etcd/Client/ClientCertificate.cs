@@ -4,9 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>
-/// Reads the client certificate and the intermediates in its file, which a server that trusts only the root CA needs.
-/// </summary>
+/// <summary>Reads the client certificate and the intermediates in its file, which a server that trusts only the root CA
+/// needs.</summary>
 internal static class ClientCertificate
 {
     /// <exception cref="ConfigurationException">A file is invalid. The message names it.</exception>

@@ -5,23 +5,17 @@ public sealed record EtcdClientOptions
 {
     internal static EtcdClientOptions None { get; } = new();
 
-    /// <summary>
-    /// Supplies the credentials for each new token, so they can rotate at run time. If null, the configured credentials
-    /// are used.
-    /// </summary>
+    /// <summary>Supplies the credentials for each new token, so they can rotate at run time. If null, the configured
+    /// credentials are used.</summary>
     public Func<CancellationToken, Task<EtcdCredentials>>? Credentials { get; init; }
 
-    /// <summary>
-    /// Customizes each endpoint's HTTP handler, for example to use a certificate store, a smart card, a proxy or a
-    /// custom socket.
-    /// </summary>
+    /// <summary>Customizes each endpoint's HTTP handler, for example to use a certificate store, a smart card, a proxy
+    /// or a custom socket.</summary>
     public Action<SocketsHttpHandler>? ConfigureHandler { get; init; }
 
-    /// <summary>
-    /// Supplies the client addresses of an etcd cluster whose members change at run time. It runs for every call, so
-    /// return the same list instance until the addresses change. If it is null or returns an empty list, the configured
-    /// endpoints are used.
-    /// </summary>
+    /// <summary>Supplies the client addresses of an etcd cluster whose members change at run time. It runs for every
+    /// call, so return the same list instance until the addresses change. If it is null or returns an empty list, the
+    /// configured endpoints are used.</summary>
     public Func<IReadOnlyList<Uri>>? Endpoints { get; init; }
 }
 

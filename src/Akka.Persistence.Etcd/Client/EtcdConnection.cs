@@ -4,10 +4,8 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>
-/// Calls etcd and fails over between endpoints, with one deadline for all attempts. Requests must be idempotent,
-/// because an attempt whose response was lost may have been applied.
-/// </summary>
+/// <summary>Calls etcd and fails over between endpoints, with one deadline for all attempts. Requests must be
+/// idempotent, because an attempt whose response was lost may have been applied.</summary>
 public sealed class EtcdConnection : IDisposable
 {
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(50);
@@ -142,9 +140,8 @@ public sealed class EtcdConnection : IDisposable
         }
     }
 
-    /// <summary>
-    /// Calls one endpoint without failover, and returns the response or the failure within the timeout.
-    /// </summary>
+    /// <summary>Calls one endpoint without failover, and returns the response or the failure within the
+    /// timeout.</summary>
     internal async Task<(T? Answer, EtcdException? Failure)> TryCallEndpointAsync<T>(
         string what,
         EtcdEndpoint endpoint,

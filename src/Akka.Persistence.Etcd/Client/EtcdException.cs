@@ -3,17 +3,15 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>The reason that a call to etcd failed.</summary>
 public enum EtcdFault
 {
-    /// <summary>
-    /// No endpoint was reachable, or etcd had no leader, before the deadline. The request may still have been applied.
-    /// </summary>
+    /// <summary>No endpoint was reachable, or etcd had no leader, before the deadline. The request may still have been
+    /// applied.</summary>
     Unavailable,
 
     /// <summary>No endpoint responded before the deadline. The request may still have been applied.</summary>
     TimedOut,
 
-    /// <summary>
-    /// etcd's database is at its quota (alarm NOSPACE). The write that reaches the quota may still have been applied.
-    /// </summary>
+    /// <summary>etcd's database is at its quota (alarm NOSPACE). The write that reaches the quota may still have been
+    /// applied.</summary>
     NoSpace,
 
     /// <summary>The credentials were rejected, or are required and missing.</summary>

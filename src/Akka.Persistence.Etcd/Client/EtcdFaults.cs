@@ -8,9 +8,8 @@ internal static class EtcdFaults
 {
     public static EtcdFault Classify(RpcException e) => IsTlsFailure(e) ? EtcdFault.Tls : EtcdErrors.Classify(e).Fault;
 
-    /// <summary>
-    /// Whether an exception other than <see cref="RpcException"/> means that the connection or call has ended.
-    /// </summary>
+    /// <summary>Whether an exception other than <see cref="RpcException"/> means that the connection or call has
+    /// ended.</summary>
     public static bool IsConnectionLost(Exception e) =>
         e
             is IOException

@@ -3,10 +3,9 @@ using Akka.Actor.Setup;
 
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>
-/// Passes <see cref="EtcdClientOptions"/> to the plugins of an actor system that is created without Akka.Hosting:
-/// <c>BootstrapSetup.Create().WithConfig(config).And(new EtcdPersistenceSetup().With(path, options))</c>.
-/// </summary>
+/// <summary>Passes <see cref="EtcdClientOptions"/> to the plugins of an actor system that is created without
+/// Akka.Hosting: <c>BootstrapSetup.Create().WithConfig(config).And(new EtcdPersistenceSetup().With(path,
+/// options))</c>.</summary>
 public sealed class EtcdPersistenceSetup : Setup
 {
     private readonly ConcurrentDictionary<string, EtcdClientOptions> clientOptionsByPath = new();

@@ -11,9 +11,8 @@ public sealed record EtcdSettings
     /// <summary>The prefix of all keys.</summary>
     public required string KeyPrefix { get; init; }
 
-    /// <summary>
-    /// The etcd user. Empty if there is none or <see cref="EtcdClientOptions.Credentials"/> supplies it.
-    /// </summary>
+    /// <summary>The etcd user. Empty if there is none or <see cref="EtcdClientOptions.Credentials"/> supplies
+    /// it.</summary>
     public required string Username { get; init; }
 
     /// <summary>The password of <see cref="Username"/>.</summary>

@@ -5,10 +5,8 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>Sends requests on bidirectional streams.</summary>
 internal static class EtcdStreams
 {
-    /// <summary>
-    /// Sends one request. A lost connection always causes an <see cref="RpcException"/>, which gRPC guarantees only for
-    /// reads.
-    /// </summary>
+    /// <summary>Sends one request. A lost connection always causes an <see cref="RpcException"/>, which gRPC guarantees
+    /// only for reads.</summary>
     /// <exception cref="RpcException">The call has ended. The exception carries its final status, if any.</exception>
     public static async Task SendAsync<TRequest, TResponse>(
         this AsyncDuplexStreamingCall<TRequest, TResponse> call,

@@ -1,9 +1,8 @@
 namespace Akka.Persistence.Etcd.Client;
 
-/// <summary>
-/// Resolves a plugin's connection settings: its own <c>connection</c> section overrides <c>akka.persistence.etcd</c>. A
-/// plugin with different endpoints does not inherit the shared credentials or TLS files.
-/// </summary>
+/// <summary>Resolves a plugin's connection settings: its own <c>connection</c> section overrides
+/// <c>akka.persistence.etcd</c>. A plugin with different endpoints does not inherit the shared credentials or TLS
+/// files.</summary>
 internal static class PluginConnection
 {
     public const string SectionName = "connection";

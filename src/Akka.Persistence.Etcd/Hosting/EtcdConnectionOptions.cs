@@ -4,9 +4,8 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>
-/// Connection options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.etcd</c>.
-/// </summary>
+/// <summary>Connection options for Akka.Hosting. A null property keeps its value from
+/// <c>akka.persistence.etcd</c>.</summary>
 public sealed record EtcdConnectionOptions
 {
     /// <summary>The client addresses of all etcd members, as in <c>http://etcd1:2379</c>.</summary>

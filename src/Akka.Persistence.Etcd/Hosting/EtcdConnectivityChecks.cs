@@ -3,9 +3,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>
-/// Health checks that query a plugin's etcd directly, so they work even when no persistent actor is running.
-/// </summary>
+/// <summary>Health checks that query a plugin's etcd directly, so they work even when no persistent actor is
+/// running.</summary>
 public static class EtcdConnectivityChecks
 {
     /// <summary>Adds a health check that reads from this journal's etcd.</summary>

@@ -4,9 +4,8 @@ using Akka.Persistence.Hosting;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>
-/// Journal options for Akka.Hosting. A null property keeps its value from <c>akka.persistence.journal.etcd</c>.
-/// </summary>
+/// <summary>Journal options for Akka.Hosting. A null property keeps its value from
+/// <c>akka.persistence.journal.etcd</c>.</summary>
 public sealed class EtcdJournalOptions : JournalOptions
 {
     /// <summary>Options with the defaults of the library.</summary>

@@ -7,10 +7,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>
-/// Akka.Hosting extensions for the read journal, leases and housekeeping. Each adds the library's defaults as a
-/// fallback.
-/// </summary>
+/// <summary>Akka.Hosting extensions for the read journal, leases and housekeeping. Each adds the library's defaults as
+/// a fallback.</summary>
 public static class EtcdReadHosting
 {
     /// <summary>

@@ -4,10 +4,8 @@ using Akka.Persistence.Hosting;
 
 namespace Akka.Persistence.Etcd.Hosting;
 
-/// <summary>
-/// Snapshot store options for Akka.Hosting. A null property keeps its value from
-/// <c>akka.persistence.snapshot-store.etcd</c>.
-/// </summary>
+/// <summary>Snapshot store options for Akka.Hosting. A null property keeps its value from
+/// <c>akka.persistence.snapshot-store.etcd</c>.</summary>
 public sealed class EtcdSnapshotOptions : SnapshotOptions
 {
     /// <summary>Options with the defaults of the library.</summary>

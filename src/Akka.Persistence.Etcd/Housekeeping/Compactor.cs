@@ -4,10 +4,8 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>
-/// Compacts etcd's revisions to free the space of deleted data. It keeps the last interval's revisions, so that
-/// interrupted live queries can resume. It is safe to run on several nodes.
-/// </summary>
+/// <summary>Compacts etcd's revisions to free the space of deleted data. It keeps the last interval's revisions, so
+/// that interrupted live queries can resume. It is safe to run on several nodes.</summary>
 internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggingAdapter log)
 {
     private const string PermissionDeniedMessage =

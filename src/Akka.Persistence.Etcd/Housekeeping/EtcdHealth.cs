@@ -9,9 +9,8 @@ public enum EtcdCondition
     /// <summary>No problem was found.</summary>
     Healthy,
 
-    /// <summary>
-    /// etcd serves requests, but a member is unreachable, a database is near its quota, or compaction fails.
-    /// </summary>
+    /// <summary>etcd serves requests, but a member is unreachable, a database is near its quota, or compaction
+    /// fails.</summary>
     Degraded,
 
     /// <summary>etcd is unavailable or rejects writes.</summary>

@@ -2,10 +2,8 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Group commit: batches the pending writes of all persistence ids into transactions, several of which can be in
-/// flight.
-/// </summary>
+/// <summary>Group commit: batches the pending writes of all persistence ids into transactions, several of which can be
+/// in flight.</summary>
 internal sealed class Committer(JournalSettings settings, Commit commit)
 {
     // With this many transactions in flight, only full transactions are sent.

@@ -4,10 +4,8 @@ using Akka.Persistence.Journal;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// The journal plugin <c>akka.persistence.journal.etcd</c>. A write fails if it is not confirmed as stored. It is
-/// rejected only if an event cannot be serialized.
-/// </summary>
+/// <summary>The journal plugin <c>akka.persistence.journal.etcd</c>. A write fails if it is not confirmed as stored. It
+/// is rejected only if an event cannot be serialized.</summary>
 public sealed class EtcdJournal : AsyncWriteJournal
 {
     private readonly EtcdAccess etcd;

@@ -14,9 +14,8 @@ internal sealed class EventSerializer(
 {
     private static readonly IReadOnlyList<string> NoTags = [];
 
-    /// <summary>
-    /// Appends the records of one atomic write. A serializer exception propagates and rejects the write.
-    /// </summary>
+    /// <summary>Appends the records of one atomic write. A serializer exception propagates and rejects the
+    /// write.</summary>
     public void AddRecords(AtomicWrite write, List<EventRecord> records)
     {
         var events = (IReadOnlyList<IPersistentRepresentation>)write.Payload;

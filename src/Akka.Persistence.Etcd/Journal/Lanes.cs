@@ -1,17 +1,14 @@
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Pending writes, with one queue (lane) per persistence id. Lanes are served round-robin, each with at most one
-/// transaction in flight. Not thread-safe.
-/// </summary>
+/// <summary>Pending writes, with one queue (lane) per persistence id. Lanes are served round-robin, each with at most
+/// one transaction in flight. Not thread-safe.</summary>
 internal sealed class Lanes(JournalSettings settings)
 {
     private readonly Dictionary<string, Lane> lanesByPersistenceId = [];
     private readonly Queue<Lane> readyLanes = new();
 
-    /// <summary>
-    /// The last failed writer of each persistence id. Its later writes must fail too, or they would leave a gap.
-    /// </summary>
+    /// <summary>The last failed writer of each persistence id. Its later writes must fail too, or they would leave a
+    /// gap.</summary>
     private readonly Dictionary<string, string> failedWriters = [];
 
     public int ReadyEventCount { get; private set; }

@@ -5,10 +5,8 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Commits atomic writes that exceed one transaction. Their events are staged as chunks, which stay invisible to
-/// readers until one transaction creates the journal key that refers to them.
-/// </summary>
+/// <summary>Commits atomic writes that exceed one transaction. Their events are staged as chunks, which stay invisible
+/// to readers until one transaction creates the journal key that refers to them.</summary>
 internal sealed class LargeWrites(
     EtcdConnection connection,
     EtcdKeys keys,

@@ -3,9 +3,8 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// Parts of the writes of several persistence ids that are committed together, or a single large atomic write.
-/// </summary>
+/// <summary>Parts of the writes of several persistence ids that are committed together, or a single large atomic
+/// write.</summary>
 internal sealed class Transaction(JournalSettings settings)
 {
     // The approximate wire overhead of a key or operation, in bytes.

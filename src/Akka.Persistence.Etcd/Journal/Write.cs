@@ -1,9 +1,7 @@
 namespace Akka.Persistence.Etcd.Journal;
 
-/// <summary>
-/// The ordered events of one journal call, for one persistence id and writer. If it exceeds one transaction, it is
-/// committed in parts, split only between atomic writes.
-/// </summary>
+/// <summary>The ordered events of one journal call, for one persistence id and writer. If it exceeds one transaction,
+/// it is committed in parts, split only between atomic writes.</summary>
 internal sealed class Write(string persistenceId, string writer, List<EventRecord> records, long firstFreeSequenceNr)
 {
     // Continuations only send messages, so run them inline to save a thread switch per event.
@@ -13,10 +11,8 @@ internal sealed class Write(string persistenceId, string writer, List<EventRecor
     public string Writer { get; } = writer;
     public IReadOnlyList<EventRecord> Records { get; } = records;
 
-    /// <summary>
-    /// The sequence number from which the journal must be empty. Lower than the first record's if preceding events were
-    /// rejected.
-    /// </summary>
+    /// <summary>The sequence number from which the journal must be empty. Lower than the first record's if preceding
+    /// events were rejected.</summary>
     public long FirstFreeSequenceNr { get; } = firstFreeSequenceNr;
 
     /// <summary>Whether the first transaction also puts the index key of the persistence id.</summary>

@@ -3,24 +3,19 @@ using System.Text;
 
 namespace Akka.Persistence.Etcd.Keys;
 
-/// <summary>
-/// Builds all etcd keys. Persistence ids, tags and lease names are escaped, so that one name's keys are never a prefix
-/// of another's. Sequence numbers have 19 digits, so that keys sort numerically.
-/// </summary>
+/// <summary>Builds all etcd keys. Persistence ids, tags and lease names are escaped, so that one name's keys are never
+/// a prefix of another's. Sequence numbers have 19 digits, so that keys sort numerically.</summary>
 internal sealed class EtcdKeys(string prefix)
 {
-    /// <summary>
-    /// The low bits of an offset, which hold an event's index in its transaction. This allows 2^20 events per
-    /// transaction and 2^43 revisions.
-    /// </summary>
+    /// <summary>The low bits of an offset, which hold an event's index in its transaction. This allows 2^20 events per
+    /// transaction and 2^43 revisions.</summary>
     public const int OffsetIndexBits = 20;
 
     private const int SequenceNrDigits = 19;
     private readonly byte[] eventsPrefixBytes = Encoding.UTF8.GetBytes($"{prefix}j/");
 
-    /// <summary>
-    /// j/{pid}/{sequence number}: one entry per event. A large write has one entry, at its last sequence number.
-    /// </summary>
+    /// <summary>j/{pid}/{sequence number}: one entry per event. A large write has one entry, at its last sequence
+    /// number.</summary>
     public ByteString EventKey(string persistenceId, long sequenceNr)
     {
         // Runs for every written event, so avoid intermediate strings.
@@ -53,9 +48,8 @@ internal sealed class EtcdKeys(string prefix)
     public ByteString EventChunksPrefix(string persistenceId, long firstSequenceNr) =>
         EncodeKey($"{prefix}s/{Escape(persistenceId)}/{FormatSequenceNr(firstSequenceNr)}/");
 
-    /// <summary>
-    /// t/{tag}/{pid}/{sequence number}: the tag index. A large write has one key per tag, at its last sequence number.
-    /// </summary>
+    /// <summary>t/{tag}/{pid}/{sequence number}: the tag index. A large write has one key per tag, at its last sequence
+    /// number.</summary>
     public ByteString TagIndexKey(string tag, string persistenceId, long sequenceNr) =>
         EncodeKey($"{prefix}t/{Escape(tag)}/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}");
 
@@ -101,10 +95,8 @@ internal sealed class EtcdKeys(string prefix)
     /// <summary>The smallest key greater than the given one.</summary>
     public static ByteString GetNextKey(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
 
-    /// <summary>
-    /// The sequence number in a key of <see cref="EventKey"/>, <see cref="TagIndexKey(string,string,long)"/> or
-    /// <see cref="SnapshotKey"/>.
-    /// </summary>
+    /// <summary>The sequence number in a key of <see cref="EventKey"/>, <see cref="TagIndexKey(string,string,long)"/>
+    /// or <see cref="SnapshotKey"/>.</summary>
     public static long ParseSequenceNr(ByteString key) =>
         long.Parse(key.Span[^SequenceNrDigits..], NumberStyles.None, CultureInfo.InvariantCulture);
 

@@ -5,11 +5,9 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Lease;
 
-/// <summary>
-/// An Akka.Coordination lease, stored as an etcd key attached to an etcd lease. It is renewed every third of its
-/// time-to-live. If renewal fails, the owner is notified before another can acquire it. Owners are identified by name
-/// only, so a process that restarts under the same name reacquires the lease immediately.
-/// </summary>
+/// <summary>An Akka.Coordination lease, stored as an etcd key attached to an etcd lease. It is renewed every third of
+/// its time-to-live. If renewal fails, the owner is notified before another can acquire it. Owners are identified by
+/// name only, so a process that restarts under the same name reacquires the lease immediately.</summary>
 public sealed class EtcdLease : Coordination.Lease
 {
     /// <summary>The configuration path that selects this lease implementation.</summary>
@@ -28,9 +26,8 @@ public sealed class EtcdLease : Coordination.Lease
     // Set even if the acquisition's response was lost, so that Release can still revoke it.
     private long? lastGrantedLeaseId;
 
-    /// <summary>
-    /// Called by Akka.Coordination, which finds the class at <c>akka.coordination.lease.etcd.lease-class</c>.
-    /// </summary>
+    /// <summary>Called by Akka.Coordination, which finds the class at
+    /// <c>akka.coordination.lease.etcd.lease-class</c>.</summary>
     public EtcdLease(LeaseSettings settings, ExtendedActorSystem system)
         : this(
             settings,
@@ -76,9 +73,8 @@ public sealed class EtcdLease : Coordination.Lease
             return true;
         });
 
-    /// <summary>
-    /// Releases the lease, so that another owner can acquire it immediately. Also returns true if it was not held.
-    /// </summary>
+    /// <summary>Releases the lease, so that another owner can acquire it immediately. Also returns true if it was not
+    /// held.</summary>
     /// <exception cref="LeaseTimeoutException">etcd did not respond in time. The lease is no longer held, and becomes
     /// available after its time-to-live.</exception>
     /// <exception cref="LeaseException">etcd rejected the request.</exception>

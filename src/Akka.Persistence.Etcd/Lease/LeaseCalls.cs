@@ -90,9 +90,8 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
         }
     }
 
-    /// <summary>
-    /// Makes one renewal attempt at one endpoint. After a failure, the next attempt uses another endpoint.
-    /// </summary>
+    /// <summary>Makes one renewal attempt at one endpoint. After a failure, the next attempt uses another
+    /// endpoint.</summary>
     /// <returns>False if the lease has expired or the key has another owner.</returns>
     /// <exception cref="EtcdException">The outcome of the renewal is unknown.</exception>
     public async Task<bool> KeepAliveAsync(long leaseId, CancellationToken stop)

@@ -5,9 +5,8 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// Reads the events of all persistence ids in commit order. Events of one transaction are ordered by persistence id.
-/// </summary>
+/// <summary>Reads the events of all persistence ids in commit order. Events of one transaction are ordered by
+/// persistence id.</summary>
 internal sealed class AllEvents(
     EtcdConnection connection,
     EtcdKeys keys,
@@ -81,9 +80,8 @@ internal sealed class AllEvents(
             settings.MaxBufferedIndexEntries
         );
 
-    /// <summary>
-    /// Yields the existing events with the revision they were read at. The last item has only the revision.
-    /// </summary>
+    /// <summary>Yields the existing events with the revision they were read at. The last item has only the
+    /// revision.</summary>
     private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(
         long after,
         [EnumeratorCancellation] CancellationToken stop

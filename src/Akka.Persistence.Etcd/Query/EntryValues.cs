@@ -5,9 +5,8 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// Reads the journal entries that an index refers to, in batches sized to about one page, because event sizes vary.
-/// </summary>
+/// <summary>Reads the journal entries that an index refers to, in batches sized to about one page, because event sizes
+/// vary.</summary>
 internal sealed class EntryValues(EtcdConnection connection, EtcdKeys keys, ReadSettings settings)
 {
     private const int InitialBatchSize = 16;

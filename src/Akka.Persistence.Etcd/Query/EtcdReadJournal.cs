@@ -6,15 +6,11 @@ using Akka.Streams.Dsl;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// The read journal <c>akka.persistence.query.journal.etcd</c>. Live streams resume automatically after a lost
-/// connection or a compaction, without gaps or duplicates, and apply backpressure.
-/// </summary>
-/// <remarks>
-/// Offsets for events by tag and for all events are exclusive <see cref="Sequence"/> values. They follow etcd's commit
-/// order, are unique across persistence ids and never expire, but are not interchangeable between the two queries. For
-/// events by persistence id, the offset is the sequence number.
-/// </remarks>
+/// <summary>The read journal <c>akka.persistence.query.journal.etcd</c>. Live streams resume automatically after a lost
+/// connection or a compaction, without gaps or duplicates, and apply backpressure.</summary>
+/// <remarks>Offsets for events by tag and for all events are exclusive <see cref="Sequence"/> values. They follow
+/// etcd's commit order, are unique across persistence ids and never expire, but are not interchangeable between the two
+/// queries. For events by persistence id, the offset is the sequence number.</remarks>
 public sealed class EtcdReadJournal
     : IPersistenceIdsQuery,
         ICurrentPersistenceIdsQuery,

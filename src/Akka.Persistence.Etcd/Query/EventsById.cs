@@ -32,10 +32,8 @@ internal sealed class EventsById(
             yield return envelope;
     }
 
-    /// <summary>
-    /// Reads the existing events, then each new one, up to the bound. The watch is only a signal. Events are always
-    /// read by sequence number, so a lost connection or a compaction causes no gaps or duplicates.
-    /// </summary>
+    /// <summary>Reads the existing events, then each new one, up to the bound. The watch is only a signal. Events are
+    /// always read by sequence number, so a lost connection or a compaction causes no gaps or duplicates.</summary>
     public async IAsyncEnumerable<EventEnvelope> ReadLiveAsync(
         string persistenceId,
         long from,

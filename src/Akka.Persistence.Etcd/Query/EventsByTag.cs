@@ -5,10 +5,8 @@ using Mvccpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// Reads the events with a tag, across all persistence ids, in commit order. The offset combines the revision and the
-/// index in the transaction, so it is unique and no event can later appear below a returned offset.
-/// </summary>
+/// <summary>Reads the events with a tag, across all persistence ids, in commit order. The offset combines the revision
+/// and the index in the transaction, so it is unique and no event can later appear below a returned offset.</summary>
 internal sealed class EventsByTag(
     EtcdConnection connection,
     EtcdKeys keys,
@@ -85,9 +83,8 @@ internal sealed class EventsByTag(
             settings.MaxBufferedIndexEntries
         );
 
-    /// <summary>
-    /// Yields the existing events with the revision they were read at. The last item has only the revision.
-    /// </summary>
+    /// <summary>Yields the existing events with the revision they were read at. The last item has only the
+    /// revision.</summary>
     private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(
         TagIndex index,
         string tag,

@@ -23,9 +23,8 @@ internal readonly record struct JournalEntry(long Offset, string PersistenceId, 
                 )
         );
 
-    /// <summary>
-    /// The entries in a watch notification. Skips rewritten keys, which are tombstones or partly deleted large writes.
-    /// </summary>
+    /// <summary>The entries in a watch notification. Skips rewritten keys, which are tombstones or partly deleted large
+    /// writes.</summary>
     public static IEnumerable<(JournalEntry Entry, KeyValue Value)> FromWatchedPuts(IEnumerable<KeyValue> puts)
     {
         foreach (var transaction in puts.Where(kv => kv.Version == 1).GroupBy(kv => kv.ModRevision))

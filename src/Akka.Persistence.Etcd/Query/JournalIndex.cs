@@ -4,10 +4,8 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// Lists all journal events in commit order. Keys are sorted by persistence id, so each pass scans them all and selects
-/// the next transactions: as many events as fit in the buffer, and at least one transaction.
-/// </summary>
+/// <summary>Lists all journal events in commit order. Keys are sorted by persistence id, so each pass scans them all
+/// and selects the next transactions: as many events as fit in the buffer, and at least one transaction.</summary>
 internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int maxBufferedEntries)
 {
     // etcd scans the whole range for each page, so pages are large.

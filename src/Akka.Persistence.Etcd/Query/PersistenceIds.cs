@@ -50,9 +50,8 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
         }
     }
 
-    /// <summary>
-    /// Reads the ids created after a revision and up to the first page's revision, which is returned with each page.
-    /// </summary>
+    /// <summary>Reads the ids created after a revision and up to the first page's revision, which is returned with each
+    /// page.</summary>
     private async IAsyncEnumerable<(List<string> Ids, long Through)> ReadPagesAsync(
         long after,
         [EnumeratorCancellation] CancellationToken stop

@@ -4,10 +4,8 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Query;
 
-/// <summary>
-/// Reads the entries of one tag in offset order. The index is sorted by persistence id, so each pass scans it all and
-/// selects the next entries that fit in the buffer.
-/// </summary>
+/// <summary>Reads the entries of one tag in offset order. The index is sorted by persistence id, so each pass scans it
+/// all and selects the next entries that fit in the buffer.</summary>
 internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string tag, int maxBufferedEntries)
 {
     // etcd scans the whole range for each page, and entries are small, so pages are large.

@@ -4,10 +4,8 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>
-/// The snapshot store plugin <c>akka.persistence.snapshot-store.etcd</c>. Snapshots may be of any size. Saving at an
-/// existing sequence number replaces that snapshot. Nothing is deleted automatically.
-/// </summary>
+/// <summary>The snapshot store plugin <c>akka.persistence.snapshot-store.etcd</c>. Snapshots may be of any size. Saving
+/// at an existing sequence number replaces that snapshot. Nothing is deleted automatically.</summary>
 public sealed class EtcdSnapshotStore : SnapshotStore
 {
     private readonly ExtendedActorSystem system = (ExtendedActorSystem)Context.System;

@@ -6,9 +6,8 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Snapshot;
 
-/// <summary>
-/// Saves and deletes snapshots. The index entry is written after all chunks, and deleted atomically with them.
-/// </summary>
+/// <summary>Saves and deletes snapshots. The index entry is written after all chunks, and deleted atomically with
+/// them.</summary>
 internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, int chunkSize)
 {
     // Each snapshot needs two operations, and etcd allows 128 per transaction.

@@ -4,11 +4,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>
-/// Stores API tokens and sessions and replicates them to every API node. A change is answered once the nodes confirm
-/// it. The actor starts on its first message, so a cluster without tokens journals nothing for it. A crash loses up to
-/// an hour of last-use times.
-/// </summary>
+/// <summary>Stores API tokens and sessions and replicates them to every API node. A change is answered once the nodes
+/// confirm it. The actor starts on its first message, so a cluster without tokens journals nothing for it. A crash
+/// loses up to an hour of last-use times.</summary>
 internal sealed class TokenActor(
     long term,
     IActorRef scheduler,

@@ -2,9 +2,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>
-/// The client of the token actor. Every call returns a response or throws <see cref="SchedulerUnavailableException"/>.
-/// </summary>
+/// <summary>The client of the token actor. Every call returns a response or throws
+/// <see cref="SchedulerUnavailableException"/>.</summary>
 public interface ITokenClient
 {
     Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel);

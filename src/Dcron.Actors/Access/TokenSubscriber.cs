@@ -3,9 +3,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>
-/// Keeps the node's <see cref="TokenCopy"/> up to date and confirms each change. Stateless, and runs on every API node.
-/// </summary>
+/// <summary>Keeps the node's <see cref="TokenCopy"/> up to date and confirms each change. Stateless, and runs on every
+/// API node.</summary>
 public sealed class TokenSubscriber : UntypedActor
 {
     public const string Name = "tokens";

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>
-/// An actor with its descendants. Only Akka's internal actor cells know an actor's children and the length of its
-/// mailbox.
-/// </summary>
+/// <summary>An actor with its descendants. Only Akka's internal actor cells know an actor's children and the length of
+/// its mailbox.</summary>
 public sealed record ActorTree(string Name, Type? Type, int MailboxLength, IEnumerable<ActorTree> Children)
 {
     /// <summary>Returns the tree under /user. Children are read lazily.</summary>

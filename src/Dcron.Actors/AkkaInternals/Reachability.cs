@@ -3,10 +3,9 @@ using System.Reflection;
 
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>
-/// Reads from gossip which members cannot reach which. Akka publishes this to cluster event subscribers in an internal
-/// event type, which only this class reflects on. <c>ReachabilitySpec</c> fails if a newer Akka changes it.
-/// </summary>
+/// <summary>Reads from gossip which members cannot reach which. Akka publishes this to cluster event subscribers in an
+/// internal event type, which only this class reflects on. <c>ReachabilitySpec</c> fails if a newer Akka changes
+/// it.</summary>
 internal static class Reachability
 {
     private static readonly Type ChangedEventType = typeof(ClusterEvent).GetNestedType(

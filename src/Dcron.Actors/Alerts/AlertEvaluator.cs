@@ -2,10 +2,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>
-/// Finds alert changes for the alert actor. It evaluates only jobs with new events and, in rotation, jobs with open
-/// incidents or SLAs. Not thread-safe. A failed evaluation loses no input.
-/// </summary>
+/// <summary>Finds alert changes for the alert actor. It evaluates only jobs with new events and, in rotation, jobs with
+/// open incidents or SLAs. Not thread-safe. A failed evaluation loses no input.</summary>
 internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
 {
     private const int MaxChangedJobsPerEvaluation = 250,

@@ -17,9 +17,8 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
 
     public void RemoveJob(JobId job) => cacheByJob.Remove(job);
 
-    /// <summary>
-    /// Creates history reads for jobs that have finished a run since their last read, least recently read first.
-    /// </summary>
+    /// <summary>Creates history reads for jobs that have finished a run since their last read, least recently read
+    /// first.</summary>
     public IEnumerable<Func<CancellationToken, Task>> CreateHistoryReads(
         IEnumerable<JobAlertFacts> facts,
         DateTimeOffset now

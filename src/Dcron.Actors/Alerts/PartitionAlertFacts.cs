@@ -2,9 +2,8 @@ using Dcron.Actors.Scheduler.Partitions;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>
-/// Queries job state from the local scheduler's partitions. They answer between rounds, from persisted state.
-/// </summary>
+/// <summary>Queries job state from the local scheduler's partitions. They answer between rounds, from persisted
+/// state.</summary>
 internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, TimeSpan timeout)
 {
     // Small enough that a scan does not delay due jobs.

@@ -2,10 +2,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>
-/// Sends audit requests to the first scheduler node that responds. Entries that arrive during a write are batched into
-/// the next.
-/// </summary>
+/// <summary>Sends audit requests to the first scheduler node that responds. Entries that arrive during a write are
+/// batched into the next.</summary>
 public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> listAuditActors, TimeSpan timeout)
 {
     private const int MaxEntriesPerBatch = 200;

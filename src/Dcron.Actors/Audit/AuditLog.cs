@@ -2,10 +2,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Audit;
 
-/// <summary>
-/// A node's <see cref="IAudit"/>. Outcomes and events that cannot be written are buffered and retried. If the buffer is
-/// full, they go to the node's log.
-/// </summary>
+/// <summary>A node's <see cref="IAudit"/>. Outcomes and events that cannot be written are buffered and retried. If the
+/// buffer is full, they go to the node's log.</summary>
 public sealed class AuditLog : IAudit, IDisposable
 {
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);

@@ -19,15 +19,12 @@ public interface IAudit
         CancellationToken cancel
     );
 
-    /// <summary>
-    /// Records an event that changes nothing, such as a refusal or a sign-in, without waiting. Repeated events are
-    /// aggregated into a count.
-    /// </summary>
+    /// <summary>Records an event that changes nothing, such as a refusal or a sign-in, without waiting. Repeated events
+    /// are aggregated into a count.</summary>
     void RecordEvent(AuditEntry entry);
 
-    /// <summary>
-    /// Lists entries, newest first. A page may be shorter than the limit. Only the last page has no next cursor.
-    /// </summary>
+    /// <summary>Lists entries, newest first. A page may be shorter than the limit. Only the last page has no next
+    /// cursor.</summary>
     /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException"/>
     Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel);
 }

@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Audit;
 
-/// <summary>
-/// Storage for the audit log, which several nodes may use concurrently. It initializes itself on first use.
-/// </summary>
+/// <summary>Storage for the audit log, which several nodes may use concurrently. It initializes itself on first
+/// use.</summary>
 public interface IAuditStore : IAsyncDisposable
 {
     /// <summary>

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Audit;
 
-/// <summary>
-/// Used when auditing is disabled. It sends no messages, so the node can share a cluster with releases that have no
-/// audit log.
-/// </summary>
+/// <summary>Used when auditing is disabled. It sends no messages, so the node can share a cluster with releases that
+/// have no audit log.</summary>
 public sealed class NoAudit : IAudit
 {
     public bool IsEnabled => false;

@@ -9,9 +9,8 @@ namespace Dcron.Actors.Backups;
 /// <param name="maxTotalPageBytes">The memory that all pages together may take.</param>
 internal sealed class BackupFileReader(long maxTotalPageBytes)
 {
-    /// <summary>
-    /// The limit on all text except complete pages: other members, white space, and a partly received page.
-    /// </summary>
+    /// <summary>The limit on all text except complete pages: other members, white space, and a partly received
+    /// page.</summary>
     private const int MaxNonPageBytes = 32 << 20;
 
     private const int InitialBufferBytes = 64 << 10;

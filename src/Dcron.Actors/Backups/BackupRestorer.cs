@@ -7,10 +7,8 @@ using Dcron.Core.Findings;
 namespace Dcron.Actors.Backups;
 
 /// <summary>Restores a backup into an empty cluster.</summary>
-/// <remarks>
-/// A restore takes many writes. A cluster-wide pause that names the backup covers all of them, so that nothing runs in
-/// a partly restored cluster, users see why, and only the same restore can resume.
-/// </remarks>
+/// <remarks>A restore takes many writes. A cluster-wide pause that names the backup covers all of them, so that nothing
+/// runs in a partly restored cluster, users see why, and only the same restore can resume.</remarks>
 internal sealed class BackupRestorer(
     BackupRequests requests,
     IDcronClient client,

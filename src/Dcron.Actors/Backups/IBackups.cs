@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Backups;
 
-/// <summary>
-/// Backs up and restores a running cluster. Calls throw <see cref="BackupRefusedException"/>, or fail if no scheduler
-/// is available.
-/// </summary>
+/// <summary>Backs up and restores a running cluster. Calls throw <see cref="BackupRefusedException"/>, or fail if no
+/// scheduler is available.</summary>
 public interface IBackups
 {
     Task<BackupFile> CreateAsync(CancellationToken cancel);

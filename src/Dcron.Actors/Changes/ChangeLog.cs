@@ -30,9 +30,8 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     /// <inheritdoc cref="IChangeStore.IsSupported"/>
     public bool IsSupported => store.IsSupported;
 
-    /// <summary>
-    /// Completes when the update is durable, or earlier if the store is slow or failing. It never throws.
-    /// </summary>
+    /// <summary>Completes when the update is durable, or earlier if the store is slow or failing. It never
+    /// throws.</summary>
     public async Task AddAsync(ChangeUpdate update)
     {
         var stored = Enqueue(update);

@@ -3,10 +3,8 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>
-/// The client of the <see cref="ChannelActor"/>. Every call returns a response or throws
-/// <see cref="SchedulerUnavailableException"/>.
-/// </summary>
+/// <summary>The client of the <see cref="ChannelActor"/>. Every call returns a response or throws
+/// <see cref="SchedulerUnavailableException"/>.</summary>
 public interface IChannelClient
 {
     /// <summary>Waits until the node's <see cref="ChannelCopy"/> has had its first update.</summary>

@@ -5,10 +5,8 @@ namespace Dcron.Actors.Channels;
 /// <summary>A snapshot of a node's managed channels and encryption keys.</summary>
 public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> EncryptionKeys);
 
-/// <summary>
-/// This node's copy of the managed channels, with which it sends notifications even without a scheduler or store.
-/// Thread-safe.
-/// </summary>
+/// <summary>This node's copy of the managed channels, with which it sends notifications even without a scheduler or
+/// store. Thread-safe.</summary>
 public sealed class ChannelCopy(ChannelFiles files, TimeProvider clock)
 {
     // The active scheduler resends its update well within this period. Receiving only older updates for longer means
@@ -21,14 +19,12 @@ public sealed class ChannelCopy(ChannelFiles files, TimeProvider clock)
 
     public Reloadable<ChannelSet> Current { get; } = new(new ChannelSet(files.ReadChannels(), files.ReadKeys()));
 
-    /// <summary>
-    /// Completes with the first update from a scheduler. Until then, the channels are those of the node's last run.
-    /// </summary>
+    /// <summary>Completes with the first update from a scheduler. Until then, the channels are those of the node's last
+    /// run.</summary>
     public Task FirstUpdateReceived => firstUpdateSignal.Task;
 
-    /// <summary>
-    /// The update that is in effect. It is set after the subscribers of <see cref="Current"/> have run.
-    /// </summary>
+    /// <summary>The update that is in effect. It is set after the subscribers of <see cref="Current"/> have
+    /// run.</summary>
     internal Reloadable<ChannelsUpdate?> LastAppliedUpdate { get; } = new(null);
 
     public ChannelsConfirmed Apply(ChannelsUpdate update)

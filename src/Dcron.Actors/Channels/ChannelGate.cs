@@ -3,11 +3,9 @@ using Dcron.Actors.Scheduler.Partitions;
 
 namespace Dcron.Actors.Channels;
 
-/// <summary>
-/// Starts the alerts feature once this node has the managed channels of the term, and holds its messages until then.
-/// Otherwise a new scheduler would fail the pending deliveries of channels that it does not know yet. It has no stored
-/// state.
-/// </summary>
+/// <summary>Starts the alerts feature once this node has the managed channels of the term, and holds its messages until
+/// then. Otherwise a new scheduler would fail the pending deliveries of channels that it does not know yet. It has no
+/// stored state.</summary>
 internal sealed class ChannelGate(long term, Props alertActorProps, ChannelCopy channelCopy) : UntypedActor
 {
     // Reached only while the journal is unavailable. Dropping messages is safe, because the alert actor evaluates every

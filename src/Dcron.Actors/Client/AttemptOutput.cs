@@ -20,9 +20,8 @@ internal sealed class AttemptOutput(
     // Must exceed the time for which the node waits for new output.
     private static readonly TimeSpan ReplyTimeout = LiveOutputActor.LongPollTimeout + TimeSpan.FromSeconds(3);
 
-    /// <summary>
-    /// How long to wait for a finished attempt's history record before assuming that its output was not kept.
-    /// </summary>
+    /// <summary>How long to wait for a finished attempt's history record before assuming that its output was not
+    /// kept.</summary>
     private static readonly TimeSpan HistoryRecordTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="follow">True to stream until the attempt ends, or false to read only the existing output.</param>

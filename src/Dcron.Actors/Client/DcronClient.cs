@@ -364,9 +364,8 @@ public sealed class DcronClient(
     private bool IsRecordPending(ExecutionView closed) =>
         closed.Attempts.Any(a => clock.Now() - a.Result!.FinishedAt < 2 * RecordTimeout);
 
-    /// <summary>
-    /// Adds to a job's open executions the reasons, from their nodes, why late attempts have not started.
-    /// </summary>
+    /// <summary>Adds to a job's open executions the reasons, from their nodes, why late attempts have not
+    /// started.</summary>
     private async Task<ImmutableArray<ExecutionView>> AddWaitReasonsAsync(
         ImmutableArray<ExecutionView> open,
         CancellationToken cancel

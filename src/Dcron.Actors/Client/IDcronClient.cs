@@ -2,10 +2,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Client;
 
-/// <summary>
-/// The single entry point to the cluster for the HTTP API, the UI and operations. Every call has a timeout, and returns
-/// a response or throws <see cref="SchedulerUnavailableException"/>.
-/// </summary>
+/// <summary>The single entry point to the cluster for the HTTP API, the UI and operations. Every call has a timeout,
+/// and returns a response or throws <see cref="SchedulerUnavailableException"/>.</summary>
 public interface IDcronClient
 {
     Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel);
@@ -39,10 +37,8 @@ public interface IDcronClient
     /// <summary>Executions of a job, newest due time first, open ones included, without output.</summary>
     Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel);
 
-    /// <summary>
-    /// Searches the recorded executions of all jobs, newest due time first, without output. A page may be shorter than
-    /// the limit. Only the last page has no next cursor.
-    /// </summary>
+    /// <summary>Searches the recorded executions of all jobs, newest due time first, without output. A page may be
+    /// shorter than the limit. Only the last page has no next cursor.</summary>
     Task<Page<ExecutionView>> FindExecutionsAsync(
         ExecutionQuery query,
         string? cursor,
@@ -64,9 +60,8 @@ public interface IDcronClient
     /// <summary>Returns an execution with its recorded output, or null if it is unknown.</summary>
     Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel);
 
-    /// <summary>
-    /// Deletes a job's history and resets its success and failure counters. False if the job does not exist.
-    /// </summary>
+    /// <summary>Deletes a job's history and resets its success and failure counters. False if the job does not
+    /// exist.</summary>
     Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel);
 
     /// <summary>
@@ -76,10 +71,8 @@ public interface IDcronClient
     /// <exception cref="NotSupportedException">A scheduler node runs a release that cannot delete output.</exception>
     Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel);
 
-    /// <summary>
-    /// Streams an attempt's output from a byte offset, waiting for it to start and until it ends. A slow reader gets a
-    /// marked gap in the middle.
-    /// </summary>
+    /// <summary>Streams an attempt's output from a byte offset, waiting for it to start and until it ends. A slow
+    /// reader gets a marked gap in the middle.</summary>
     IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, CancellationToken cancel);
 
     /// <summary>Reads the output that a running or finished attempt has written so far, from a byte offset.</summary>
@@ -97,20 +90,16 @@ public interface IDcronClient
         CancellationToken cancel
     );
 
-    /// <summary>
-    /// Summarizes the recorded executions of all jobs in a time range, in no particular order and without open
-    /// executions. Null if no history node can answer, in which case jobs must be read one by one.
-    /// </summary>
+    /// <summary>Summarizes the recorded executions of all jobs in a time range, in no particular order and without open
+    /// executions. Null if no history node can answer, in which case jobs must be read one by one.</summary>
     Task<ImmutableArray<JobSummary>?> SummarizeExecutionsAsync(
         DateTimeOffset after,
         DateTimeOffset through,
         CancellationToken cancel
     );
 
-    /// <summary>
-    /// Explains why a job did or did not run at its due times, and what would stop it now. Null if the job does not
-    /// exist.
-    /// </summary>
+    /// <summary>Explains why a job did or did not run at its due times, and what would stop it now. Null if the job
+    /// does not exist.</summary>
     /// <exception cref="TooManyDueTimesException">The range has too many due times.</exception>
     Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel);
 
@@ -148,9 +137,8 @@ public interface IDcronClient
     /// <summary>Their running attempts are lost, and their planned attempts move to other nodes.</summary>
     Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel);
 
-    /// <summary>
-    /// Asks a node for its running, queued and armed attempts. Null if it has no executor or does not respond.
-    /// </summary>
+    /// <summary>Asks a node for its running, queued and armed attempts. Null if it has no executor or does not
+    /// respond.</summary>
     Task<NodeAttempts?> GetNodeAttemptsAsync(string node, CancellationToken cancel);
 
     /// <summary>Drains a node: it finishes its running attempts and gets no new ones, even after a restart.</summary>

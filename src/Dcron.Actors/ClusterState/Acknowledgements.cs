@@ -1,9 +1,7 @@
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>
-/// Tracks which partitions have yet to record the latest version of a cluster-wide rule, when to resend it, and which
-/// requests wait for all of them.
-/// </summary>
+/// <summary>Tracks which partitions have yet to record the latest version of a cluster-wide rule, when to resend it,
+/// and which requests wait for all of them.</summary>
 internal sealed class Acknowledgements(int partitionCount)
 {
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(2);
@@ -39,10 +37,8 @@ internal sealed class Acknowledgements(int partitionCount)
         return due;
     }
 
-    /// <summary>
-    /// Calls back with the unreachable nodes once all partitions have recorded the latest version, possibly
-    /// immediately.
-    /// </summary>
+    /// <summary>Calls back with the unreachable nodes once all partitions have recorded the latest version, possibly
+    /// immediately.</summary>
     public void WhenAllAcknowledged(Action<ImmutableArray<string>> answer)
     {
         if (resendAtByPartition.Count == 0)

@@ -102,9 +102,8 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
         };
     }
 
-    /// <summary>
-    /// Inspects each message before the planner's round. Returns false if the planner must ignore it.
-    /// </summary>
+    /// <summary>Inspects each message before the planner's round. Returns false if the planner must ignore
+    /// it.</summary>
     public bool FilterMessage(object message)
     {
         if (message is CrontabOrders orders)

@@ -2,10 +2,8 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>
-/// Results that the scheduler has not recorded yet, in numbered files. Entries that cannot be written stay in memory.
-/// Over the size limit, the oldest output is dropped first, then the oldest results. Not thread-safe.
-/// </summary>
+/// <summary>Results that the scheduler has not recorded yet, in numbered files. Entries that cannot be written stay in
+/// memory. Over the size limit, the oldest output is dropped first, then the oldest results. Not thread-safe.</summary>
 internal sealed class LocalOutbox
 {
     public const long DefaultMaxBytes = 256L * 1024 * 1024;

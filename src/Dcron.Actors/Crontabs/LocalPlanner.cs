@@ -5,10 +5,9 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>
-/// Plans a node's per-node crontab lines with its own partition, so they follow the same rules as all jobs. It arms
-/// nothing ahead, because there is no failover to bridge. It uses no clock or I/O, and is not thread-safe.
-/// </summary>
+/// <summary>Plans a node's per-node crontab lines with its own partition, so they follow the same rules as all jobs. It
+/// arms nothing ahead, because there is no failover to bridge. It uses no clock or I/O, and is not
+/// thread-safe.</summary>
 internal sealed class LocalPlanner
 {
     private const string NodeWasDownReason = "its node was not running";

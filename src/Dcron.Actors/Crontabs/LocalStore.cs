@@ -3,10 +3,9 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Crontabs;
 
-/// <summary>
-/// The local planner's files. A failing disk never stops the lines, because one of them may be the cleanup that frees
-/// it. The state then passes to the next process through the <see cref="FallbackFolder"/>. Thread-safe.
-/// </summary>
+/// <summary>The local planner's files. A failing disk never stops the lines, because one of them may be the cleanup
+/// that frees it. The state then passes to the next process through the <see cref="FallbackFolder"/>.
+/// Thread-safe.</summary>
 internal sealed class LocalStore : IDisposable
 {
     private const string OutboxFolderName = "outbox";

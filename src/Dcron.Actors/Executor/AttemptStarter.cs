@@ -37,10 +37,8 @@ internal sealed class AttemptStarter(
     private DateTimeOffset clockCheckedAt = createdAt;
     private DateTimeOffset? clockGapStartedAt;
 
-    /// <summary>
-    /// Neither this process nor an earlier one has started an attempt with a later start time, even if the clock was
-    /// set back since.
-    /// </summary>
+    /// <summary>Neither this process nor an earlier one has started an attempt with a later start time, even if the
+    /// clock was set back since.</summary>
     public DateTimeOffset LatestStartTime { get; private set; } = createdAt;
 
     // Also gates overlap decisions: a node that may not start attempts must not stop others. Free slots are not

@@ -55,10 +55,8 @@ internal static class Draining
                 return Done.Instance;
             });
 
-    /// <summary>
-    /// Sends a member's stop time to every scheduler node, because the active scheduler may be the one that is
-    /// stopping.
-    /// </summary>
+    /// <summary>Sends a member's stop time to every scheduler node, because the active scheduler may be the one that is
+    /// stopping.</summary>
     public static Task ReportStopAsync(ActorSystem system, Incarnation self, DateTimeOffset stoppedBy)
     {
         if (NodeRemoval.IsSelfDowned(system))

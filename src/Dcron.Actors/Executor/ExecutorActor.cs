@@ -8,12 +8,10 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Runs attempts, at /user/executor on every executor node. It holds armed attempts until they are due, starts them by
-/// its own clock while it has an execution lease, and reports results until the scheduler and the history acknowledge
-/// them. It accepts orders only from the highest term seen. Instead of a journal it has a start ledger, from which the
-/// next process reports what had started before a crash.
-/// </summary>
+/// <summary>Runs attempts, at /user/executor on every executor node. It holds armed attempts until they are due, starts
+/// them by its own clock while it has an execution lease, and reports results until the scheduler and the history
+/// acknowledge them. It accepts orders only from the highest term seen. Instead of a journal it has a start ledger,
+/// from which the next process reports what had started before a crash.</summary>
 internal sealed class ExecutorActor : UntypedActor
 {
     /// <summary>Results are batched while at least this many due attempts wait for a slot.</summary>

@@ -3,9 +3,8 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Resolves watched crontab lines from this node's own files, and relays between the local planner and the scheduler.
-/// </summary>
+/// <summary>Resolves watched crontab lines from this node's own files, and relays between the local planner and the
+/// scheduler.</summary>
 internal sealed class ExecutorCrontabs(
     NodeCrontabs? crontabs,
     ExecutorLedger ledger,

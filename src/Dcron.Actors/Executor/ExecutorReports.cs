@@ -7,10 +7,8 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Sends an executor's reports to the scheduler and the history until each acknowledges them. A result is written to
-/// the start ledger before it is sent.
-/// </summary>
+/// <summary>Sends an executor's reports to the scheduler and the history until each acknowledges them. A result is
+/// written to the start ledger before it is sent.</summary>
 internal sealed class ExecutorReports(
     ExecutorLedger ledger,
     StartLedger startLedger,

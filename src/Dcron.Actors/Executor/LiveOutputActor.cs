@@ -4,11 +4,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Serves the output of this node's running attempts. It is a child of the executor, with its own mailbox. Readers pull
-/// one part at a time, so a slow one blocks nothing and sees a gap instead. It retains only buffers that are being
-/// read, briefly beyond their attempt's end. After a crash, readers retry.
-/// </summary>
+/// <summary>Serves the output of this node's running attempts. It is a child of the executor, with its own mailbox.
+/// Readers pull one part at a time, so a slow one blocks nothing and sees a gap instead. It retains only buffers that
+/// are being read, briefly beyond their attempt's end. After a crash, readers retry.</summary>
 internal sealed class LiveOutputActor : UntypedActor
 {
     public const string Name = ClusterPeers.LiveOutputName;

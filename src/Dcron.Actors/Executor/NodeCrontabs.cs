@@ -4,11 +4,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// State shared by a node's two actor systems for watched crontabs. The local system plans and runs per-node lines for
-/// the life of the process. The cluster's executor exists only while the node is a member, runs <c>once</c> lines, and
-/// relays the local system's reports. Thread-safe.
-/// </summary>
+/// <summary>State shared by a node's two actor systems for watched crontabs. The local system plans and runs per-node
+/// lines for the life of the process. The cluster's executor exists only while the node is a member, runs <c>once</c>
+/// lines, and relays the local system's reports. Thread-safe.</summary>
 public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 {
     private volatile Dictionary<JobId, WatchedLine> linesByJob = [];
@@ -66,9 +64,8 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
         Planner.Tell(scan, ActorRefs.NoSender);
     }
 
-    /// <summary>
-    /// Finds the line that an order refers to in this node's own files. Returns null if the attempt must be skipped.
-    /// </summary>
+    /// <summary>Finds the line that an order refers to in this node's own files. Returns null if the attempt must be
+    /// skipped.</summary>
     internal WatchedLine? ResolveLine(ArmedAttempt attempt, out string whySkipped)
     {
         var job = attempt.Id.Execution.Job;

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Exponential backoff for resending unacknowledged results, so that a lagging scheduler is not flooded. It resets when
-/// there is nothing to resend.
-/// </summary>
+/// <summary>Exponential backoff for resending unacknowledged results, so that a lagging scheduler is not flooded. It
+/// resets when there is nothing to resend.</summary>
 internal sealed class ReportRetry
 {
     public static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(2);

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// Recent heartbeat round-trip times per scheduler node. They bound the error when a scheduler node measures this
-/// node's clock skew from a heartbeat.
-/// </summary>
+/// <summary>Recent heartbeat round-trip times per scheduler node. They bound the error when a scheduler node measures
+/// this node's clock skew from a heartbeat.</summary>
 internal sealed class RoundTrips(IBootClock clock)
 {
     // The receiver uses the last five heartbeats, one per second, so older samples are irrelevant.

@@ -3,9 +3,8 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// An executor's session with the active scheduler: the handshake, the sequence of order batches, and reloaded tags.
-/// </summary>
+/// <summary>An executor's session with the active scheduler: the handshake, the sequence of order batches, and reloaded
+/// tags.</summary>
 internal sealed class SchedulerConnection(
     ExecutorLedger ledger,
     Incarnation ownIncarnation,

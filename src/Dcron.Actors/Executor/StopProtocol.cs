@@ -1,21 +1,17 @@
 namespace Dcron.Actors.Executor;
 
-/// <summary>
-/// To the local executor: start nothing more. It replies with <see cref="WorkStopped"/> when nothing is running and all
-/// results are acknowledged.
-/// </summary>
+/// <summary>To the local executor: start nothing more. It replies with <see cref="WorkStopped"/> when nothing is
+/// running and all results are acknowledged.</summary>
 internal sealed class StopWork
 {
     public static readonly StopWork Instance = new();
 
-    /// <summary>
-    /// For a downed node, whose results will not be acknowledged. Its next process reports them from the start ledger.
-    /// </summary>
+    /// <summary>For a downed node, whose results will not be acknowledged. Its next process reports them from the start
+    /// ledger.</summary>
     public static readonly StopWork AfterDowning = new();
 
-    /// <summary>
-    /// For an immediate restart. Adoptable commands keep running, as they do after <see cref="AfterDowning"/>.
-    /// </summary>
+    /// <summary>For an immediate restart. Adoptable commands keep running, as they do after
+    /// <see cref="AfterDowning"/>.</summary>
     public static readonly StopWork ForRestart = new();
 }
 

@@ -8,11 +8,9 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Health;
 
-/// <summary>
-/// Feeds the <see cref="StallDetector"/>, as a child of each term's scheduler. It never waits for a response, because a
-/// missing one is evidence too. Reports go to the log, the metrics and the scheduler, which serves them to clients and
-/// alerts. It persists nothing: its successor detects a continuing stall again.
-/// </summary>
+/// <summary>Feeds the <see cref="StallDetector"/>, as a child of each term's scheduler. It never waits for a response,
+/// because a missing one is evidence too. Reports go to the log, the metrics and the scheduler, which serves them to
+/// clients and alerts. It persists nothing: its successor detects a continuing stall again.</summary>
 internal sealed class StallMonitor : UntypedActor
 {
     /// <summary>Stalls must fit in one message with the rest of the scheduler's status.</summary>

@@ -1,15 +1,11 @@
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// The store is available but rejects one of the records. Retrying is pointless, and the other records must not wait
-/// for it.
-/// </summary>
+/// <summary>The store is available but rejects one of the records. Retrying is pointless, and the other records must
+/// not wait for it.</summary>
 public sealed class RecordRefusedException(string message, Exception inner) : Exception(message, inner);
 
-/// <summary>
-/// Writes a batch. If the store rejects it, bisects it to find the offending record, which is then written without its
-/// output or dropped.
-/// </summary>
+/// <summary>Writes a batch. If the store rejects it, bisects it to find the offending record, which is then written
+/// without its output or dropped.</summary>
 internal static class BatchBisector
 {
     /// <returns>A message for each rejected record, usually none.</returns>

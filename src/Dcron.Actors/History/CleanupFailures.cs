@@ -8,9 +8,8 @@ internal enum CleanupTask
     TrimByAge,
 }
 
-/// <summary>
-/// Remembers each failing cleanup task until that same task succeeds, so that the health check does not flap.
-/// </summary>
+/// <summary>Remembers each failing cleanup task until that same task succeeds, so that the health check does not
+/// flap.</summary>
 internal sealed class CleanupFailures
 {
     private readonly Dictionary<CleanupTask, (DateTimeOffset Since, string Reason)> failuresByTask = [];

@@ -1,16 +1,12 @@
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// Ranks records of the same attempt by reliability. Records can arrive late, twice and out of order: a node that was
-/// presumed lost may report after all, or a sender may resend a record after dropping its output.
-/// </summary>
+/// <summary>Ranks records of the same attempt by reliability. Records can arrive late, twice and out of order: a node
+/// that was presumed lost may report after all, or a sender may resend a record after dropping its output.</summary>
 public static class Evidence
 {
-    /// <summary>
-    /// Scores a record. The higher score wins, and the later record wins a tie. An observed result beats an inferred
-    /// one (Lost), then a known start time beats none, then output beats none. Deleted output beats output, so that a
-    /// resent record cannot restore it.
-    /// </summary>
+    /// <summary>Scores a record. The higher score wins, and the later record wins a tie. An observed result beats an
+    /// inferred one (Lost), then a known start time beats none, then output beats none. Deleted output beats output, so
+    /// that a resent record cannot restore it.</summary>
     public static int ScoreReliability(AttemptRecord record) =>
         ScoreReliability(record.Result)
         + record.Output switch

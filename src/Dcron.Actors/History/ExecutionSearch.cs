@@ -1,9 +1,7 @@
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// Filters a store's candidates into one page of search results. A store can select executions that have a matching
-/// attempt, but the outcome depends on all attempts, so it is checked here.
-/// </summary>
+/// <summary>Filters a store's candidates into one page of search results. A store can select executions that have a
+/// matching attempt, but the outcome depends on all attempts, so it is checked here.</summary>
 public static class ExecutionSearch
 {
     // Bounds the work per page, because a success on a retry is a false candidate in a search for failures.

@@ -4,11 +4,9 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// Writes and reads the history, at /user/history on every scheduler node. Executors and partitions send it results,
-/// and clients query it. It runs one write at a time. Queued batches are unacknowledged, so after a crash their senders
-/// resend them, to this node or another. It never delays a launch.
-/// </summary>
+/// <summary>Writes and reads the history, at /user/history on every scheduler node. Executors and partitions send it
+/// results, and clients query it. It runs one write at a time. Queued batches are unacknowledged, so after a crash
+/// their senders resend them, to this node or another. It never delays a launch.</summary>
 public sealed class HistoryActor : UntypedActor
 {
     private const int MaxPageSize = 1_000;
@@ -212,10 +210,8 @@ public sealed class HistoryActor : UntypedActor
             .PipeTo(Sender, Self, failure: e => new HistoryFailed(GetInnermostMessage(e)));
     }
 
-    /// <summary>
-    /// Starts the next store operation, if idle: open, write or trim. Trimming starts between writes and never blocks
-    /// them.
-    /// </summary>
+    /// <summary>Starts the next store operation, if idle: open, write or trim. Trimming starts between writes and never
+    /// blocks them.</summary>
     private void StartNextOperation()
     {
         if (isBusy || isBackingOff)

@@ -77,10 +77,8 @@ public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long rec
         return flight.Batch;
     }
 
-    /// <summary>
-    /// Returns the new batches, and those unacknowledged for <see cref="AcknowledgementTimeout"/>. Call it at least
-    /// once a second.
-    /// </summary>
+    /// <summary>Returns the new batches, and those unacknowledged for <see cref="AcknowledgementTimeout"/>. Call it at
+    /// least once a second.</summary>
     public IReadOnlyList<OutboxSend> TakeBatchesToSend(DateTimeOffset now)
     {
         // A clock that was set back must not stop the resends.

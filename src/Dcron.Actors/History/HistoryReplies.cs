@@ -35,9 +35,8 @@ internal static class HistoryReplies
             };
     }
 
-    /// <summary>
-    /// Returns the summaries after the cursor. A remote caller gets only as many as fit, in name order.
-    /// </summary>
+    /// <summary>Returns the summaries after the cursor. A remote caller gets only as many as fit, in name
+    /// order.</summary>
     public static SummaryRead ForSummaries(ReadSummary asked, ImmutableArray<JobSummary> all, bool isRemote)
     {
         var jobs = asked.Behind is { } behind ? all.RemoveAll(summary => summary.Job <= behind) : all;

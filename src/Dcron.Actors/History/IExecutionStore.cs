@@ -2,20 +2,16 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// Stores finished attempts with their output, and skipped due times. Only <see cref="HistoryActor"/> calls it, with at
-/// most one write and one trim at a time. Every method throws if the store is unavailable. Records are written
-/// atomically.
-/// </summary>
+/// <summary>Stores finished attempts with their output, and skipped due times. Only <see cref="HistoryActor"/> calls
+/// it, with at most one write and one trim at a time. Every method throws if the store is unavailable. Records are
+/// written atomically.</summary>
 public interface IExecutionStore
 {
     /// <summary>Creates any missing schema. Called before anything else, and again after a failure.</summary>
     Task InitializeAsync(CancellationToken cancel);
 
-    /// <summary>
-    /// Upserts attempts by <see cref="AttemptId"/>, and skips by job and range. An existing attempt is replaced only by
-    /// a record with at least the same <see cref="Evidence"/> score.
-    /// </summary>
+    /// <summary>Upserts attempts by <see cref="AttemptId"/>, and skips by job and range. An existing attempt is
+    /// replaced only by a record with at least the same <see cref="Evidence"/> score.</summary>
     /// <exception cref="RecordRefusedException">The store is available but rejects a record. Nothing was
     /// written.</exception>
     Task WriteAsync(
@@ -66,10 +62,8 @@ public interface IExecutionStore
         CancellationToken cancel
     );
 
-    /// <summary>
-    /// Summarizes a range for all jobs with records in it, in no particular order. Successes are reduced to their due
-    /// times.
-    /// </summary>
+    /// <summary>Summarizes a range for all jobs with records in it, in no particular order. Successes are reduced to
+    /// their due times.</summary>
     Task<ImmutableArray<JobSummary>> SummarizeAsync(
         DateTimeOffset after,
         DateTimeOffset through,
@@ -97,15 +91,12 @@ public interface IExecutionStore
     /// <summary>The last time this node evicted history to stay within the size limit, or null.</summary>
     HistoryEviction? LastEviction => null;
 
-    /// <summary>
-    /// A warning if the disk was nearly full at the last <see cref="RunMaintenanceAsync"/>. Empty otherwise, or if
-    /// unknown.
-    /// </summary>
+    /// <summary>A warning if the disk was nearly full at the last <see cref="RunMaintenanceAsync"/>. Empty otherwise,
+    /// or if unknown.</summary>
     string LowSpaceWarning => "";
 
-    /// <summary>
-    /// Whether results may be in packs, as far as this node has seen. It only decides the order of trimming.
-    /// </summary>
+    /// <summary>Whether results may be in packs, as far as this node has seen. It only decides the order of
+    /// trimming.</summary>
     bool HasPacks => false;
 
     /// <summary>Whether trimming this job is expensive enough to postpone. Checked every minute.</summary>

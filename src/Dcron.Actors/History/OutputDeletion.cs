@@ -2,9 +2,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// Replaces recorded output by a note, in any store. The records stay, so every due time is still accounted for.
-/// </summary>
+/// <summary>Replaces recorded output by a note, in any store. The records stay, so every due time is still accounted
+/// for.</summary>
 internal static class OutputDeletion
 {
     // Small, because writes of new results wait for each step.

@@ -5,11 +5,9 @@ namespace Dcron.Actors.History;
 /// <summary>From the scheduler to its local history: trim these jobs even if they have no new records.</summary>
 internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) : INoSerializationVerificationNeeded;
 
-/// <summary>
-/// Schedules history trimming for jobs with new records. A job is queued after writing a tenth of its retention count,
-/// or an hour after writing, so that a job due every second is not trimmed every minute. A short maximum age shortens
-/// the hour.
-/// </summary>
+/// <summary>Schedules history trimming for jobs with new records. A job is queued after writing a tenth of its
+/// retention count, or an hour after writing, so that a job due every second is not trimmed every minute. A short
+/// maximum age shortens the hour.</summary>
 internal sealed class TrimPlan
 {
     private static readonly TimeSpan MaxTrimDelay = TimeSpan.FromHours(1);
@@ -31,10 +29,8 @@ internal sealed class TrimPlan
         entry.CountWrite(now);
     }
 
-    /// <summary>
-    /// A skip that an upstream job wrote for its dependent has no retention policy, so it counts only once another
-    /// record has supplied one.
-    /// </summary>
+    /// <summary>A skip that an upstream job wrote for its dependent has no retention policy, so it counts only once
+    /// another record has supplied one.</summary>
     public void RecordSkip(SkipRecord skip, DateTimeOffset now)
     {
         if (!jobWrites.TryGetValue(skip.Job, out var entry))
@@ -93,10 +89,8 @@ internal sealed class TrimPlan
             Enqueue(job, jobWrites[job]);
     }
 
-    /// <summary>
-    /// Dequeues this many jobs. With packs, it adds the rest of the last job's bucket, so that the bucket is read only
-    /// once.
-    /// </summary>
+    /// <summary>Dequeues this many jobs. With packs, it adds the rest of the last job's bucket, so that the bucket is
+    /// read only once.</summary>
     public Dictionary<JobId, HistoryPolicy> DequeueNextStep(int jobs)
     {
         if (!isOrderedByBucket)

@@ -3,10 +3,8 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.History;
 
-/// <summary>
-/// A bounded queue of batches for the store. Batches that arrive during a write share the next one (group commit). When
-/// it is full, it rejects batches, and their senders retry later or on another node.
-/// </summary>
+/// <summary>A bounded queue of batches for the store. Batches that arrive during a write share the next one (group
+/// commit). When it is full, it rejects batches, and their senders retry later or on another node.</summary>
 internal sealed class WriteQueue(long maxBytes)
 {
     private const int MaxRowsPerWrite = 4_000;
@@ -46,9 +44,8 @@ internal sealed class WriteQueue(long maxBytes)
         return true;
     }
 
-    /// <summary>
-    /// Dequeues the batches of the next write, at least one. They count towards the limit until <see cref="Release"/>.
-    /// </summary>
+    /// <summary>Dequeues the batches of the next write, at least one. They count towards the limit until
+    /// <see cref="Release"/>.</summary>
     public List<Batch> DequeueForWrite()
     {
         var taken = new List<Batch>();

@@ -6,11 +6,9 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Links;
 
-/// <summary>
-/// Persists the executor registry, as a child of the scheduler. It polls the gateways every second, lets
+/// <summary>Persists the executor registry, as a child of the scheduler. It polls the gateways every second, lets
 /// <see cref="ExecutorRegistration"/> decide, and sends persisted changes to the gateways and the scheduler. After a
-/// restart, all timeouts and lease periods count from zero.
-/// </summary>
+/// restart, all timeouts and lease periods count from zero.</summary>
 internal sealed class ExecutorRegistryActor : ClusterStateActor
 {
     private const int EventsPerSnapshot = 50;

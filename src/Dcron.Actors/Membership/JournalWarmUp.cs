@@ -2,11 +2,9 @@ using Dcron.Actors.Primitives;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>
-/// Reads a few journal entries once on a standby scheduler node, to speed up failover. The first use of a store starts
-/// plugins, connects and compiles queries, which takes up to two seconds on PostgreSQL. It receives each
-/// <see cref="MemberList"/>, and stops when done.
-/// </summary>
+/// <summary>Reads a few journal entries once on a standby scheduler node, to speed up failover. The first use of a
+/// store starts plugins, connects and compiles queries, which takes up to two seconds on PostgreSQL. It receives each
+/// <see cref="MemberList"/>, and stops when done.</summary>
 internal sealed class JournalWarmUp(TimeProvider clock) : UntypedActor
 {
     /// <summary>Gives the node that formed the cluster time to create the schema, because concurrent creation would

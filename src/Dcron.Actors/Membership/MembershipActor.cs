@@ -5,11 +5,10 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>
-/// Maintains the membership table of scheduler nodes. Runs at /user/membership on each scheduler node with a shared
-/// store. It polls the store every second, lets <see cref="MembershipCoordinator"/> decide from the table and gossip,
-/// and executes the decision: write the next table, down members, join or form a cluster, or shut this node down.
-/// </summary>
+/// <summary>Maintains the membership table of scheduler nodes. Runs at /user/membership on each scheduler node with a
+/// shared store. It polls the store every second, lets <see cref="MembershipCoordinator"/> decide from the table and
+/// gossip, and executes the decision: write the next table, down members, join or form a cluster, or shut this node
+/// down.</summary>
 internal sealed class MembershipActor : UntypedActor
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);

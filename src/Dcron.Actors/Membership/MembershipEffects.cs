@@ -3,9 +3,8 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>
-/// The steps of the <see cref="MembershipActor"/> that involve the node's certificate and data directory.
-/// </summary>
+/// <summary>The steps of the <see cref="MembershipActor"/> that involve the node's certificate and data
+/// directory.</summary>
 internal sealed class MembershipEffects(
     ActorSystem system,
     NodeTrust? trust,

@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Membership;
 
-/// <summary>
-/// Why the node downed itself, for the last line of its log. Akka's shutdown reason is the same for every cause.
-/// </summary>
+/// <summary>Why the node downed itself, for the last line of its log. Akka's shutdown reason is the same for every
+/// cause.</summary>
 public sealed class ShutdownCause : IExtension
 {
     /// <summary>A clause for the log message. Null if the node did not down itself.</summary>

@@ -4,14 +4,12 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Distinguishes crashed nodes from unreachable ones. Runs on every node at /user/crashes. When a connection to a
-/// member breaks, it probes the member's port. If a majority of the scheduler nodes, or of all nodes, are refused, the
-/// process is certainly dead, and the scheduler nodes quarantine and down it without waiting for the failure detector.
-/// A timeout proves nothing and is left to the split-brain resolver. If there is a membership table, it decides about
-/// scheduler nodes. This actor also keeps the stop times that leaving members report, for the active scheduler and the
-/// next one.
-/// </summary>
+/// <summary>Distinguishes crashed nodes from unreachable ones. Runs on every node at /user/crashes. When a connection
+/// to a member breaks, it probes the member's port. If a majority of the scheduler nodes, or of all nodes, are refused,
+/// the process is certainly dead, and the scheduler nodes quarantine and down it without waiting for the failure
+/// detector. A timeout proves nothing and is left to the split-brain resolver. If there is a membership table, it
+/// decides about scheduler nodes. This actor also keeps the stop times that leaving members report, for the active
+/// scheduler and the next one.</summary>
 internal sealed class CrashDetector : UntypedActor
 {
     // Error margins of a clock offset, in order: drift since the measurement plus rounding to milliseconds, an unknown
@@ -200,9 +198,8 @@ internal sealed class CrashDetector : UntypedActor
     private sealed record Probed(UniqueAddress Member, DateTimeOffset? RefusedSince);
 }
 
-/// <summary>
-/// Asks the local crash detector for processes that are certainly dead. Answered by one <see cref="NodeDied"/> each.
-/// </summary>
+/// <summary>Asks the local crash detector for processes that are certainly dead. Answered by one <see cref="NodeDied"/>
+/// each.</summary>
 internal sealed record AskDead;
 
 /// <summary>

@@ -2,11 +2,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Recent reports of refused ports. A process is certainly dead when a majority of the scheduler nodes, or of all
-/// nodes, report it within a few seconds. The suspect counts towards the totals. The majority of all nodes is for
-/// clusters with two scheduler nodes, where the survivor alone is no majority.
-/// </summary>
+/// <summary>Recent reports of refused ports. A process is certainly dead when a majority of the scheduler nodes, or of
+/// all nodes, report it within a few seconds. The suspect counts towards the totals. The majority of all nodes is for
+/// clusters with two scheduler nodes, where the survivor alone is no majority.</summary>
 internal sealed class CrashVotes
 {
     /// <summary>Nodes that see the same connection break report it within a second of each other.</summary>
@@ -20,10 +18,8 @@ internal sealed class CrashVotes
     > votes = [];
     private readonly Queue<NodeDied> confirmedDeaths = new();
 
-    /// <summary>
-    /// The most recent certain deaths. For older ones, a new scheduler waits one lease period, as for any node that
-    /// left.
-    /// </summary>
+    /// <summary>The most recent certain deaths. For older ones, a new scheduler waits one lease period, as for any node
+    /// that left.</summary>
     public IReadOnlyCollection<NodeDied> ConfirmedDeaths => confirmedDeaths;
 
     /// <summary>

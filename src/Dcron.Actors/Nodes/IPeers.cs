@@ -15,10 +15,8 @@ public interface IPeers
     /// <summary>Node directories of the reachable scheduler-role members, the oldest first.</summary>
     IReadOnlyList<ICanTell> GetNodeDirectories();
 
-    /// <summary>
-    /// Node directories that confirm execution leases: those of all scheduler nodes, reachable or not, lowest address
-    /// first.
-    /// </summary>
+    /// <summary>Node directories that confirm execution leases: those of all scheduler nodes, reachable or not, lowest
+    /// address first.</summary>
     IReadOnlyList<ICanTell> GetLeaseConfirmers();
 
     /// <summary>Node directories of scheduler nodes that are still joining.</summary>

@@ -2,10 +2,9 @@ using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// The only code that downs a node. Its callers are the strategies that decide when (see docs/internals/design.md). It
-/// is not an actor, so that a decision takes effect at once and in the order in which it was made.
-/// </summary>
+/// <summary>The only code that downs a node. Its callers are the strategies that decide when (see
+/// docs/internals/design.md). It is not an actor, so that a decision takes effect at once and in the order in which it
+/// was made.</summary>
 public static class NodeRemoval
 {
     /// <param name="hasCrashed">Quarantines the node first, so that gossip treats it as terminated without waiting for

@@ -3,17 +3,13 @@ namespace Dcron.Actors.Nodes;
 /// <summary>Checks whether a remote process has released its TCP port.</summary>
 public interface IPortProbe
 {
-    /// <summary>
-    /// The local time since which the host has refused connections. Null after a timeout or a successful connection,
-    /// which prove nothing.
-    /// </summary>
+    /// <summary>The local time since which the host has refused connections. Null after a timeout or a successful
+    /// connection, which prove nothing.</summary>
     Task<DateTimeOffset?> ProbeForRefusalTimeAsync(string host, int port);
 }
 
-/// <summary>
-/// Connects to the port until it is refused three times in a row, 100 ms apart. A stopped, suspended or partitioned
-/// process causes no refusals: its host either accepts the connection or does not respond.
-/// </summary>
+/// <summary>Connects to the port until it is refused three times in a row, 100 ms apart. A stopped, suspended or
+/// partitioned process causes no refusals: its host either accepts the connection or does not respond.</summary>
 public sealed class PortProbe(TimeProvider clock) : IPortProbe
 {
     private const int RequiredRefusals = 3;

@@ -2,10 +2,8 @@ using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Tracks which members cannot reach which others according to gossip, and since when. Each update carries the full
-/// set.
-/// </summary>
+/// <summary>Tracks which members cannot reach which others according to gossip, and since when. Each update carries the
+/// full set.</summary>
 internal sealed class ReachabilityTracker
 {
     private Dictionary<UnreachablePair, TimeSpan> unreachableSince = [];

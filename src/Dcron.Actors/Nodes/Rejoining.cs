@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Shutdown reason for a node that rejoins at once. A cluster singleton moves only when its node leaves the cluster.
-/// </summary>
+/// <summary>Shutdown reason for a node that rejoins at once. A cluster singleton moves only when its node leaves the
+/// cluster.</summary>
 public sealed class Rejoining : CoordinatedShutdown.Reason
 {
     public static readonly Rejoining Instance = new();

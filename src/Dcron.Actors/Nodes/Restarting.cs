@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Shutdown reason for a node that a new process is about to replace. The new process may adopt its commands.
-/// </summary>
+/// <summary>Shutdown reason for a node that a new process is about to replace. The new process may adopt its
+/// commands.</summary>
 public sealed class Restarting : CoordinatedShutdown.Reason
 {
     public static readonly Restarting Instance = new();

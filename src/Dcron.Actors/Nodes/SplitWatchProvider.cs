@@ -2,10 +2,9 @@ using Akka.Cluster.SBR;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// The <c>akka.cluster.downing-provider-class</c>. Uses <see cref="SplitWatch"/> for
-/// <c>split-brain-resolver.active-strategy = keep-majority</c>, and Akka's own resolver for any other strategy.
-/// </summary>
+/// <summary>The <c>akka.cluster.downing-provider-class</c>. Uses <see cref="SplitWatch"/> for
+/// <c>split-brain-resolver.active-strategy = keep-majority</c>, and Akka's own resolver for any other
+/// strategy.</summary>
 public sealed class SplitWatchProvider(ActorSystem system, Cluster cluster) : IDowningProvider
 {
     private readonly SplitBrainResolverSettings settings = new(system.Settings.Config);

@@ -2,11 +2,9 @@ using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Decides which members survive a network partition: those that reach each other and include a majority of the
-/// scheduler nodes. A pure function, so nodes with the same gossip agree. In a partial partition, the members with the
-/// most broken links are excluded first, so that one faulty node does not bring down the rest.
-/// </summary>
+/// <summary>Decides which members survive a network partition: those that reach each other and include a majority of
+/// the scheduler nodes. A pure function, so nodes with the same gossip agree. In a partial partition, the members with
+/// the most broken links are excluded first, so that one faulty node does not bring down the rest.</summary>
 internal static class Survivors
 {
     /// <param name="members">All members that are not down or exiting, lowest address first.</param>

@@ -2,11 +2,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Notices;
 
-/// <summary>
-/// Execution results that await delivery to an external recipient. Recovered from the journal, where each entry records
-/// whether its results need notification and which earlier ones were delivered. The next scheduler therefore resumes
-/// where the last one stopped.
-/// </summary>
+/// <summary>Execution results that await delivery to an external recipient. Recovered from the journal, where each
+/// entry records whether its results need notification and which earlier ones were delivered. The next scheduler
+/// therefore resumes where the last one stopped.</summary>
 internal sealed class PendingNotifications
 {
     /// <summary>Beyond this limit the oldest are dropped, because the recipient has long been unavailable.</summary>

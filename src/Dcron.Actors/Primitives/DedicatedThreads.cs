@@ -2,11 +2,9 @@ using Akka.Dispatch;
 
 namespace Dcron.Actors.Primitives;
 
-/// <summary>
-/// The executor of the dispatchers that carry heartbeats. Its threads sleep as soon as they have no work. Those of
-/// Akka's fork-join executor first yield the processor many times, which doubles their CPU time on an idle cluster
-/// node.
-/// </summary>
+/// <summary>The executor of the dispatchers that carry heartbeats. Its threads sleep as soon as they have no work.
+/// Those of Akka's fork-join executor first yield the processor many times, which doubles their CPU time on an idle
+/// cluster node.</summary>
 internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {

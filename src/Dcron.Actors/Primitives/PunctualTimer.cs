@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Primitives;
 
-/// <summary>
-/// A timer with a dedicated thread. The runtime's timers use the kernel's coarse clock, and so are up to 4 ms late on
-/// Linux.
-/// </summary>
+/// <summary>A timer with a dedicated thread. The runtime's timers use the kernel's coarse clock, and so are up to 4 ms
+/// late on Linux.</summary>
 internal sealed class PunctualTimer : ITimer
 {
     private readonly object gate = new();

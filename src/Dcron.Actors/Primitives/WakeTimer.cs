@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Primitives;
 
-/// <summary>
-/// Sends <see cref="Wake"/> to an actor at a wall-clock time. A wake-up is only a hint: the wait is monotonic and
-/// capped, so that the actor notices a clock step within the cap and sets the timer again.
-/// </summary>
+/// <summary>Sends <see cref="Wake"/> to an actor at a wall-clock time. A wake-up is only a hint: the wait is monotonic
+/// and capped, so that the actor notices a clock step within the cap and sets the timer again.</summary>
 internal sealed class WakeTimer : IDisposable
 {
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
@@ -28,10 +26,8 @@ internal sealed class WakeTimer : IDisposable
         this.timer = timer;
     }
 
-    /// <summary>
-    /// Creates a timer that uses a dedicated thread and is less than 1 ms late. Clocks other than the system clock need
-    /// no thread.
-    /// </summary>
+    /// <summary>Creates a timer that uses a dedicated thread and is less than 1 ms late. Clocks other than the system
+    /// clock need no thread.</summary>
     public static WakeTimer CreateHighPrecision(TimeProvider clock, IActorRef actor) =>
         clock == TimeProvider.System
             ? new(clock, new PunctualTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender)))

@@ -6,18 +6,15 @@ public interface IJobProjection
     /// <summary>The latest read model. It is immutable, so any thread may keep it.</summary>
     JobReadModel Current { get; }
 
-    /// <summary>
-    /// Like <see cref="Current"/>, but puts no load on the scheduler, so the runs of very frequent jobs may be
-    /// outdated.
-    /// </summary>
+    /// <summary>Like <see cref="Current"/>, but puts no load on the scheduler, so the runs of very frequent jobs may be
+    /// outdated.</summary>
     JobReadModel CurrentWithoutRefresh => Current;
 
     /// <summary>Waits for a read model newer than <paramref name="seen"/>. At most four are built per second.</summary>
     Task<JobReadModel> WaitForNewerAsync(JobReadModel seen, CancellationToken cancel);
 
-    /// <summary>
-    /// The latest read model, after waiting briefly for it to include all earlier changes made through this node.
-    /// </summary>
+    /// <summary>The latest read model, after waiting briefly for it to include all earlier changes made through this
+    /// node.</summary>
     /// <exception cref="SchedulerUnavailableException">No scheduler has sent this node its jobs since it
     /// started.</exception>
     Task<JobReadModel> GetWithLocalChangesAsync(CancellationToken cancel);

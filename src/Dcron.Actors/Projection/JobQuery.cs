@@ -27,9 +27,8 @@ public sealed record JobQuery(
     public IReadOnlySet<JobId>? PinnedJobs { get; init; }
 }
 
-/// <summary>
-/// Sort key for job lists. Ties sort by name, and jobs without the time come last in either direction.
-/// </summary>
+/// <summary>Sort key for job lists. Ties sort by name, and jobs without the time come last in either
+/// direction.</summary>
 public enum JobSort
 {
     Name = 0,

@@ -97,9 +97,8 @@ public sealed class JobReadModel
     public bool IsExecutionOpen(ExecutionId execution) =>
         GetOpenExecutions(execution.Job).Any(open => open.Id == execution);
 
-    /// <summary>
-    /// Whether the history's record of the execution may be incomplete, and so does not show its outcome.
-    /// </summary>
+    /// <summary>Whether the history's record of the execution may be incomplete, and so does not show its
+    /// outcome.</summary>
     public bool IsOpenOrUnrecorded(ExecutionId execution) =>
         IsExecutionOpen(execution)
         || (LeftoversByJob.TryGetValue(execution.Job, out var remains) && remains.NotYetInHistory.Contains(execution));

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Projection;
 
-/// <summary>
-/// Keeps each job's next due time in the future. The scheduler sends a job only when it changes, and a due time can
-/// pass without a change if it was skipped in advance or is waiting for a node.
-/// </summary>
+/// <summary>Keeps each job's next due time in the future. The scheduler sends a job only when it changes, and a due
+/// time can pass without a change if it was skipped in advance or is waiting for a node.</summary>
 internal sealed class NextDueTimeTracker
 {
     private readonly PriorityQueue<JobId, DateTimeOffset> jobsByNextDueTime = new();
@@ -19,9 +17,8 @@ internal sealed class NextDueTimeTracker
             jobsByNextDueTime.Enqueue(job.Definition.Name, job.NextDueTimes[0]);
     }
 
-    /// <summary>
-    /// Returns the jobs whose next due time has passed, with that time removed. The last known due time is kept.
-    /// </summary>
+    /// <summary>Returns the jobs whose next due time has passed, with that time removed. The last known due time is
+    /// kept.</summary>
     public IEnumerable<JobView> AdvanceElapsedDueTimes(DateTimeOffset now, Func<JobId, JobView?> find)
     {
         while (jobsByNextDueTime.TryPeek(out var name, out var due) && due <= now)

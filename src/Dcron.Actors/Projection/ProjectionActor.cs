@@ -3,11 +3,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>
-/// Maintains the read model of all jobs. Runs on every API node at /user/projection. It keeps renewing its subscription
-/// to the scheduler's partitions, and requests a full reload after a gap. A restart loses its state, but readers keep
-/// the last read model.
-/// </summary>
+/// <summary>Maintains the read model of all jobs. Runs on every API node at /user/projection. It keeps renewing its
+/// subscription to the scheduler's partitions, and requests a full reload after a gap. A restart loses its state, but
+/// readers keep the last read model.</summary>
 internal sealed class ProjectionActor : UntypedActor
 {
     public const string Name = "projection";

@@ -5,8 +5,7 @@ namespace Dcron.Actors.Protocol;
 /// <param name="Max">Attempts beyond this limit are counted but not listed.</param>
 public sealed record AskAttempts(int Max)
 {
-    /// <summary>
-    /// If set, lists only this job's attempts, with the reasons that they wait. Release 0.2.0 ignores it.
-    /// </summary>
+    /// <summary>If set, lists only this job's attempts, with the reasons that they wait. Release 0.2.0 ignores
+    /// it.</summary>
     public JobId? Job { get; init; }
 }

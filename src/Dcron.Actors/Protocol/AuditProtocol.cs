@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>
-/// API node to the audit actor of any scheduler node. Answered by an empty <see cref="AuditAnswer"/> once it is
-/// durable.
-/// </summary>
+/// <summary>API node to the audit actor of any scheduler node. Answered by an empty <see cref="AuditAnswer"/> once it
+/// is durable.</summary>
 public sealed record WriteAudit(ImmutableArray<AuditEntry> Entries);
 
 /// <summary>API node to the audit actor of any scheduler node.</summary>

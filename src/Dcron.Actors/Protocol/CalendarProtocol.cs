@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>
-/// Journal entry of the calendar actor and of each partition, with the changed calendars. As a snapshot, it holds all
-/// calendars.
-/// </summary>
+/// <summary>Journal entry of the calendar actor and of each partition, with the changed calendars. As a snapshot, it
+/// holds all calendars.</summary>
 public sealed record CalendarEntry(
     long Version,
     ImmutableArray<CalendarDefinition> Put,
@@ -36,21 +34,16 @@ public sealed record CalendarsListed(ImmutableArray<CalendarSummary> Items);
 
 // The following messages stay within one scheduler and have no serializer.
 
-/// <summary>
-/// Calendar actor to partition: the full catalogue. Resent until answered by <see cref="CalendarsRecorded"/>.
-/// </summary>
+/// <summary>Calendar actor to partition: the full catalogue. Resent until answered by
+/// <see cref="CalendarsRecorded"/>.</summary>
 internal sealed record CalendarsUpdate(CalendarCatalogue Catalogue, IActorRef ReplyTo);
 
-/// <summary>
-/// Partition to calendar actor: the version is durable, and the affected attempts are revoked, except on the nodes that
-/// did not respond.
-/// </summary>
+/// <summary>Partition to calendar actor: the version is durable, and the affected attempts are revoked, except on the
+/// nodes that did not respond.</summary>
 internal sealed record CalendarsRecorded(int Partition, long Version, IReadOnlyList<string> UnresponsiveNodes);
 
-/// <summary>
-/// Calendar actor to partition: list the jobs that use this calendar, and reject new uses until the next catalogue
-/// update. Answered by <see cref="CalendarUsers"/>.
-/// </summary>
+/// <summary>Calendar actor to partition: list the jobs that use this calendar, and reject new uses until the next
+/// catalogue update. Answered by <see cref="CalendarUsers"/>.</summary>
 internal sealed record AskCalendarUsers(CalendarId Calendar, IActorRef ReplyTo);
 
 internal sealed record CalendarUsers(int Partition, CalendarId Calendar, int JobCount, IReadOnlyList<JobId> SampleJobs);

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>
-/// Client to scheduler: place no new attempts on the node, and revoke its pending ones. Answered by
-/// <see cref="DrainAnswer"/>.
-/// </summary>
+/// <summary>Client to scheduler: place no new attempts on the node, and revoke its pending ones. Answered by
+/// <see cref="DrainAnswer"/>.</summary>
 public sealed record DrainNode(string Node, string Reason, string By)
 {
     /// <summary>Start time of a drain restored from a backup. Null means now.</summary>

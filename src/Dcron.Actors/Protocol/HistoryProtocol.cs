@@ -32,19 +32,15 @@ public sealed record ReadChart(DateTimeOffset From, DateTimeOffset To, TimeSpan 
 
 public sealed record ChartRead(HistoryChart Chart);
 
-/// <summary>
-/// Client to a history actor: one execution with its output; answered by <see cref="ExecutionFound"/> or
-/// <see cref="HistoryFailed"/>.
-/// </summary>
+/// <summary>Client to a history actor: one execution with its output; answered by <see cref="ExecutionFound"/> or
+/// <see cref="HistoryFailed"/>.</summary>
 public sealed record FindExecution(ExecutionId Id);
 
 /// <param name="Execution">Null if the history has no record of it.</param>
 public sealed record ExecutionFound(RecordedExecution? Execution);
 
-/// <summary>
-/// Client to a history actor: the records of a job's due times in (After, Through]. Answered by <see cref="RangeRead"/>
-/// or <see cref="HistoryFailed"/>.
-/// </summary>
+/// <summary>Client to a history actor: the records of a job's due times in (After, Through]. Answered by
+/// <see cref="RangeRead"/> or <see cref="HistoryFailed"/>.</summary>
 public sealed record ReadRange(JobId Job, DateTimeOffset After, DateTimeOffset Through);
 
 public sealed record RangeRead(RecordedRange Range);
@@ -97,9 +93,8 @@ public sealed record AskHistoryHealth
 /// <param name="Waiting">Number of batches waiting to be written.</param>
 public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int Failures, int Waiting)
 {
-    /// <summary>
-    /// Number of records that the store rejected since this node started. Each was stored without output, or dropped.
-    /// </summary>
+    /// <summary>Number of records that the store rejected since this node started. Each was stored without output, or
+    /// dropped.</summary>
     public long Refused { get; init; }
 
     /// <summary>Describes the latest rejected record. Empty if there is none.</summary>
@@ -111,16 +106,14 @@ public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int F
     /// <summary>False if the node's release does not support <see cref="ReadSummary"/>.</summary>
     public bool Summarizes { get; init; }
 
-    /// <summary>
-    /// Describes the records that this node evicted in the last day for the store's size limit. Empty if none.
-    /// </summary>
+    /// <summary>Describes the records that this node evicted in the last day for the store's size limit. Empty if
+    /// none.</summary>
     public string Eviction { get; init; } = "";
 
     /// <summary>A warning that this node's history disk is nearly full. Empty if it is not.</summary>
     public string LowSpace { get; init; } = "";
 
-    /// <summary>
-    /// A warning that this node cannot trim the history or free its space, with the cause. Empty otherwise.
-    /// </summary>
+    /// <summary>A warning that this node cannot trim the history or free its space, with the cause. Empty
+    /// otherwise.</summary>
     public string CleanupFailure { get; init; } = "";
 }

@@ -24,8 +24,6 @@ internal sealed record LinkedNodes(long Term, ImmutableArray<NodeView> Nodes)
 /// <param name="DepartedExecutors">The executors that have left since the previous message.</param>
 internal sealed record RegistryPersisted(ExecutorRegistry Registry, ImmutableArray<Absence> DepartedExecutors);
 
-/// <summary>
-/// Registry actor to its scheduler, and on to the executor's link: route orders through this gateway. Null if no
-/// gateway reaches the executor.
-/// </summary>
+/// <summary>Registry actor to its scheduler, and on to the executor's link: route orders through this gateway. Null if
+/// no gateway reaches the executor.</summary>
 internal sealed record LinkRouted(LinkedNode Node, IActorRef? Gateway);

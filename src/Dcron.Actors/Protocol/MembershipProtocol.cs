@@ -1,35 +1,28 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>
-/// Node to the membership actors of scheduler nodes: asks whether the sender is a member. Only an actor that belongs to
-/// a cluster answers, with <see cref="MembershipSaid"/>.
-/// </summary>
+/// <summary>Node to the membership actors of scheduler nodes: asks whether the sender is a member. Only an actor that
+/// belongs to a cluster answers, with <see cref="MembershipSaid"/>.</summary>
 public sealed record AskMembership(Incarnation From);
 
 /// <param name="IsMember">Whether the sender is a member, as far as the answering node knows.</param>
 public sealed record MembershipSaid(bool IsMember);
 
-/// <summary>
-/// Recovered scheduler to its node's membership actor: check with a fresh read that this node is in the membership
-/// table. Answered by <see cref="MembershipVerified"/> only if it is.
-/// </summary>
+/// <summary>Recovered scheduler to its node's membership actor: check with a fresh read that this node is in the
+/// membership table. Answered by <see cref="MembershipVerified"/> only if it is.</summary>
 internal sealed record VerifyMembership;
 
 /// <param name="MembershipTable">Null if the cluster has no membership table.</param>
 internal sealed record MembershipVerified(MemberList? MembershipTable);
 
-/// <summary>
-/// Node directory to membership actor: a lease confirmation for a member executor, to be completed from the membership
-/// table.
-/// </summary>
+/// <summary>Node directory to membership actor: a lease confirmation for a member executor, to be completed from the
+/// membership table.</summary>
 internal sealed record CompleteLeaseConfirmation(Pulse Confirmation);
 
 /// <summary>Node directory to membership actor: an operator asked to down these nodes.</summary>
 internal sealed record RemovalRequested(IReadOnlyCollection<Incarnation> Nodes, string Reason);
 
-/// <summary>
-/// Published on a scheduler node's event stream at each change: whether the membership table decides membership.
-/// </summary>
+/// <summary>Published on a scheduler node's event stream at each change: whether the membership table decides
+/// membership.</summary>
 internal sealed record MembershipMode(bool IsTableAuthoritative);
 
 /// <summary>Published on a scheduler node's event stream: another scheduler node's port refuses connections.</summary>
@@ -40,10 +33,8 @@ internal sealed record SchedulerPortClosed(
     DateTimeOffset? StoppedNoLaterThan
 );
 
-/// <summary>
-/// Sent at shutdown, after the node has left the cluster gracefully. Answered by <see cref="Deregistered"/> once it is
-/// out of the membership table.
-/// </summary>
+/// <summary>Sent at shutdown, after the node has left the cluster gracefully. Answered by <see cref="Deregistered"/>
+/// once it is out of the membership table.</summary>
 internal sealed record Deregister;
 
 internal sealed record Deregistered;

@@ -12,10 +12,8 @@ public sealed record MemberReloaded(Incarnation From, NodeProfile Profile);
 /// <summary>Scheduler to the directory of its own node: a term has begun.</summary>
 public sealed record TermKnown(long Term);
 
-/// <summary>
-/// Scheduler to its node directory: asks for the highest known term. Answered by <see cref="TermKnown"/>, with 0 if
-/// there is none.
-/// </summary>
+/// <summary>Scheduler to its node directory: asks for the highest known term. Answered by <see cref="TermKnown"/>, with
+/// 0 if there is none.</summary>
 public sealed record AskTerm;
 
 /// <summary>
@@ -29,9 +27,7 @@ public sealed record LeaveCluster(bool Rejoin, string Why);
 /// <summary>Acknowledges a request to leave or to down nodes.</summary>
 public sealed record Departing;
 
-/// <summary>
-/// Client to its node directory: down these members. If there is a membership table, the request is forwarded to a node
-/// that can write it. Answered by <see cref="Departing"/>. Also sent to the scheduler, without a reply, so that it
-/// stops awaiting their attempts.
-/// </summary>
+/// <summary>Client to its node directory: down these members. If there is a membership table, the request is forwarded
+/// to a node that can write it. Answered by <see cref="Departing"/>. Also sent to the scheduler, without a reply, so
+/// that it stops awaiting their attempts.</summary>
 internal sealed record DownNodes(IReadOnlyCollection<string> Nodes, string Why);

@@ -1,16 +1,13 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>
-/// Partition to its node's notifier: these executions have started. Sent once, and not repeated after a failover.
-/// </summary>
+/// <summary>Partition to its node's notifier: these executions have started. Sent once, and not repeated after a
+/// failover.</summary>
 public sealed record ExecutionsStarted(ImmutableArray<ExecutionId> Executions)
     : INoSerializationVerificationNeeded,
         IDeadLetterSuppression;
 
-/// <summary>
-/// Partition to its node's notifier: the final results of executions. Resent until answered by
-/// <see cref="NotificationsSettled"/>, even after a failover.
-/// </summary>
+/// <summary>Partition to its node's notifier: the final results of executions. Resent until answered by
+/// <see cref="NotificationsSettled"/>, even after a failover.</summary>
 public sealed record ExecutionsEnded(ImmutableArray<OwedEnd> Executions)
     : INoSerializationVerificationNeeded,
         IDeadLetterSuppression;

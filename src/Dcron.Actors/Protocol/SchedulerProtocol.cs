@@ -139,9 +139,8 @@ public sealed record AskOpen(ExecutionId Id);
 /// <param name="Execution">Null if the execution is not open.</param>
 public sealed record OpenFound(ExecutionView? Execution)
 {
-    /// <summary>
-    /// The execution, with all results, if it just ended and may not be in the history yet. Otherwise null.
-    /// </summary>
+    /// <summary>The execution, with all results, if it just ended and may not be in the history yet. Otherwise
+    /// null.</summary>
     public ExecutionView? Closed { get; init; }
 }
 
@@ -182,9 +181,8 @@ public sealed record SchedulerShown(
     public MemberList? Members { get; init; }
 }
 
-/// <summary>
-/// Client to scheduler: pause every job that has the label, or all jobs (null). Answered by <see cref="PauseAnswer"/>.
-/// </summary>
+/// <summary>Client to scheduler: pause every job that has the label, or all jobs (null). Answered by
+/// <see cref="PauseAnswer"/>.</summary>
 public sealed record SetPause(JobLabel? Label, string Reason, string By, DateTimeOffset? Until)
 {
     /// <summary>Start time of a pause restored from a backup. Null means now.</summary>
@@ -202,18 +200,15 @@ public sealed record LiftPause(string Id);
 /// <param name="Unreached">Nodes that did not confirm the revocation of their armed attempts in time.</param>
 public sealed record PauseAnswer(JobChange Change, PauseRule? Rule, ImmutableArray<string> Unreached);
 
-/// <summary>
-/// Client to scheduler: list the executions waiting for a slot. Answered by <see cref="QueueShown"/>.
-/// </summary>
+/// <summary>Client to scheduler: list the executions waiting for a slot. Answered by
+/// <see cref="QueueShown"/>.</summary>
 public sealed record AskQueue(int Limit);
 
 /// <param name="Waiting">The head of the queue, in the order of service.</param>
 public sealed record QueueShown(ImmutableArray<LimitView> Limits, ImmutableArray<QueuedView> Waiting);
 
-/// <summary>
-/// Partition to a history actor: skips, and attempts that ended without an executor's report. Resent until answered by
-/// <see cref="SchedulerRecorded"/>.
-/// </summary>
+/// <summary>Partition to a history actor: skips, and attempts that ended without an executor's report. Resent until
+/// answered by <see cref="SchedulerRecorded"/>.</summary>
 public sealed record RecordFromScheduler(
     long BatchNumber,
     ImmutableArray<AttemptRecord> Attempts,

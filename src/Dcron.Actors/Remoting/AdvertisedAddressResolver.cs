@@ -2,15 +2,12 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>
-/// Finds a node's advertised address. Remoting accepts only that address, which may be a host name although only the IP
-/// address is known.
-/// </summary>
+/// <summary>Finds a node's advertised address. Remoting accepts only that address, which may be a host name although
+/// only the IP address is known.</summary>
 public static class AdvertisedAddressResolver
 {
-    /// <summary>
-    /// The advertised address of the scheduler node at host:port, or the given address if the node reports none.
-    /// </summary>
+    /// <summary>The advertised address of the scheduler node at host:port, or the given address if the node reports
+    /// none.</summary>
     /// <returns>Null if nothing responds at the address.</returns>
     public static async Task<string?> ResolveAsync(
         string address,

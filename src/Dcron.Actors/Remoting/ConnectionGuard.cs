@@ -48,10 +48,8 @@ internal sealed class ConnectionGuard(
         return false;
     }
 
-    /// <summary>
-    /// Why the peer's certificate contradicts its gossip entry, or null if they match. Cached while the members are
-    /// unchanged.
-    /// </summary>
+    /// <summary>Why the peer's certificate contradicts its gossip entry, or null if they match. Cached while the
+    /// members are unchanged.</summary>
     public string? FindMemberMismatch()
     {
         var members = Members;

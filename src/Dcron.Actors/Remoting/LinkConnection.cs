@@ -3,10 +3,9 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>
-/// The connection between a linked executor and one gateway. A frame has a header of body length, lane and manifest,
-/// four bytes each, followed by the body. A frame without a manifest is a heartbeat. Any thread may send.
-/// </summary>
+/// <summary>The connection between a linked executor and one gateway. A frame has a header of body length, lane and
+/// manifest, four bytes each, followed by the body. A frame without a manifest is a heartbeat. Any thread may
+/// send.</summary>
 internal sealed class LinkConnection : IDisposable
 {
     private const int HeaderBytes = 12;
@@ -34,10 +33,8 @@ internal sealed class LinkConnection : IDisposable
         _ = Task.Run(RunSendLoopAsync);
     }
 
-    /// <summary>
-    /// The first bytes that an executor sends. They are an invalid frame length for remoting, which distinguishes the
-    /// two protocols.
-    /// </summary>
+    /// <summary>The first bytes that an executor sends. They are an invalid frame length for remoting, which
+    /// distinguishes the two protocols.</summary>
     public static ReadOnlySpan<byte> Preamble => "link"u8;
 
     public PeerSocket Peer { get; }
@@ -164,10 +161,8 @@ internal sealed class LinkConnection : IDisposable
     }
 }
 
-/// <summary>
-/// The scheduler-side actor that a frame is exchanged with. A positive value identifies a client request. The values
-/// are part of the wire protocol.
-/// </summary>
+/// <summary>The scheduler-side actor that a frame is exchanged with. A positive value identifies a client request. The
+/// values are part of the wire protocol.</summary>
 internal enum Lane
 {
     History = -2,

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Remoting;
 
-/// <summary>
-/// Logs remoting rejections. Peers retry often and control part of the text, so each line is truncated and logged at
-/// most once a minute.
-/// </summary>
+/// <summary>Logs remoting rejections. Peers retry often and control part of the text, so each line is truncated and
+/// logged at most once a minute.</summary>
 internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
 {
     private const int MaxLinesPerWindow = 100;

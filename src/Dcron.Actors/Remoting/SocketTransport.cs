@@ -3,17 +3,13 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>
-/// Replaces Akka's TCP transport on nodes that have a certificate or accept links (see <see cref="RemotingSetup"/>),
-/// with the same addresses, settings and frames. Akka's own transport does not expose a message's peer certificate,
-/// stops the node when a handshake fails, and cannot share its port.
-/// </summary>
+/// <summary>Replaces Akka's TCP transport on nodes that have a certificate or accept links (see
+/// <see cref="RemotingSetup"/>), with the same addresses, settings and frames. Akka's own transport does not expose a
+/// message's peer certificate, stops the node when a handshake fails, and cannot share its port.</summary>
 internal sealed class SocketTransport : Transport
 {
-    /// <summary>
-    /// Limit of unauthenticated inbound connections. The oldest is closed first, so that idle clients can neither
-    /// exhaust sockets nor lock nodes out.
-    /// </summary>
+    /// <summary>Limit of unauthenticated inbound connections. The oldest is closed first, so that idle clients can
+    /// neither exhaust sockets nor lock nodes out.</summary>
     internal const int MaxPendingHandshakes = 256;
 
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);

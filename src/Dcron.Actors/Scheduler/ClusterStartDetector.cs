@@ -1,10 +1,8 @@
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Distinguishes the start of a whole cluster, which triggers <c>@reboot</c> jobs, from a failover, in which some
-/// process has seen an earlier term. It decides shortly after the first node and all partitions are up, so that the
-/// other nodes have time to join.
-/// </summary>
+/// <summary>Distinguishes the start of a whole cluster, which triggers <c>@reboot</c> jobs, from a failover, in which
+/// some process has seen an earlier term. It decides shortly after the first node and all partitions are up, so that
+/// the other nodes have time to join.</summary>
 internal sealed class ClusterStartDetector
 {
     private static readonly TimeSpan DecisionDelay = TimeSpan.FromSeconds(2);

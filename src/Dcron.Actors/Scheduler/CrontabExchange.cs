@@ -2,9 +2,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Sends one <see cref="CrontabReport"/> to all partitions and to the history, and merges their answers.
-/// </summary>
+/// <summary>Sends one <see cref="CrontabReport"/> to all partitions and to the history, and merges their
+/// answers.</summary>
 internal static class CrontabExchange
 {
     /// <summary>Applies separately to the partitions and to the history.</summary>
@@ -123,8 +122,7 @@ internal sealed record CrontabsAnswered(CrontabOrders Orders)
     /// <summary>The revisions of the jobs that mirror the node's per-node lines.</summary>
     public ImmutableDictionary<JobId, long> Revisions { get; init; } = ImmutableDictionary<JobId, long>.Empty;
 
-    /// <summary>
-    /// Unrelated jobs with the same name as a line. The line's output must not appear in their history.
-    /// </summary>
+    /// <summary>Unrelated jobs with the same name as a line. The line's output must not appear in their
+    /// history.</summary>
     public ImmutableHashSet<JobId> NameClashingJobs { get; init; } = [];
 }

@@ -1,24 +1,19 @@
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The job dependency graph across all partitions. Only the scheduler sees all of it, so it rejects dependency cycles
-/// and informs the partitions of each job's dependents.
-/// </summary>
+/// <summary>The job dependency graph across all partitions. Only the scheduler sees all of it, so it rejects dependency
+/// cycles and informs the partitions of each job's dependents.</summary>
 internal sealed class DependencyState(PersistedDependencies persistedDependencies)
 {
     private readonly DependencyGraph graph = new();
     private readonly HashSet<int> reportedPartitions = [];
     private object? lastPublishedDependents;
 
-    /// <summary>
-    /// True once every partition has reported its jobs, which cycle detection requires. A report stays valid while its
-    /// partition is down.
-    /// </summary>
+    /// <summary>True once every partition has reported its jobs, which cycle detection requires. A report stays valid
+    /// while its partition is down.</summary>
     public bool IsComplete { get; private set; }
 
-    /// <summary>
-    /// The full graph, for a partition that has started. Null while it is unknown, and the partition must wait.
-    /// </summary>
+    /// <summary>The full graph, for a partition that has started. Null while it is unknown, and the partition must
+    /// wait.</summary>
     public DependentsKnown? AllDependents =>
         persistedDependencies.IsComplete ? new DependentsKnown(graph.Dependents) : null;
 

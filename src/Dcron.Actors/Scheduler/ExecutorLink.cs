@@ -6,17 +6,14 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The scheduler's connection to one executor process, member or linked. It sends a hello until the executor answers
-/// with its ledger. It then sends orders in numbered batches, each repeated until acknowledged, and distributes reports
-/// to the partitions. All of its state can be rebuilt from the ledger, so it restarts the handshake whenever the
-/// connection may have broken.
-/// </summary>
+/// <summary>The scheduler's connection to one executor process, member or linked. It sends a hello until the executor
+/// answers with its ledger. It then sends orders in numbered batches, each repeated until acknowledged, and distributes
+/// reports to the partitions. All of its state can be rebuilt from the ledger, so it restarts the handshake whenever
+/// the connection may have broken.</summary>
 internal sealed class ExecutorLink : UntypedActor
 {
-    /// <summary>
-    /// The term of the link between a node's local planner and its local executor. A scheduler's terms begin at 1.
-    /// </summary>
+    /// <summary>The term of the link between a node's local planner and its local executor. A scheduler's terms begin
+    /// at 1.</summary>
     public const long LocalPlannerTerm = 0;
 
     private const int MaxOrdersPerBatch = 500;

@@ -4,9 +4,8 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Keeps one link per executor: member executors come from gossip, and linked ones from the executor registry.
-/// </summary>
+/// <summary>Keeps one link per executor: member executors come from gossip, and linked ones from the executor
+/// registry.</summary>
 internal sealed class ExecutorLinks(
     IActorContext context,
     DcronSettings settings,

@@ -2,10 +2,8 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Tracks the links of member executors. A removed member is kept for one more lease period, in which it may still
-/// start work.
-/// </summary>
+/// <summary>Tracks the links of member executors. A removed member is kept for one more lease period, in which it may
+/// still start work.</summary>
 internal sealed class ExecutorMembers
 {
     private readonly Dictionary<Incarnation, IActorRef> links = [];

@@ -3,9 +3,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The scheduler's features in one term: starts them in the order given, and passes them their messages.
-/// </summary>
+/// <summary>The scheduler's features in one term: starts them in the order given, and passes them their
+/// messages.</summary>
 internal sealed class FeatureRouter(
     IReadOnlyList<SchedulerFeature> features,
     Func<SchedulerFeature, IActorRef> startFeature

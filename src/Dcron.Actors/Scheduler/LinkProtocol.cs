@@ -9,10 +9,9 @@ internal sealed record LinkReachable(bool IsReachable);
 /// <param name="NodeGoneMessage">The message to forward to the partitions. Null if the executor may still hold a lease.</param>
 internal sealed record LinkEnded(NodeGone? NodeGoneMessage);
 
-/// <summary>
-/// Partition to link: orders for its executor. They are dropped if the link is down or if they predate this session's
-/// ledger. Each ledger therefore reflects all orders sent before it, and reconciliation covers the rest.
-/// </summary>
+/// <summary>Partition to link: orders for its executor. They are dropped if the link is down or if they predate this
+/// session's ledger. Each ledger therefore reflects all orders sent before it, and reconciliation covers the
+/// rest.</summary>
 internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders);
 
 /// <summary>
@@ -51,9 +50,8 @@ internal sealed record NodeLeaving(Incarnation Process);
 /// attempts until now.</param>
 internal sealed record NodeGone(Incarnation Process, DateTimeOffset? StoppedNoLaterThan = null)
 {
-    /// <summary>
-    /// For a node that may still start its armed attempts whenever they are due. Only that node can report what it ran.
-    /// </summary>
+    /// <summary>For a node that may still start its armed attempts whenever they are due. Only that node can report
+    /// what it ran.</summary>
     public static NodeGone CreateUnfenced(Incarnation on) => new(on, DateTimeOffset.MaxValue);
 }
 
@@ -80,10 +78,8 @@ internal sealed record PartitionUp(int Index)
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 }
 
-/// <summary>
-/// Partition to scheduler: it has stopped, possibly after a failed write. It recovers as soon as the journal is
-/// available.
-/// </summary>
+/// <summary>Partition to scheduler: it has stopped, possibly after a failed write. It recovers as soon as the journal
+/// is available.</summary>
 internal sealed record PartitionDown(int Index);
 
 /// <summary>A client's command, routed from the scheduler to a partition.</summary>
@@ -91,10 +87,8 @@ internal sealed record PartitionDown(int Index);
 /// required.</param>
 internal sealed record RoutedCommand(JobCommand Command, IActorRef ReplyTo, long ReservationNumber = 0);
 
-/// <summary>
-/// Pause actor to partitions: the current rules. Answered by <see cref="PausesApplied"/> once they apply to every job
-/// and no revocation is pending.
-/// </summary>
+/// <summary>Pause actor to partitions: the current rules. Answered by <see cref="PausesApplied"/> once they apply to
+/// every job and no revocation is pending.</summary>
 internal sealed record ApplyPauses(PauseRules Rules, IActorRef ReplyTo);
 
 /// <summary>Partition to the pause actor.</summary>
@@ -124,10 +118,8 @@ internal sealed record SlotsReported(
     public SlotLimits? Limits { get; init; }
 }
 
-/// <summary>
-/// After a reload, to the scheduler and on to its partitions. Each of them answers with <see cref="SlotsReported"/> for
-/// all of its jobs.
-/// </summary>
+/// <summary>After a reload, to the scheduler and on to its partitions. Each of them answers with
+/// <see cref="SlotsReported"/> for all of its jobs.</summary>
 internal sealed record LimitsChanged(SlotLimits Limits);
 
 /// <summary>Scheduler to partition: these attempts have been granted a slot. Answered by

@@ -2,11 +2,9 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The substitute for an attempt that is too large for a message. The executor fails it at its start time, so pauses,
-/// retries, dependencies, alerts and the history treat it like any other attempt. Executors of every release understand
-/// it.
-/// </summary>
+/// <summary>The substitute for an attempt that is too large for a message. The executor fails it at its start time, so
+/// pauses, retries, dependencies, alerts and the history treat it like any other attempt. Executors of every release
+/// understand it.</summary>
 internal static class OversizedAttempt
 {
     /// <summary>Short labels are kept, because an executor's allow-list may ask for them.</summary>

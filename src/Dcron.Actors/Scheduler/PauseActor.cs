@@ -5,10 +5,8 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Stores the pauses of labels and of all jobs, and lifts expired ones. It resends each change until every partition
-/// has persisted it, and replies once the affected armed attempts are revoked.
-/// </summary>
+/// <summary>Stores the pauses of labels and of all jobs, and lifts expired ones. It resends each change until every
+/// partition has persisted it, and replies once the affected armed attempts are revoked.</summary>
 internal sealed class PauseActor(
     long term,
     IActorRef scheduler,

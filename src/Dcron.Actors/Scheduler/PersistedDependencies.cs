@@ -2,10 +2,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The job dependencies in the scheduler's own journal, possibly including obsolete ones. Each is recorded before a
-/// partition saves it, so that the next scheduler knows all dependent jobs before the partitions have recovered.
-/// </summary>
+/// <summary>The job dependencies in the scheduler's own journal, possibly including obsolete ones. Each is recorded
+/// before a partition saves it, so that the next scheduler knows all dependent jobs before the partitions have
+/// recovered.</summary>
 internal sealed class PersistedDependencies
 {
     private const int MinEntriesBeforeSnapshot = 1000;

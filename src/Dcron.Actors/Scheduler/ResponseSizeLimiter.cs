@@ -10,10 +10,8 @@ internal static class ResponseSizeLimiter
 {
     private const int MaxReasonLength = 200;
 
-    /// <summary>
-    /// Fits the answer into a message if the recipient is remote. Returns a <see cref="JobReply.Refused"/> if nothing
-    /// useful fits.
-    /// </summary>
+    /// <summary>Fits the answer into a message if the recipient is remote. Returns a <see cref="JobReply.Refused"/> if
+    /// nothing useful fits.</summary>
     public static object FitForRecipient(IActorRef recipient, object answer, ILoggingAdapter log) =>
         ForwardingRef.IsRemote(recipient) ? FitToMessageSize(answer, log) : answer;
 
@@ -46,9 +44,8 @@ internal static class ResponseSizeLimiter
         };
     }
 
-    /// <summary>
-    /// Alerts, open alerts and silences get a quarter of the message each, and the deliveries get the rest.
-    /// </summary>
+    /// <summary>Alerts, open alerts and silences get a quarter of the message each, and the deliveries get the
+    /// rest.</summary>
     public static AlertsShown FitToMessageSize(AlertsShown shown)
     {
         if (MessageSize.OfMessage(shown) <= MessageSize.MaxBytes)

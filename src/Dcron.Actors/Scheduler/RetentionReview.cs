@@ -6,11 +6,9 @@ using Dcron.Actors.Scheduler.Partitions;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Makes the history trim idle jobs, because it otherwise learns a job's retention limits only from new records. A job
-/// is reviewed after an edit, and daily while it is idle. Nothing is stored: a review that a failover interrupts
-/// happens the next day.
-/// </summary>
+/// <summary>Makes the history trim idle jobs, because it otherwise learns a job's retention limits only from new
+/// records. A job is reviewed after an edit, and daily while it is idle. Nothing is stored: a review that a failover
+/// interrupts happens the next day.</summary>
 internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanTell history, TimeProvider clock)
     : UntypedActor
 {
@@ -27,9 +25,8 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
             return Props.Create(() => new RetentionReview(term.Partitions, history, term.Clock));
         });
 
-    /// <summary>
-    /// Whether the job's review falls in (after, through]. A hash of the name spreads the daily reviews over the day.
-    /// </summary>
+    /// <summary>Whether the job's review falls in (after, through]. A hash of the name spreads the daily reviews over
+    /// the day.</summary>
     internal static bool IsReviewDue(JobState job, DateTimeOffset after, DateTimeOffset through)
     {
         if (job.Deleted || job.Last.IsEmpty)

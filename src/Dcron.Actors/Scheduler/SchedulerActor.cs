@@ -7,12 +7,10 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// The active scheduler: a cluster singleton on the oldest scheduler node, which its supervisor restarts when its
-/// journal fails. It begins a term, supervises the partitions, executor links and features, and routes client requests.
-/// It owns the term and the partition count. Its successor begins a higher term and recovers the partitions from the
-/// journal.
-/// </summary>
+/// <summary>The active scheduler: a cluster singleton on the oldest scheduler node, which its supervisor restarts when
+/// its journal fails. It begins a term, supervises the partitions, executor links and features, and routes client
+/// requests. It owns the term and the partition count. Its successor begins a higher term and recovers the partitions
+/// from the journal.</summary>
 internal sealed class SchedulerActor : UntypedPersistentActor
 {
     private readonly DcronSettings settings;

@@ -5,11 +5,9 @@ using Dcron.Actors.Watchdog;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Sends the scheduler's heartbeat; one child actor per term. Every second it pings the scheduler and each partition,
-/// and reports the unresponsive ones to the watchdogs. A heartbeat therefore shows that the scheduler works, not only
-/// that its process is alive.
-/// </summary>
+/// <summary>Sends the scheduler's heartbeat; one child actor per term. Every second it pings the scheduler and each
+/// partition, and reports the unresponsive ones to the watchdogs. A heartbeat therefore shows that the scheduler works,
+/// not only that its process is alive.</summary>
 internal sealed class SchedulerHeartbeat : UntypedActor
 {
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);

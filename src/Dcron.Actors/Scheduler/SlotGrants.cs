@@ -3,10 +3,8 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Grants concurrency slots across all partitions. The queue is rebuilt from the partitions' reports, and a grant is
-/// held until its partition has applied it.
-/// </summary>
+/// <summary>Grants concurrency slots across all partitions. The queue is rebuilt from the partitions' reports, and a
+/// grant is held until its partition has applied it.</summary>
 internal sealed class SlotGrants(SlotLimits limits, int partitionCount)
 {
     private readonly SlotQueue queue = new(limits, partitionCount);
@@ -25,10 +23,8 @@ internal sealed class SlotGrants(SlotLimits limits, int partitionCount)
         queue.ApplyReport(report.PartitionIndex, report.LastAppliedGrant, report.Jobs);
     }
 
-    /// <summary>
-    /// Returns the grants to send now. Call it periodically too, because a slot reserved for an attempt that needs
-    /// several is held only for a limited time.
-    /// </summary>
+    /// <summary>Returns the grants to send now. Call it periodically too, because a slot reserved for an attempt that
+    /// needs several is held only for a limited time.</summary>
     public IEnumerable<(int Partition, SlotsGranted Grants)> TakeGrants(DateTimeOffset now) =>
         from grant in queue.GrantFreeSlots(now)
         group grant by grant.Partition into part

@@ -44,9 +44,8 @@ public sealed record DcronSettings
     /// <summary>Completes when this node has loaded <c>dcron.first-start.crontab</c>, or has decided not to.</summary>
     public Task FirstStartCrontabLoaded { get; init; } = Task.CompletedTask;
 
-    /// <summary>
-    /// If false, <see cref="MaxRunningAttempts"/> is the default, and work that needs no process has separate slots.
-    /// </summary>
+    /// <summary>If false, <see cref="MaxRunningAttempts"/> is the default, and work that needs no process has separate
+    /// slots.</summary>
     public bool MaxRunningIsConfigured { get; init; }
 
     /// <summary>If null, a share of <see cref="MaxRunningAttempts"/> is reserved.</summary>

@@ -9,8 +9,7 @@ public enum OrphanPolicy
     /// <summary>Let the command finish.</summary>
     Wait = 1,
 
-    /// <summary>
-    /// Adopt the command from its shim, with its exit code and output. Commands without a shim are killed.
-    /// </summary>
+    /// <summary>Adopt the command from its shim, with its exit code and output. Commands without a shim are
+    /// killed.</summary>
     Adopt = 2,
 }

@@ -7,18 +7,16 @@ namespace Dcron.Actors.Settings;
 /// <param name="Paused">The operator wants all jobs paused before anything runs.</param>
 public sealed record RollbackNotice(DateTimeOffset At, bool CatchUp, bool Paused);
 
-/// <summary>
-/// Keeps a <see cref="RollbackNotice"/> in the data directory across the restart that follows a rollback.
-/// </summary>
+/// <summary>Keeps a <see cref="RollbackNotice"/> in the data directory across the restart that follows a
+/// rollback.</summary>
 public sealed record RollbackFile(string Path)
 {
     /// <summary>Null without a data directory.</summary>
     public static RollbackFile? ForNode(string? dataDir, string node) =>
         string.IsNullOrEmpty(dataDir) ? null : new RollbackFile(System.IO.Path.Combine(dataDir, $"{node}.rollback"));
 
-    /// <summary>
-    /// Null if the file does not exist. An unreadable file counts as the safest notice: no catch-up, and paused.
-    /// </summary>
+    /// <summary>Null if the file does not exist. An unreadable file counts as the safest notice: no catch-up, and
+    /// paused.</summary>
     public RollbackNotice? Read()
     {
         if (!File.Exists(Path))

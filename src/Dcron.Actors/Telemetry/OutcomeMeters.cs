@@ -1,19 +1,15 @@
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>
-/// Counts the outcomes of due times while this process is the active scheduler. Executors cannot count executions that
-/// were lost with them or never reached one.
-/// </summary>
+/// <summary>Counts the outcomes of due times while this process is the active scheduler. Executors cannot count
+/// executions that were lost with them or never reached one.</summary>
 internal static class OutcomeMeters
 {
     private static readonly Outcome[] Outcomes = Enum.GetValues<Outcome>();
     private static readonly long[] ExecutionCountByOutcome = new long[(int)Outcomes.Max() + 1];
     private static long unintendedSkipCount;
 
-    /// <summary>
-    /// Call at the start of every scheduler node, because Prometheus sees no increase in a counter that first appears
-    /// at 1.
-    /// </summary>
+    /// <summary>Call at the start of every scheduler node, because Prometheus sees no increase in a counter that first
+    /// appears at 1.</summary>
     public static void RegisterOn(Meter meter)
     {
         meter.CreateObservableCounter(

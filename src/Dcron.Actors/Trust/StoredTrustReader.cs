@@ -5,9 +5,8 @@ namespace Dcron.Actors.Trust;
 /// <summary>The trust record in the store, for a node that is not in a cluster yet.</summary>
 internal static class StoredTrust
 {
-    /// <summary>
-    /// Null if the store has no trust record yet. Throws if the journal does not answer within its recovery timeout.
-    /// </summary>
+    /// <summary>Null if the store has no trust record yet. Throws if the journal does not answer within its recovery
+    /// timeout.</summary>
     public static Task<ClusterTrust?> ReadAsync(ActorSystem system)
     {
         var result = new TaskCompletionSource<ClusterTrust?>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -4,11 +4,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Trust;
 
-/// <summary>
-/// Stores invitations, trusted nodes, revocations and the progress of a CA rotation. The scheduler starts it if its
-/// node has a certificate. It holds no key and signs nothing. Nodes report every few seconds, so a restarted actor soon
-/// knows its subscribers again.
-/// </summary>
+/// <summary>Stores invitations, trusted nodes, revocations and the progress of a CA rotation. The scheduler starts it
+/// if its node has a certificate. It holds no key and signs nothing. Nodes report every few seconds, so a restarted
+/// actor soon knows its subscribers again.</summary>
 internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust, TimeProvider clock)
     : ClusterStateActor(JournalId, term, clock, schedulerFactsSource: scheduler)
 {

@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Upgrades;
 
-/// <summary>
-/// The format version in the store, which a release checks at startup to decide whether it can read the data.
-/// </summary>
+/// <summary>The format version in the store, which a release checks at startup to decide whether it can read the
+/// data.</summary>
 public interface IFormatMark
 {
     Task<StoreFormat> ReadFormatAsync(CancellationToken cancel);

@@ -3,11 +3,9 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Watchdog;
 
-/// <summary>
-/// Detects a scheduler that is stuck, or gone without a successor. Runs on every scheduler node at /user/watchdog. It
-/// raises an alarm in the log, the metrics and the event stream, with the due times that have passed. It only observes:
-/// the cluster decides which node schedules.
-/// </summary>
+/// <summary>Detects a scheduler that is stuck, or gone without a successor. Runs on every scheduler node at
+/// /user/watchdog. It raises an alarm in the log, the metrics and the event stream, with the due times that have
+/// passed. It only observes: the cluster decides which node schedules.</summary>
 internal sealed class WatchdogActor : UntypedActor
 {
     /// <summary>Heartbeats are sent every second, so this means that more than two are missing.</summary>

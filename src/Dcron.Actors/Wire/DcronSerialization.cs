@@ -5,10 +5,8 @@ public static class DcronSerialization
 {
     private const string StrictSettingsResourceName = "Dcron.Actors.Wire.serialization.conf";
 
-    /// <summary>
-    /// The strict settings and the binding of every registered type. Must override all other configuration, so that
-    /// nothing can loosen it.
-    /// </summary>
+    /// <summary>The strict settings and the binding of every registered type. Must override all other configuration, so
+    /// that nothing can loosen it.</summary>
     public static Config BuildConfig()
     {
         var text = new StringBuilder(ReadStrictSettings()).AppendLine("akka.actor.serialization-bindings {");

@@ -2,10 +2,8 @@ using Akka.Serialization;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// Serializes only the types of <see cref="WireTable"/>, for remoting, the journal and snapshots. Any failure throws a
-/// <see cref="SerializationException"/> that names the type or manifest.
-/// </summary>
+/// <summary>Serializes only the types of <see cref="WireTable"/>, for remoting, the journal and snapshots. Any failure
+/// throws a <see cref="SerializationException"/> that names the type or manifest.</summary>
 public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public const int SerializerId = 4707;

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// Counts the encoded bytes of one message while it is filled. It accepts the first item of any size, so a sender
-/// always makes progress.
-/// </summary>
+/// <summary>Counts the encoded bytes of one message while it is filled. It accepts the first item of any size, so a
+/// sender always makes progress.</summary>
 internal sealed class MessageBudget(int maxBytes = MessageSize.TargetBatchBytes)
 {
     public int UsedBytes { get; private set; }

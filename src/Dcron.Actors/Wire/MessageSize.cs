@@ -2,17 +2,13 @@ using Dcron.Actors.Wire.Ends;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// The size limit of messages between nodes, and the encoded size of what they carry. Sizes come from the serializer's
-/// own mappings, so a new field is counted without a change here. Senders fill messages through a
-/// <see cref="MessageBudget"/>.
-/// </summary>
+/// <summary>The size limit of messages between nodes, and the encoded size of what they carry. Sizes come from the
+/// serializer's own mappings, so a new field is counted without a change here. Senders fill messages through a
+/// <see cref="MessageBudget"/>.</summary>
 internal static class MessageSize
 {
-    /// <summary>
-    /// The maximum payload of a message. The rest of a 4 MB frame, of remoting or of a link, is for headers and
-    /// envelopes.
-    /// </summary>
+    /// <summary>The maximum payload of a message. The rest of a 4 MB frame, of remoting or of a link, is for headers
+    /// and envelopes.</summary>
     public const int MaxBytes = 3_900_000;
 
     /// <summary>Kept small, because heartbeats share the connection and must not wait behind a full frame.</summary>

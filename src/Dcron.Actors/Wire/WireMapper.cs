@@ -2,16 +2,12 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// Converts between the model and its protobuf messages. Mapperly generates each <c>partial</c> method, and the nested
-/// messages that have no method, by matching names; a target member without a source fails the build. Null leaves an
-/// <c>optional</c> field absent.
-/// </summary>
-/// <remarks>
-/// Mapperly cannot see whether an <c>optional</c> field is present. Such a message is read manually, or by a generated
-/// <c>Plain</c> method whose result is corrected with <c>with</c>. Messages whose IDs omit the job's name are mapped
-/// manually too.
-/// </remarks>
+/// <summary>Converts between the model and its protobuf messages. Mapperly generates each <c>partial</c> method, and
+/// the nested messages that have no method, by matching names; a target member without a source fails the build. Null
+/// leaves an <c>optional</c> field absent.</summary>
+/// <remarks>Mapperly cannot see whether an <c>optional</c> field is present. Such a message is read manually, or by a
+/// generated <c>Plain</c> method whose result is corrected with <c>with</c>. Messages whose IDs omit the job's name are
+/// mapped manually too.</remarks>
 [Mapper(
     AllowNullPropertyAssignment = false,
     RequiredMappingStrategy = RequiredMappingStrategy.Target,

@@ -3,10 +3,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// The certificate role required to send each type of <see cref="WireTable"/>. A base type covers its subtypes, except
-/// those listed as scheduler-only. A scheduler node may send every type, because it forwards other nodes' requests.
-/// </summary>
+/// <summary>The certificate role required to send each type of <see cref="WireTable"/>. A base type covers its
+/// subtypes, except those listed as scheduler-only. A scheduler node may send every type, because it forwards other
+/// nodes' requests.</summary>
 internal static class WireSenders
 {
     private static readonly Type[] AnyNodeTypes =

@@ -14,10 +14,8 @@ internal sealed record WireType(
         e is Google.Protobuf.InvalidProtocolBufferException or System.Runtime.Serialization.SerializationException;
 }
 
-/// <summary>
-/// Every type that may be sent between nodes or persisted. All others are rejected. Never change a manifest or reuse it
-/// for another type. Job events, orders, reports and updates are sent only inside their batches.
-/// </summary>
+/// <summary>Every type that may be sent between nodes or persisted. All others are rejected. Never change a manifest or
+/// reuse it for another type. Job events, orders, reports and updates are sent only inside their batches.</summary>
 internal static class WireTable
 {
     public static readonly ImmutableArray<WireType> Rows = ListRows();

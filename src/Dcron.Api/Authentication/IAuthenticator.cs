@@ -14,9 +14,7 @@ public interface IAuthenticator
     /// <summary>Returns null if the request has no credentials of this kind.</summary>
     ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http);
 
-    /// <summary>
-    /// May respond to an unauthenticated request, for example by redirecting to the sign-in page. Returns whether it
-    /// did.
-    /// </summary>
+    /// <summary>May respond to an unauthenticated request, for example by redirecting to the sign-in page. Returns
+    /// whether it did.</summary>
     bool TryRedirectToSignIn(HttpContext http) => false;
 }

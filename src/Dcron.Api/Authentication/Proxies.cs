@@ -2,10 +2,8 @@ using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>
-/// Applies the forwarded client address and scheme from the proxies of <c>dcron.http.proxies</c>, before all other
-/// middleware.
-/// </summary>
+/// <summary>Applies the forwarded client address and scheme from the proxies of <c>dcron.http.proxies</c>, before all
+/// other middleware.</summary>
 internal sealed class Proxies(AccessSettings settings) : IStartupFilter
 {
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>

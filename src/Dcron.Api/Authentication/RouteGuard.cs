@@ -4,10 +4,8 @@ using Microsoft.AspNetCore.RateLimiting;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>
-/// Checks each request against its route's permission before the body is read. It runs after each routing step, since
-/// the Dkron API has its own.
-/// </summary>
+/// <summary>Checks each request against its route's permission before the body is read. It runs after each routing
+/// step, since the Dkron API has its own.</summary>
 internal static class RouteGuard
 {
     /// <exception cref="RefusalException">Access is denied. Each API formats the error in its own way.</exception>

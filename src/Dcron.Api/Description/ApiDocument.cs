@@ -4,10 +4,8 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Api.Description;
 
-/// <summary>
-/// The OpenAPI 3.1 document of the native API, built from the endpoint descriptions and the schemas in the
-/// <c>Schemas</c> directory.
-/// </summary>
+/// <summary>The OpenAPI 3.1 document of the native API, built from the endpoint descriptions and the schemas in the
+/// <c>Schemas</c> directory.</summary>
 internal static class ApiDocument
 {
     private const string ProblemContentType = "application/problem+json";

@@ -2,10 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.Api.Description;
 
-/// <summary>
-/// The named schemas of the OpenAPI document. Response schemas are generated. The files in the <c>Schemas</c> directory
-/// hold the schemas of requests, plain text and shared values, and the examples for the generated ones.
-/// </summary>
+/// <summary>The named schemas of the OpenAPI document. Response schemas are generated. The files in the <c>Schemas</c>
+/// directory hold the schemas of requests, plain text and shared values, and the examples for the generated
+/// ones.</summary>
 internal static class ApiSchemas
 {
     private const string ResourceNamePrefix = "Dcron.Api.Description.Schemas.";

@@ -7,9 +7,8 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Dcron.Api.Description;
 
-/// <summary>
-/// Generates response schemas. The record <c>XResponse</c> becomes the schema <c>X</c>; other records are inlined.
-/// </summary>
+/// <summary>Generates response schemas. The record <c>XResponse</c> becomes the schema <c>X</c>; other records are
+/// inlined.</summary>
 internal static class ResponseSchemas
 {
     private const string ResponseTypeSuffix = "Response";

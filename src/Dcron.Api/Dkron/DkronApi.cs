@@ -8,10 +8,8 @@ using Dcron.Application.Migration;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// The Dkron v4 API: <c>/v1</c>, <c>/health</c> and <c>/debug/vars</c>. It has its own pipeline, because Dkron clients
-/// rely on responses that differ from the native API's.
-/// </summary>
+/// <summary>The Dkron v4 API: <c>/v1</c>, <c>/health</c> and <c>/debug/vars</c>. It has its own pipeline, because Dkron
+/// clients rely on responses that differ from the native API's.</summary>
 public static class DkronApi
 {
     // Liveness probes of /health often time out after 1 s, and must succeed during a failover.

@@ -2,11 +2,9 @@ using Dcron.Api.Http;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// Applies CORS to the Dkron API. Dkron allows every origin, which on a node without authentication would let any open
-/// web page run commands. This allows only the node's own origin, those in <c>dcron.http.origins</c>, and loopback
-/// origins if the request is addressed to a loopback host.
-/// </summary>
+/// <summary>Applies CORS to the Dkron API. Dkron allows every origin, which on a node without authentication would let
+/// any open web page run commands. This allows only the node's own origin, those in <c>dcron.http.origins</c>, and
+/// loopback origins if the request is addressed to a loopback host.</summary>
 internal sealed class DkronGuard(ApiSettings apiSettings, DkronSettings settings)
 {
     private readonly BrowserGuard browserGuard = new(apiSettings);

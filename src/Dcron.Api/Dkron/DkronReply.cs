@@ -2,10 +2,8 @@ using System.Buffers;
 
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// A Dkron-style response: JSON with <c>&lt; &gt; &amp;</c> escaped, plain text, or only a status code. <c>?pretty</c>
-/// with any value indents the JSON.
-/// </summary>
+/// <summary>A Dkron-style response: JSON with <c>&lt; &gt; &amp;</c> escaped, plain text, or only a status code.
+/// <c>?pretty</c> with any value indents the JSON.</summary>
 internal sealed class DkronReply : IResult
 {
     public const string JsonContentType = "application/json; charset=utf-8";

@@ -1,9 +1,7 @@
 namespace Dcron.Api.Dkron;
 
-/// <summary>
-/// Error texts under <c>/v1</c> are a compatibility contract: Dkron has no error codes, so its clients match on text.
-/// If you reword a message that is shared with the native API, add a row here.
-/// </summary>
+/// <summary>Error texts under <c>/v1</c> are a compatibility contract: Dkron has no error codes, so its clients match
+/// on text. If you reword a message that is shared with the native API, add a row here.</summary>
 internal static class DkronWording
 {
     // Applied in order. A message with interpolated values needs one row per changed phrase.

@@ -1,11 +1,9 @@
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Protects a node without authentication from other sites' pages, which can make a local browser send requests to
-/// loopback. The <c>Origin</c> check stops cross-site requests, and the <c>Host</c> check stops DNS rebinding. Other
-/// clients send no <c>Origin</c> and are unaffected. Request bodies must also be declared as JSON, which a plain HTML
-/// form cannot do.
-/// </summary>
+/// <summary>Protects a node without authentication from other sites' pages, which can make a local browser send
+/// requests to loopback. The <c>Origin</c> check stops cross-site requests, and the <c>Host</c> check stops DNS
+/// rebinding. Other clients send no <c>Origin</c> and are unaffected. Request bodies must also be declared as JSON,
+/// which a plain HTML form cannot do.</summary>
 internal sealed class BrowserGuard(ApiSettings settings)
 {
     public Task InvokeAsync(HttpContext http, RequestDelegate next)

@@ -4,10 +4,8 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Limits concurrent API requests per client address, so that one client cannot starve the others. Streams and the UI
-/// are exempt, because they are mostly idle.
-/// </summary>
+/// <summary>Limits concurrent API requests per client address, so that one client cannot starve the others. Streams and
+/// the UI are exempt, because they are mostly idle.</summary>
 internal static class ClientLimit
 {
     public static IServiceCollection AddClientLimit(this IServiceCollection services)

@@ -8,10 +8,8 @@ using Microsoft.AspNetCore.DataProtection;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// An opaque pagination cursor. A checksum binds it to its list, so a corrupt cursor or one from another list is
-/// rejected before it reaches a store.
-/// </summary>
+/// <summary>An opaque pagination cursor. A checksum binds it to its list, so a corrupt cursor or one from another list
+/// is rejected before it reaches a store.</summary>
 public static class Cursor
 {
     private const int MaxLength = 2048;
@@ -42,11 +40,9 @@ public static class Cursor
         return true;
     }
 
-    /// <summary>
-    /// Writes a cursor for a list that is filtered after it is read. The position may name an entry that the caller
-    /// must not see, so it is encrypted for label-restricted callers. Every API node can read it until the active
-    /// scheduler changes.
-    /// </summary>
+    /// <summary>Writes a cursor for a list that is filtered after it is read. The position may name an entry that the
+    /// caller must not see, so it is encrypted for label-restricted callers. Every API node can read it until the
+    /// active scheduler changes.</summary>
     public static string EncodeForFilteredList(HttpContext http, string list, string place) =>
         http.RequestServices.GetRequiredService<CallerContext>().Caller is { IsLimitedToLabels: true }
             ? Base64Url.EncodeToString(

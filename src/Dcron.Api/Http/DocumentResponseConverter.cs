@@ -4,10 +4,8 @@ using System.Text.Json.Serialization;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Writes a document's members followed by its record's members, as one object. JSON extension data would come last and
-/// would have to be parsed first.
-/// </summary>
+/// <summary>Writes a document's members followed by its record's members, as one object. JSON extension data would come
+/// last and would have to be parsed first.</summary>
 internal sealed class DocumentResponseConverter<T> : JsonConverter<T>
     where T : DocumentResponse
 {

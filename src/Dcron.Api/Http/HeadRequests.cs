@@ -1,9 +1,7 @@
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// Makes GET routes accept HEAD; the server omits the body. Event streams are excluded, because they would hold the
-/// connection open forever.
-/// </summary>
+/// <summary>Makes GET routes accept HEAD; the server omits the body. Event streams are excluded, because they would
+/// hold the connection open forever.</summary>
 internal static class HeadRequests
 {
     private static readonly string[] GetAndHead = [HttpMethods.Get, HttpMethods.Head];

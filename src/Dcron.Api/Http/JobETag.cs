@@ -1,9 +1,7 @@
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// A job's ETag: its revision and creation time. It identifies the definition, which clients edit, and ignores the
-/// execution state.
-/// </summary>
+/// <summary>A job's ETag: its revision and creation time. It identifies the definition, which clients edit, and ignores
+/// the execution state.</summary>
 internal static class JobETag
 {
     private const char Separator = '-';

@@ -3,10 +3,8 @@ using System.Text.Unicode;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// A request body parsed as one JSON object of at most 1 MiB, or the error to return. The caller checks for duplicate
-/// members and invalid Unicode, because it can name the field.
-/// </summary>
+/// <summary>A request body parsed as one JSON object of at most 1 MiB, or the error to return. The caller checks for
+/// duplicate members and invalid Unicode, because it can name the field.</summary>
 public sealed class JsonBody : IDisposable
 {
     public const int MaxBytes = 1024 * 1024;

@@ -1,9 +1,7 @@
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// The permission that a route or page requires. If there are several, the last applies. With authentication enabled, a
-/// route without one is rejected.
-/// </summary>
+/// <summary>The permission that a route or page requires. If there are several, the last applies. With authentication
+/// enabled, a route without one is rejected.</summary>
 public interface IAccessRequirement
 {
     /// <summary>Null allows anonymous access.</summary>

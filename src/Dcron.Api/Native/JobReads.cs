@@ -18,10 +18,9 @@ internal static class JobReads
         return readModel;
     }
 
-    /// <summary>
-    /// Reads a job from the scheduler, because a client that is about to edit it needs the latest version. Falls back
-    /// to the read model if the scheduler is slow. Only the scheduler can confirm that a job does not exist.
-    /// </summary>
+    /// <summary>Reads a job from the scheduler, because a client that is about to edit it needs the latest version.
+    /// Falls back to the read model if the scheduler is slow. Only the scheduler can confirm that a job does not
+    /// exist.</summary>
     /// <exception cref="SchedulerUnavailableException">The job is not in the read model, and no scheduler
     /// responds.</exception>
     public static async Task<(JobView? Job, bool Exact)> ReadOneAsync(

@@ -1,9 +1,7 @@
 namespace Dcron.Api.Native;
 
-/// <summary>
-/// Streams an attempt's output as plain text, or as server-sent events if the client accepts them. An event's id is the
-/// offset of the next event, so a client can resume from it.
-/// </summary>
+/// <summary>Streams an attempt's output as plain text, or as server-sent events if the client accepts them. An event's
+/// id is the offset of the next event, so a client can resume from it.</summary>
 internal sealed class OutputStream(
     AttemptId attempt,
     IAsyncEnumerable<OutputPart> outputParts,

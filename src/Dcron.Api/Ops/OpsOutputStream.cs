@@ -16,10 +16,8 @@ internal sealed class OpsOutputStream : IResult
         lines = command.Handler(values, ended.Token).GetAsyncEnumerator(ended.Token);
     }
 
-    /// <summary>
-    /// Waits for the first line, unless the command is endless, so that an early error becomes a problem response
-    /// instead of a truncated one.
-    /// </summary>
+    /// <summary>Waits for the first line, unless the command is endless, so that an early error becomes a problem
+    /// response instead of a truncated one.</summary>
     /// <exception cref="OpsRefusedException">The command cannot be executed.</exception>
     public static async Task<IResult> StartCommandAsync(
         OpsCommand command,

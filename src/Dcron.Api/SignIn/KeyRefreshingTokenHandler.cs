@@ -3,10 +3,8 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>
-/// Validates a token again with fresh keys if its signature does not match. Some providers sign with a new key as soon
-/// as they publish it.
-/// </summary>
+/// <summary>Validates a token again with fresh keys if its signature does not match. Some providers sign with a new key
+/// as soon as they publish it.</summary>
 internal sealed class KeyRefreshingTokenHandler(OidcDiscovery discovery) : JsonWebTokenHandler
 {
     public override async Task<TokenValidationResult> ValidateTokenAsync(

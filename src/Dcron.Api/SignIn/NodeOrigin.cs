@@ -2,10 +2,8 @@ using Dcron.Api.Http;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>
-/// Recognizes this node's own origin and URLs. Browsers send cookies and client certificates regardless of which page
-/// makes the request.
-/// </summary>
+/// <summary>Recognizes this node's own origin and URLs. Browsers send cookies and client certificates regardless of
+/// which page makes the request.</summary>
 public sealed class NodeOrigin(ApiSettings settings)
 {
     private const int MaxReturnPathLength = 1000;
@@ -31,9 +29,8 @@ public sealed class NodeOrigin(ApiSettings settings)
 
     public bool IsCrossOrigin(HttpRequest request) => request.Headers.Origin.Count > 0 && !IsSameOrigin(request);
 
-    /// <summary>
-    /// Prevents open redirects: returns the requested path and query, or <c>/</c> if they could lead to another site.
-    /// </summary>
+    /// <summary>Prevents open redirects: returns the requested path and query, or <c>/</c> if they could lead to
+    /// another site.</summary>
     public static string SanitizeReturnPath(string? to) =>
         to is ['/', not '/', ..] and { Length: <= MaxReturnPathLength }
         && to.All(c => c is > ' ' and <= '~' and not '\\')

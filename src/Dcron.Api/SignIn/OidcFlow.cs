@@ -17,10 +17,8 @@ public sealed record OidcResult(
     string? FailureReason
 );
 
-/// <summary>
-/// The authorization code flow with PKCE. Two routes call ASP.NET's handler directly instead of as middleware, because
-/// the result is a cluster session and not an ASP.NET cookie.
-/// </summary>
+/// <summary>The authorization code flow with PKCE. Two routes call ASP.NET's handler directly instead of as middleware,
+/// because the result is a cluster session and not an ASP.NET cookie.</summary>
 public sealed class OidcFlow(
     OidcSettings settings,
     OidcProvider provider,

@@ -22,10 +22,8 @@ public sealed record RoleMap(string ConfigKey, ImmutableArray<Grant> Grants)
 {
     private const int MaxGroupsInMessage = 10;
 
-    /// <summary>
-    /// Returns the groups' grants, highest first, without those that a higher one includes. Grants are never merged: an
-    /// editor of some jobs who may view all jobs must not become an editor of all.
-    /// </summary>
+    /// <summary>Returns the groups' grants, highest first, without those that a higher one includes. Grants are never
+    /// merged: an editor of some jobs who may view all jobs must not become an editor of all.</summary>
     public IReadOnlyList<Grant> FindGrants(IReadOnlyCollection<string> groups)
     {
         var found = new List<Grant>();

@@ -2,10 +2,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// A file in a scheduler node's data directory with the hash of an administrator token to import. It provides a
-/// cluster's first token, and recovery when all tokens are lost.
-/// </summary>
+/// <summary>A file in a scheduler node's data directory with the hash of an administrator token to import. It provides
+/// a cluster's first token, and recovery when all tokens are lost.</summary>
 public static class AdminTokenFile
 {
     private const string FileNamePrefix = "admin-token.";
@@ -32,9 +30,8 @@ public static class AdminTokenFile
 
     public static string GetPath(string dataDir, string id) => Path.Combine(dataDir, FileNamePrefix + id);
 
-    /// <summary>
-    /// Returns the ids of the tokens to import. Job output files, which end in <c>.log</c>, never match.
-    /// </summary>
+    /// <summary>Returns the ids of the tokens to import. Job output files, which end in <c>.log</c>, never
+    /// match.</summary>
     public static IReadOnlyList<string> ListPendingTokenIds(string dataDir) =>
         [
             .. Directory

@@ -2,10 +2,8 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// The caller of one request or open UI page. All permission checks go through it. With authentication enabled, it
-/// grants nothing until <see cref="SetCaller"/> is called.
-/// </summary>
+/// <summary>The caller of one request or open UI page. All permission checks go through it. With authentication
+/// enabled, it grants nothing until <see cref="SetCaller"/> is called.</summary>
 public sealed class CallerContext(
     AccessSettings settings,
     TokenCopy tokens,
@@ -31,9 +29,8 @@ public sealed class CallerContext(
     /// <summary>The interface that the caller uses: <c>api</c>, <c>dkron</c>, <c>ops</c> or <c>ui</c>.</summary>
     public string ClientInterface { get; private set; } = "";
 
-    /// <summary>
-    /// Cancelled when the caller's credentials expire or are revoked. Use it to end work that outlives a request.
-    /// </summary>
+    /// <summary>Cancelled when the caller's credentials expire or are revoked. Use it to end work that outlives a
+    /// request.</summary>
     public CancellationToken CredentialsExpired
     {
         get

@@ -2,9 +2,8 @@ using System.Security.Cryptography;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Records one caller's commands for undo, and groups them into changes. In the UI, each command is a separate change.
-/// </summary>
+/// <summary>Records one caller's commands for undo, and groups them into changes. In the UI, each command is a separate
+/// change.</summary>
 public sealed class ChangeRecorder(ChangeLog changeLog, CallerContext callerContext)
 {
     private const int IdLength = 10;

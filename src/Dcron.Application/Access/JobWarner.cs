@@ -21,10 +21,8 @@ public sealed class JobWarner(
 
     private volatile CachedNodes cachedNodes = new([], DateTimeOffset.MinValue);
 
-    /// <summary>
-    /// Returns the warnings of one job, which may have just been saved. Upstream jobs are read from the scheduler,
-    /// because the read model may not have them yet.
-    /// </summary>
+    /// <summary>Returns the warnings of one job, which may have just been saved. Upstream jobs are read from the
+    /// scheduler, because the read model may not have them yet.</summary>
     public async Task<ImmutableArray<string>> GetWarningsAsync(JobDefinition job, CancellationToken cancel)
     {
         if (job.Crontab is not null)

@@ -4,9 +4,8 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Masks every field whose <see cref="Secrecy"/> is not public, for callers who may not see the values.
-/// </summary>
+/// <summary>Masks every field whose <see cref="Secrecy"/> is not public, for callers who may not see the
+/// values.</summary>
 public static class Masking
 {
     private const string MaskText = SecretNames.Mask;

@@ -1,9 +1,7 @@
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Issues session tokens to signed-in users. They are valid on every API node for at most
-/// <see cref="TokenRules.SessionLifetime"/>.
-/// </summary>
+/// <summary>Issues session tokens to signed-in users. They are valid on every API node for at most
+/// <see cref="TokenRules.SessionLifetime"/>.</summary>
 public sealed class Sessions(ITokenClient tokenClient, TokenCopy tokens, TokenFactory tokenFactory)
 {
     /// <inheritdoc cref="TokenCopy.SharedKey"/>

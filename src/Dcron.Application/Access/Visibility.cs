@@ -17,16 +17,13 @@ public static class Visibility
         return caller.HasRight(Right.SeeValues) ? own : Masking.Apply(own);
     }
 
-    /// <summary>
-    /// Whether an open execution belongs to a job in the caller's read model, which may not list the execution yet.
-    /// </summary>
+    /// <summary>Whether an open execution belongs to a job in the caller's read model, which may not list the execution
+    /// yet.</summary>
     public static bool IncludesOpenExecution(this JobReadModel seen, ExecutionId id) =>
         seen.Find(id.Job) is { } job && job.IncludesOpenExecution(id);
 
-    /// <summary>
-    /// Whether an open execution belongs to this job. Also false for the job's own finished runs that were due before
-    /// it was created.
-    /// </summary>
+    /// <summary>Whether an open execution belongs to this job. Also false for the job's own finished runs that were due
+    /// before it was created.</summary>
     public static bool IncludesOpenExecution(this JobView job, ExecutionId id) =>
         id.Due > job.CreatedAt || job.OpenExecutions.Any(open => open.Id == id);
 

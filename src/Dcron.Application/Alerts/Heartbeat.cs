@@ -3,10 +3,8 @@ using Dcron.Application.Alerts.Channels;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>
-/// A dead man's switch: pings a URL while due work can start. If all nodes are down, only an external monitor can raise
-/// an alert.
-/// </summary>
+/// <summary>A dead man's switch: pings a URL while due work can start. If all nodes are down, only an external monitor
+/// can raise an alert.</summary>
 public sealed partial class Heartbeat(
     Reloadable<AlertSettings> settings,
     HttpSender http,

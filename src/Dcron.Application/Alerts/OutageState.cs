@@ -3,10 +3,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>
-/// Persists the outage alerts that this node sends itself. After a restart, it neither repeats them nor omits their
-/// resolution.
-/// </summary>
+/// <summary>Persists the outage alerts that this node sends itself. After a restart, it neither repeats them nor omits
+/// their resolution.</summary>
 public sealed partial class OutageState
 {
     private static readonly JsonSerializerOptions JsonOptions = new()
@@ -37,9 +35,8 @@ public sealed partial class OutageState
 
     public AlertState State { get; private set; }
 
-    /// <summary>
-    /// When each outage began. It is kept here because an outage can outlast several host restarts within one process.
-    /// </summary>
+    /// <summary>When each outage began. It is kept here because an outage can outlast several host restarts within one
+    /// process.</summary>
     internal ClusterIncidents Incidents { get; } = new();
 
     /// <summary>Whether there are alerts or deliveries that the scheduler has not recorded.</summary>

@@ -3,10 +3,8 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>
-/// Sends alerts when the scheduler or its store is down. It depends on neither, and has its alerts recorded once both
-/// recover.
-/// </summary>
+/// <summary>Sends alerts when the scheduler or its store is down. It depends on neither, and has its alerts recorded
+/// once both recover.</summary>
 public sealed partial class OutageWatch(
     Reloadable<AlertSettings> settings,
     DcronSettings nodeSettings,

@@ -4,9 +4,8 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>
-/// Silences and acknowledgements. A label-restricted caller affects only the alerts of their own jobs.
-/// </summary>
+/// <summary>Silences and acknowledgements. A label-restricted caller affects only the alerts of their own
+/// jobs.</summary>
 public sealed class SilenceService(CallerContext access, IAlertClient alerts, GuardedClient client)
 {
     public async Task<ImmutableArray<Silence>> ListAsync(CancellationToken cancel) =>

@@ -3,10 +3,8 @@ using Dcron.Application.Access;
 
 namespace Dcron.Application.Audit;
 
-/// <summary>
-/// Reads the audit log entries that the current caller may see. A page may be short; only one without a next cursor is
-/// the last.
-/// </summary>
+/// <summary>Reads the audit log entries that the current caller may see. A page may be short; only one without a next
+/// cursor is the last.</summary>
 public sealed class AuditReader(IAudit audit, CallerContext access)
 {
     public bool IsEnabled => audit.IsEnabled;
@@ -17,10 +15,8 @@ public sealed class AuditReader(IAudit audit, CallerContext access)
         return await audit.ListAsync(query, cursor, limit, cancel);
     }
 
-    /// <summary>
-    /// Filters by the labels that the job had at the time, because its name may have been reused. Only administrators
-    /// see addresses, token ids and denials.
-    /// </summary>
+    /// <summary>Filters by the labels that the job had at the time, because its name may have been reused. Only
+    /// administrators see addresses, token ids and denials.</summary>
     public async Task<Page<AuditEntry>> ListForJobAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
         var caller = access.RequirePermission(Right.See);

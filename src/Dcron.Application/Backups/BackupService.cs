@@ -4,10 +4,8 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Backups;
 
-/// <summary>
-/// Creates and restores backups. Creating one changes nothing, but it is audited because it exposes every job's secret
-/// values.
-/// </summary>
+/// <summary>Creates and restores backups. Creating one changes nothing, but it is audited because it exposes every
+/// job's secret values.</summary>
 public sealed class BackupService(CallerContext access, IBackups backups)
 {
     public Task<BackupFile> CreateAsync(CancellationToken cancel) =>

@@ -3,9 +3,8 @@ using Dcron.Core.Files;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>
-/// The days to import from an iCalendar file, from 1 January of this year until a number of years from today.
-/// </summary>
+/// <summary>The days to import from an iCalendar file, from 1 January of this year until a number of years from
+/// today.</summary>
 public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
 {
     public const int MaxBytes = 1024 * 1024;

@@ -10,9 +10,8 @@ namespace Dcron.Application.Calendars;
 /// counted.</summary>
 public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEventCount, int CancelledEventCount)
 {
-    /// <summary>
-    /// A recurrence rule with no match in this many increments, usually days, is assumed never to match.
-    /// </summary>
+    /// <summary>A recurrence rule with no match in this many increments, usually days, is assumed never to
+    /// match.</summary>
     private const int MaxUnmatchedIncrements = 1000;
 
     /// <summary>The most days examined per series. A timeout is not enough, because it cannot be checked before the

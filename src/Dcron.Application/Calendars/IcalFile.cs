@@ -1,9 +1,7 @@
 namespace Dcron.Application.Calendars;
 
-/// <summary>
-/// Reads the events of an iCalendar file. It enforces size limits, because the library that expands them has no time
-/// limit and is quadratic in the number of rules per event.
-/// </summary>
+/// <summary>Reads the events of an iCalendar file. It enforces size limits, because the library that expands them has
+/// no time limit and is quadratic in the number of rules per event.</summary>
 internal static class IcalFile
 {
     public const int MaxEvents = 2000;

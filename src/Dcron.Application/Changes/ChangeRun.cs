@@ -1,9 +1,7 @@
 namespace Dcron.Application.Changes;
 
-/// <summary>
-/// Progress and results of steps that <see cref="BulkRunner"/> runs in the background. A rejected step does not block
-/// the others.
-/// </summary>
+/// <summary>Progress and results of steps that <see cref="BulkRunner"/> runs in the background. A rejected step does
+/// not block the others.</summary>
 public sealed class ChangeRun
 {
     // Enough for the partitions to write whole batches.

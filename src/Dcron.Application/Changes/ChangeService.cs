@@ -3,10 +3,8 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>
-/// Previews and applies one caller's bulk changes, for the UI and the API. Each step is authorized, audited and
-/// recorded like any command.
-/// </summary>
+/// <summary>Previews and applies one caller's bulk changes, for the UI and the API. Each step is authorized, audited
+/// and recorded like any command.</summary>
 public sealed class ChangeService(
     GuardedClient client,
     IJobProjection jobs,

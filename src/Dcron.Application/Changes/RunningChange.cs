@@ -6,10 +6,8 @@ namespace Dcron.Application.Changes;
 /// <param name="Completion">Completes with the result, including all remarks.</param>
 public sealed record RunningChange(bool IsUndo, ChangeRun Run, Task<ChangeSummary> Completion);
 
-/// <summary>
-/// Tracks this node's bulk changes and undos. It reports their progress to the change log, which shows other nodes that
-/// they are still running.
-/// </summary>
+/// <summary>Tracks this node's bulk changes and undos. It reports their progress to the change log, which shows other
+/// nodes that they are still running.</summary>
 public sealed class RunningChanges(ChangeLog changeLog, TimeProvider clock)
 {
     private static readonly TimeSpan ProgressReportInterval = TimeSpan.FromSeconds(2);

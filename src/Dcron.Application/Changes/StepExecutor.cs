@@ -2,11 +2,9 @@ using Dcron.Application.Access;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>
-/// Executes one step: reads the current state, then sends the command. A job definition is replaced only if it is
-/// unchanged since it was read. Pauses, drains and unconditional calendar updates always apply, but their undo applies
-/// only if there was no later change.
-/// </summary>
+/// <summary>Executes one step: reads the current state, then sends the command. A job definition is replaced only if it
+/// is unchanged since it was read. Pauses, drains and unconditional calendar updates always apply, but their undo
+/// applies only if there was no later change.</summary>
 internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, bool isUndo)
 {
     private static readonly StepResult ConflictResult = new(JobReplies.ConflictMessage);

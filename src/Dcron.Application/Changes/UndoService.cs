@@ -3,10 +3,8 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>
-/// Lists and reverts the cluster's recorded changes for one caller. Each reverting command is authorized and audited
-/// like any other.
-/// </summary>
+/// <summary>Lists and reverts the cluster's recorded changes for one caller. Each reverting command is authorized and
+/// audited like any other.</summary>
 public sealed class UndoService(
     GuardedClient client,
     IJobProjection jobs,
@@ -68,10 +66,8 @@ public sealed class UndoService(
         return new Proposal($"Undo: {change.Title}", [.. steps]) { IsUndo = true, SkippedJobs = [.. conflicts] };
     }
 
-    /// <summary>
-    /// Completes when the undo has started. A bulk change in progress is stopped first if it runs on this node, and
-    /// awaited otherwise. Concurrent callers on any nodes share one undo.
-    /// </summary>
+    /// <summary>Completes when the undo has started. A bulk change in progress is stopped first if it runs on this
+    /// node, and awaited otherwise. Concurrent callers on any nodes share one undo.</summary>
     public async Task<RunningChange> UndoAsync(string id, CancellationToken cancel)
     {
         var change = await FindAsync(id, cancel);

@@ -2,9 +2,8 @@ using System.Xml;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Dkron's <c>@after TIME &lt;DURATION</c> schedule. It is due once, and still runs if it is saved up to DURATION late.
-/// </summary>
+/// <summary>Dkron's <c>@after TIME &lt;DURATION</c> schedule. It is due once, and still runs if it is saved up to
+/// DURATION late.</summary>
 internal sealed record DkronAfter(DateTimeOffset DueAt, TimeSpan GracePeriod)
 {
     public const string Prefix = "@after ";
@@ -48,10 +47,8 @@ internal sealed record DkronAfter(DateTimeOffset DueAt, TimeSpan GracePeriod)
             );
     }
 
-    /// <summary>
-    /// Whether the job, which was just saved with this schedule, is late but within the grace period, and has not run
-    /// here or in Dkron.
-    /// </summary>
+    /// <summary>Whether the job, which was just saved with this schedule, is late but within the grace period, and has
+    /// not run here or in Dkron.</summary>
     public bool ShouldRunNow(JobView job, DateTimeOffset now)
     {
         var definition = job.Definition;

@@ -3,9 +3,8 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Converts the configuration of Dkron's grpc, nats, rabbitmq and kafka executors to and from Dcron's.
-/// </summary>
+/// <summary>Converts the configuration of Dkron's grpc, nats, rabbitmq and kafka executors to and from
+/// Dcron's.</summary>
 internal static class DkronConnectors
 {
     private const string Base64BodyKey = "message.base64Body",

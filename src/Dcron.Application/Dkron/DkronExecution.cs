@@ -20,18 +20,14 @@ public sealed record DkronExecution(
     /// <summary>Dkron's id format: the start time in Unix nanoseconds, and the node.</summary>
     public string Id => string.Create(CultureInfo.InvariantCulture, $"{ToUnixNanoseconds(StartedAt)}-{Node}");
 
-    /// <summary>
-    /// Shared by all attempts of one Dcron execution. Manual runs within the same second differ in the sub-second
-    /// digits.
-    /// </summary>
+    /// <summary>Shared by all attempts of one Dcron execution. Manual runs within the same second differ in the
+    /// sub-second digits.</summary>
     private long GroupId =>
         ToUnixNanoseconds(Execution.Due)
         + (string.IsNullOrEmpty(Execution.Suffix) ? 0 : (long)(StableHash.Compute(Execution.Suffix) % 1_000_000_000));
 
-    /// <summary>
-    /// Returns null for an attempt that is pending or was cancelled before it started. Dkron has no execution for
-    /// those.
-    /// </summary>
+    /// <summary>Returns null for an attempt that is pending or was cancelled before it started. Dkron has no execution
+    /// for those.</summary>
     public static DkronExecution? FromAttempt(AttemptView attempt)
     {
         var running = attempt is { State: AttemptState.Running, StartedAt: not null };

@@ -131,9 +131,8 @@ internal static partial class DkronHttp
         return headers.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 
-    /// <summary>
-    /// Removes the header value or URL password that release 0.2.0 quoted in a stored job's error reason.
-    /// </summary>
+    /// <summary>Removes the header value or URL password that release 0.2.0 quoted in a stored job's error
+    /// reason.</summary>
     public static string RedactCredentials(string reason)
     {
         const string start = "executor http: the header '",

@@ -38,9 +38,8 @@ public sealed record DkronJob
     /// <summary>Top-level request fields that Dkron v4 does not define, and ignores.</summary>
     public ImmutableArray<string> UnknownFields { get; init; } = [];
 
-    /// <summary>
-    /// Returns null if the value is missing or empty. Some clients send an empty string for "not set".
-    /// </summary>
+    /// <summary>Returns null if the value is missing or empty. Some clients send an empty string for "not
+    /// set".</summary>
     public string? GetExecutorSetting(string key) =>
         ExecutorConfig?.GetValueOrDefault(key) is { Length: > 0 } value ? value : null;
 

@@ -1,9 +1,7 @@
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Reads a job as Go's JSON decoder does: names are case-insensitive, <c>null</c> keeps the default, the last duplicate
-/// wins, and a value of the wrong type rejects the whole job.
-/// </summary>
+/// <summary>Reads a job as Go's JSON decoder does: names are case-insensitive, <c>null</c> keeps the default, the last
+/// duplicate wins, and a value of the wrong type rejects the whole job.</summary>
 public static class DkronJobReader
 {
     /// <exception cref="GoJsonException">A value has the wrong type. The message matches Dkron's.</exception>

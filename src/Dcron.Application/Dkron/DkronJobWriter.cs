@@ -1,9 +1,7 @@
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Writes a job with all of Dkron's fields, in Dkron's order. Empty maps, lists and times are <c>null</c>, but empty
-/// processors are <c>{}</c>.
-/// </summary>
+/// <summary>Writes a job with all of Dkron's fields, in Dkron's order. Empty maps, lists and times are <c>null</c>, but
+/// empty processors are <c>{}</c>.</summary>
 public static class DkronJobWriter
 {
     public static void Write(Utf8JsonWriter json, DkronJob job) => Write(json, job, noProcessors: false);

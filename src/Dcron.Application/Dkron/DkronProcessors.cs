@@ -46,9 +46,8 @@ internal static class DkronProcessors
                     StringComparer.Ordinal
                 );
 
-    /// <summary>
-    /// Returns the processors that a client wrote, with the supported ones updated to the job's current output copies.
-    /// </summary>
+    /// <summary>Returns the processors that a client wrote, with the supported ones updated to the job's current output
+    /// copies.</summary>
     public static Processors? MergeWithOutputCopies(Processors? written, ImmutableArray<OutputCopy> copies)
     {
         // Ignore BodyOnly: copies stored by the first release include the whole response.

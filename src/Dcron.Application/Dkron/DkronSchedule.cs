@@ -1,10 +1,8 @@
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Converts Dkron schedules to and from Dcron's. Dkron has six fields with seconds first, Go durations, an optional
-/// <c>TZ=</c> prefix, and <c>~</c> for a value derived from the job name. If both day fields are restricted, either may
-/// match.
-/// </summary>
+/// <summary>Converts Dkron schedules to and from Dcron's. Dkron has six fields with seconds first, Go durations, an
+/// optional <c>TZ=</c> prefix, and <c>~</c> for a value derived from the job name. If both day fields are restricted,
+/// either may match.</summary>
 internal static class DkronSchedule
 {
     private static readonly string[] PredefinedSchedules =
@@ -37,16 +35,13 @@ internal static class DkronSchedule
         return JobId.TryParse(parent, out var after) ? new AfterSchedule([after], AfterOn.Success, AfterJoin.All) : own;
     }
 
-    /// <summary>
-    /// Returns the upstream job if the schedule depends on exactly one job's success, the only dependency that Dkron
-    /// supports.
-    /// </summary>
+    /// <summary>Returns the upstream job if the schedule depends on exactly one job's success, the only dependency that
+    /// Dkron supports.</summary>
     public static string GetParentJobName(Schedule schedule) =>
         schedule is AfterSchedule { On: AfterOn.Success, Jobs: [var parent] } ? parent.Value : "";
 
-    /// <summary>
-    /// Formats a schedule in Dkron's syntax where possible. A five-field expression gets a seconds field.
-    /// </summary>
+    /// <summary>Formats a schedule in Dkron's syntax where possible. A five-field expression gets a seconds
+    /// field.</summary>
     public static string Format(Schedule schedule)
     {
         if (GetParentJobName(schedule).Length > 0)

@@ -1,9 +1,7 @@
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Converts Dkron job tags to and from a target. A node must have every tag, <c>value:n</c> selects n matching nodes,
-/// and no tags means all nodes.
-/// </summary>
+/// <summary>Converts Dkron job tags to and from a target. A node must have every tag, <c>value:n</c> selects n matching
+/// nodes, and no tags means all nodes.</summary>
 internal static class DkronTags
 {
     // The default tags of every Dkron server. Jobs use them to mean "any one node".

@@ -1,9 +1,7 @@
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Presents a job in Dkron's format: derived from its definition, with the original spelling of a Dkron client where
-/// that still applies.
-/// </summary>
+/// <summary>Presents a job in Dkron's format: derived from its definition, with the original spelling of a Dkron client
+/// where that still applies.</summary>
 internal static class DkronView
 {
     /// <summary>Marks a watched job, so that a copy or backup of it is never saved as an ordinary job.</summary>

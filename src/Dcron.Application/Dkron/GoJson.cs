@@ -3,10 +3,8 @@ using System.Text.Unicode;
 
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Reads JSON as leniently as Go's decoder, which Dkron clients rely on: data after the first value is ignored, invalid
-/// UTF-8 becomes U+FFFD, and no content type is required.
-/// </summary>
+/// <summary>Reads JSON as leniently as Go's decoder, which Dkron clients rely on: data after the first value is
+/// ignored, invalid UTF-8 becomes U+FFFD, and no content type is required.</summary>
 public static class GoJson
 {
     public const int MaxBytes = 1024 * 1024;

@@ -12,9 +12,8 @@ public static class GoTime
 
     public static string Format(DateTimeOffset time) => Instants.FormatWithFullPrecision(time);
 
-    /// <summary>
-    /// Formats in a time zone, or in UTC if it is null. As in Go, a zero offset is written as <c>Z</c>.
-    /// </summary>
+    /// <summary>Formats in a time zone, or in UTC if it is null. As in Go, a zero offset is written as
+    /// <c>Z</c>.</summary>
     public static string Format(DateTimeOffset time, TimeZoneInfo? zone)
     {
         var local = zone is null ? time : TimeZoneInfo.ConvertTime(time, zone);

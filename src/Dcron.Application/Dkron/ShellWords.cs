@@ -1,10 +1,8 @@
 namespace Dcron.Application.Dkron;
 
-/// <summary>
-/// Splits a command line as Dkron does for commands without a shell. It handles quotes and backslashes, expands no
-/// variables, and stops at the first unquoted <c>; &amp; | &lt; &gt;</c>. Command substitutions (backticks and
-/// <c>$(...)</c>) are kept as literal text.
-/// </summary>
+/// <summary>Splits a command line as Dkron does for commands without a shell. It handles quotes and backslashes,
+/// expands no variables, and stops at the first unquoted <c>; &amp; | &lt; &gt;</c>. Command substitutions (backticks
+/// and <c>$(...)</c>) are kept as literal text.</summary>
 public static class ShellWords
 {
     /// <param name="cutAt">The character at which parsing stopped, or null if the whole line was read.</param>

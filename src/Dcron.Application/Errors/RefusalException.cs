@@ -1,8 +1,7 @@
 namespace Dcron.Application.Errors;
 
-/// <summary>
-/// A use case rejected the request. The message gives the reason, and each interface renders it in its own format.
-/// </summary>
+/// <summary>A use case rejected the request. The message gives the reason, and each interface renders it in its own
+/// format.</summary>
 public class RefusalException(ProblemKind kind, string message) : Exception(message)
 {
     public ProblemKind Kind => kind;

@@ -1,9 +1,7 @@
 namespace Dcron.Application.Events;
 
-/// <summary>
-/// A thread-safe ring buffer of sequentially numbered items. A slow reader never blocks writers or other readers, and
-/// learns when it has missed items.
-/// </summary>
+/// <summary>A thread-safe ring buffer of sequentially numbered items. A slow reader never blocks writers or other
+/// readers, and learns when it has missed items.</summary>
 public class NumberedRing<T>(int capacity)
     where T : INumbered
 {

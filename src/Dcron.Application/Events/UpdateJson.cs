@@ -3,9 +3,8 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>
-/// Serializes updates for the event stream. The type names are a public contract: never rename or reuse one.
-/// </summary>
+/// <summary>Serializes updates for the event stream. The type names are a public contract: never rename or reuse
+/// one.</summary>
 public static class UpdateJson
 {
     /// <summary>All values that <c>?type=</c> accepts.</summary>

@@ -3,9 +3,8 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>
-/// Adds the cluster's published updates to this node's ring buffer. Runs on every API node, at /user/events.
-/// </summary>
+/// <summary>Adds the cluster's published updates to this node's ring buffer. Runs on every API node, at
+/// /user/events.</summary>
 public sealed class UpdateListener : UntypedActor
 {
     public const string Name = "events";

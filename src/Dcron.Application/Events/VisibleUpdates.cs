@@ -3,9 +3,8 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;
 
-/// <summary>
-/// Filters updates for one label-restricted client, keeping those about its jobs and those about no job.
-/// </summary>
+/// <summary>Filters updates for one label-restricted client, keeping those about its jobs and those about no
+/// job.</summary>
 public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
     private const int MaxParallelLookups = 32;

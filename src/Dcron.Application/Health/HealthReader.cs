@@ -5,9 +5,8 @@ using Dcron.Application.Alerts.Managed;
 
 namespace Dcron.Application.Health;
 
-/// <summary>
-/// Runs the health checks and returns their findings. A check that gets no response also yields a finding.
-/// </summary>
+/// <summary>Runs the health checks and returns their findings. A check that gets no response also yields a
+/// finding.</summary>
 public sealed class HealthReader(
     CallerViews callerViews,
     [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection allJobs,

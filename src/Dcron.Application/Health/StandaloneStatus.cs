@@ -2,9 +2,8 @@ using Dcron.Application.Alerts;
 
 namespace Dcron.Application.Health;
 
-/// <summary>
-/// Reports why a node runs only its per-node crontab lines, as findings and as an outage. Thread-safe.
-/// </summary>
+/// <summary>Reports why a node runs only its per-node crontab lines, as findings and as an outage.
+/// Thread-safe.</summary>
 public sealed class StandaloneStatus(string nodeName) : IOutageProbe
 {
     private const string RetryNotice = "Plain crontab lines keep running, and the node retries at least once a minute.";

@@ -90,9 +90,8 @@ public sealed class BackfillService(GuardedClient client)
         return plan;
     }
 
-    /// <summary>
-    /// Starts a backfill from an earlier <see cref="PlanAsync"/>, unless some of its due times have run since.
-    /// </summary>
+    /// <summary>Starts a backfill from an earlier <see cref="PlanAsync"/>, unless some of its due times have run
+    /// since.</summary>
     public async Task StartPlannedAsync(JobCommand.Backfill command, CancellationToken cancel)
     {
         var (plan, _) = await PlanAsync(command.Job, command.From, command.To, cancel);

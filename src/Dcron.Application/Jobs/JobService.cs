@@ -114,10 +114,8 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) =>
         ChangeRun.Start(lines, line => line.Definition.Name.Value, WithSingleChangeRecord().ImportAsync);
 
-    /// <summary>
-    /// Returns the definition that importing the line would store. It adds the caller's labels, which a
-    /// label-restricted caller needs to save a job.
-    /// </summary>
+    /// <summary>Returns the definition that importing the line would store. It adds the caller's labels, which a
+    /// label-restricted caller needs to save a job.</summary>
     public JobDefinition BuildImportedDefinition(CrontabJob line, JobDefinition? existing)
     {
         var labels = line.Definition.Labels.SetItems(

@@ -90,10 +90,8 @@ public sealed class JobsApply(
             );
     }
 
-    /// <summary>
-    /// Deletes the owner's jobs that were not in the request. Does nothing if a document was rejected, because it may
-    /// have been one of them.
-    /// </summary>
+    /// <summary>Deletes the owner's jobs that were not in the request. Does nothing if a document was rejected, because
+    /// it may have been one of them.</summary>
     public async Task PruneAsync(CancellationToken cancel)
     {
         if (resultSlots.Exists(s => s.Result!.Problems.Count > 0))
@@ -118,10 +116,8 @@ public sealed class JobsApply(
         prunedJobs = old;
     }
 
-    /// <summary>
-    /// Adds warnings to the results. Call it after all documents are applied, because a job may precede its upstream
-    /// jobs.
-    /// </summary>
+    /// <summary>Adds warnings to the results. Call it after all documents are applied, because a job may precede its
+    /// upstream jobs.</summary>
     public async Task AddWarningsAsync(JobWarner warner, CancellationToken cancel)
     {
         var pruned = prunedJobs.Select(j => j.Definition.Name).ToHashSet();

@@ -67,9 +67,8 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         );
     }
 
-    /// <summary>
-    /// Nothing is saved unless every job is valid and every parent exists in the backup or in the cluster.
-    /// </summary>
+    /// <summary>Nothing is saved unless every job is valid and every parent exists in the backup or in the
+    /// cluster.</summary>
     /// <returns>The jobs in the order in which they were tried.</returns>
     /// <exception cref="DkronRefusal">A job is invalid.</exception>
     public async Task<List<(string Name, bool Saved)>> RestoreAsync(List<DkronJob> backup, CancellationToken cancel)

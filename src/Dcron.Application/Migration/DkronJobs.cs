@@ -5,10 +5,8 @@ using Dcron.Application.Jobs;
 
 namespace Dcron.Application.Migration;
 
-/// <summary>
-/// Implements Dkron's job operations with Dcron commands. A save that also enables or disables the job takes several
-/// commands.
-/// </summary>
+/// <summary>Implements Dkron's job operations with Dcron commands. A save that also enables or disables the job takes
+/// several commands.</summary>
 public sealed class DkronJobs(GuardedClient client, IJobProjection projection, TimeProvider clock)
 {
     private const string DisabledReason = "disabled through the Dkron API";
@@ -129,9 +127,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         }
     }
 
-    /// <summary>
-    /// Deletes a job's history and resets its counters, but keeps its status. Returns null if the job does not exist.
-    /// </summary>
+    /// <summary>Deletes a job's history and resets its counters, but keeps its status. Returns null if the job does not
+    /// exist.</summary>
     public async Task<DkronJob?> DeleteExecutionsAsync(string name, CancellationToken cancel)
     {
         if (await FindForUpdateAsync(name, "job.delete-history", cancel) is not { } view)
@@ -262,9 +259,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         );
     }
 
-    /// <summary>
-    /// Updates a job if it still exists. After a concurrent edit, the update is applied again to the new definition.
-    /// </summary>
+    /// <summary>Updates a job if it still exists. After a concurrent edit, the update is applied again to the new
+    /// definition.</summary>
     private async Task UpdateAsync(JobId name, Func<JobDefinition, JobDefinition> change, CancellationToken cancel)
     {
         // A watched job is read-only, and needs none of these edits.

@@ -84,9 +84,8 @@ public sealed class NodeAdmission(
         return new NodeInvitation(signer.Https, text, made.Roles, made.ExpiresAt, notes);
     }
 
-    /// <summary>
-    /// Revokes a node and waits for all running nodes to confirm. The result lists those that did not.
-    /// </summary>
+    /// <summary>Revokes a node and waits for all running nodes to confirm. The result lists those that did
+    /// not.</summary>
     public async Task<NodeRevocation> RevokeAsync(string name, CancellationToken cancel)
     {
         access.RequirePermission(Right.Administer);

@@ -2,10 +2,9 @@ using Akka.Event;
 
 namespace Dcron.Application.Notifications;
 
-/// <summary>
-/// Sends execution notifications without blocking the scheduler. Partitions report starts and results, and resend each
-/// result until this actor acknowledges it. Each execution has its own task, which sends the start before the result.
-/// </summary>
+/// <summary>Sends execution notifications without blocking the scheduler. Partitions report starts and results, and
+/// resend each result until this actor acknowledges it. Each execution has its own task, which sends the start before
+/// the result.</summary>
 public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
 {
     private readonly Dictionary<ExecutionId, Task> startNotificationTasks = [];

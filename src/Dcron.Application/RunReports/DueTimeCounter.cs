@@ -92,9 +92,8 @@ internal sealed class DueTimeCounter(
         }
     }
 
-    /// <summary>
-    /// Returns an unsuccessful execution from the summary, without output, or null if it must be read from the history.
-    /// </summary>
+    /// <summary>Returns an unsuccessful execution from the summary, without output, or null if it must be read from the
+    /// history.</summary>
     public ExecutionView? FindSummarizedExecution(ExecutionId id) =>
         summaries.GetValueOrDefault(id.Job)?.OtherRecords.Executions.LastOrDefault(one => one.Id == id) is { } recorded
             ? ExecutionViews.FromRecord(recorded, withOutput: false)

@@ -13,9 +13,8 @@ public sealed record QueuedRerun(
     Func<CancellationToken, Task<string?>> StartAsync
 )
 {
-    /// <summary>
-    /// The subject of a label-restricted caller, who gets only a share of the queue. Null for other callers.
-    /// </summary>
+    /// <summary>The subject of a label-restricted caller, who gets only a share of the queue. Null for other
+    /// callers.</summary>
     public string? Owner { get; init; }
 }
 

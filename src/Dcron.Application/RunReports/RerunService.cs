@@ -9,11 +9,9 @@ public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? 
     public bool IsQueued { get; init; }
 }
 
-/// <summary>
-/// Reruns due times that failed or never ran. The scheduler then continues their skipped dependent jobs. A report may
-/// be hours old and open for two users, so each due time is checked again, and a rerun's id is derived from the failure
-/// that it repairs.
-/// </summary>
+/// <summary>Reruns due times that failed or never ran. The scheduler then continues their skipped dependent jobs. A
+/// report may be hours old and open for two users, so each due time is checked again, and a rerun's id is derived from
+/// the failure that it repairs.</summary>
 public sealed class RerunService(
     IDcronClient client,
     RerunQueue queue,

@@ -18,10 +18,8 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     /// <summary>The default suits an interactive request.</summary>
     public TimeSpan CountTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>
-    /// For an unguarded client: hides values that a viewer may not see, and the output and edits of jobs outside the
-    /// report's filter.
-    /// </summary>
+    /// <summary>For an unguarded client: hides values that a viewer may not see, and the output and edits of jobs
+    /// outside the report's filter.</summary>
     public bool MaskSecrets { get; init; }
 
     /// <summary>If true, causes must not name jobs that the caller cannot see.</summary>

@@ -1,9 +1,7 @@
 namespace Dcron.Application.RunReports;
 
-/// <summary>
-/// Reads the state of jobs in one run of their workflow. A run is a due time, plus a suffix if a manual run or a
-/// backfill began it.
-/// </summary>
+/// <summary>Reads the state of jobs in one run of their workflow. A run is a due time, plus a suffix if a manual run or
+/// a backfill began it.</summary>
 public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
 {
     private const int MaxExecutionsPerDueTime = 100;

@@ -5,10 +5,8 @@ namespace Dcron.Application.Search;
 /// <param name="Lines">The first few lines that contain the text.</param>
 public sealed record OutputHit(ExecutionId Execution, Outcome? Outcome, ImmutableArray<string> Lines);
 
-/// <summary>
-/// Searches the output of recorded runs, newest first. It scans page by page, because an index would add cost to every
-/// run.
-/// </summary>
+/// <summary>Searches the output of recorded runs, newest first. It scans page by page, because an index would add cost
+/// to every run.</summary>
 public static class OutputSearch
 {
     public const int MinQueryLength = 3;

@@ -2,10 +2,8 @@ using System.Text.Encodings.Web;
 
 namespace Dcron.Application.Webhooks;
 
-/// <summary>
-/// A Dkron webhook template. Supports the subset of Go templates that inserts a variable, as in <c>{{ .JobName }}</c>,
-/// optionally through an escaping function: <c>{{ js .Output }}</c> or <c>{{ .Output | js }}</c>.
-/// </summary>
+/// <summary>A Dkron webhook template. Supports the subset of Go templates that inserts a variable, as in <c>{{ .JobName
+/// }}</c>, optionally through an escaping function: <c>{{ js .Output }}</c> or <c>{{ .Output | js }}</c>.</summary>
 public sealed partial class DkronTemplate
 {
     public static readonly ImmutableArray<string> SupportedVariables =

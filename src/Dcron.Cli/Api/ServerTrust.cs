@@ -9,10 +9,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Api;
 
-/// <summary>
-/// Validates a server before a token is sent to it. Trusts API nodes of the CA that the token identifies, and servers
-/// certified by a system CA or the CA file.
-/// </summary>
+/// <summary>Validates a server before a token is sent to it. Trusts API nodes of the CA that the token identifies, and
+/// servers certified by a system CA or the CA file.</summary>
 internal sealed class ServerTrust : IServerTrust
 {
     private const string CaFileVariable = "DCRON_CA_FILE";

@@ -5,10 +5,8 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Backups;
 
-/// <summary>
-/// A backup file that only its owner can read. It is written under a temporary name, and renamed once it is flushed to
-/// disk.
-/// </summary>
+/// <summary>A backup file that only its owner can read. It is written under a temporary name, and renamed once it is
+/// flushed to disk.</summary>
 internal sealed class BackupTarget : IDisposable
 {
     private readonly string path;

@@ -5,10 +5,8 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Cluster;
 
-/// <summary>
-/// The commands that change the membership or the active scheduler. The server rejects unsafe operations unless they
-/// are forced.
-/// </summary>
+/// <summary>The commands that change the membership or the active scheduler. The server rejects unsafe operations
+/// unless they are forced.</summary>
 internal static class MembershipCommands
 {
     private delegate Task<Response<T>> Send<T>(

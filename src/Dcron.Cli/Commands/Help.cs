@@ -3,9 +3,8 @@ using System.CommandLine.Invocation;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>
-/// Prints the library's help for a command, followed by examples. The top-level summary fits 80 columns by 40 lines.
-/// </summary>
+/// <summary>Prints the library's help for a command, followed by examples. The top-level summary fits 80 columns by 40
+/// lines.</summary>
 internal sealed class Help(HelpAction defaultHelpAction) : SynchronousCommandLineAction
 {
     private const string TopLevelHelpText = """

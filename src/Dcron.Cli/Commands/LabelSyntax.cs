@@ -2,10 +2,8 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>
-/// Warns about a Kubernetes selector in <c>--label</c>. It cannot be rejected, because a label may contain the same
-/// characters.
-/// </summary>
+/// <summary>Warns about a Kubernetes selector in <c>--label</c>. It cannot be rejected, because a label may contain the
+/// same characters.</summary>
 internal static class LabelSyntax
 {
     public const string OptionName = "--label";

@@ -2,9 +2,8 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>
-/// The <c>--reason</c> and <c>--by</c> options, which are stored with the changed resource or logged.
-/// </summary>
+/// <summary>The <c>--reason</c> and <c>--by</c> options, which are stored with the changed resource or
+/// logged.</summary>
 internal sealed class ReasonOptions
 {
     private readonly Option<string?> reason = new("--reason")

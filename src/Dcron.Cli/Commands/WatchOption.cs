@@ -2,9 +2,8 @@ using Dcron.Cli.Api;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>
-/// Implements <c>--watch</c>. A terminal is redrawn in place. Redirected output is printed again only when it changes.
-/// </summary>
+/// <summary>Implements <c>--watch</c>. A terminal is redrawn in place. Redirected output is printed again only when it
+/// changes.</summary>
 internal sealed class WatchOption
 {
     private const string MoveCursorHome = "\u001b[H";

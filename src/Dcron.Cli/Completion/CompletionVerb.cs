@@ -2,10 +2,8 @@ using Dcron.Cli.Commands;
 
 namespace Dcron.Cli.Completion;
 
-/// <summary>
-/// Prints a shell completion script. The script calls <c>dcron</c> with the <c>[suggest]</c> directive of
-/// System.CommandLine.
-/// </summary>
+/// <summary>Prints a shell completion script. The script calls <c>dcron</c> with the <c>[suggest]</c> directive of
+/// System.CommandLine.</summary>
 internal static class CompletionVerb
 {
     // The library matches substrings, so the scripts filter its suggestions by prefix.

@@ -62,10 +62,8 @@ internal static class ExecutionKill
         return verb;
     }
 
-    /// <summary>
-    /// <c>dcron job kill</c>. Unlike <c>execution kill --job</c>, it spares executions that are armed for a future due
-    /// time.
-    /// </summary>
+    /// <summary><c>dcron job kill</c>. Unlike <c>execution kill --job</c>, it spares executions that are armed for a
+    /// future due time.</summary>
     public static Verb BuildJobKillVerb(GlobalOptions options)
     {
         var name = JobName.CreateArgument(options, "JOB");

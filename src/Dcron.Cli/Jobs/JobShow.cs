@@ -6,9 +6,8 @@ namespace Dcron.Cli.Jobs;
 
 internal static class JobShow
 {
-    /// <summary>
-    /// The fields that the server adds. All others belong to the job document, including those unknown to this client.
-    /// </summary>
+    /// <summary>The fields that the server adds. All others belong to the job document, including those unknown to this
+    /// client.</summary>
     private static readonly string[] ServerOwnedFields =
     [
         .. typeof(JobResponse)

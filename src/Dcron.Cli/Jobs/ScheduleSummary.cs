@@ -3,16 +3,12 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>
-/// Describes a schedule in English, so that a mistaken expression stands out. Shown only on a terminal, because scripts
-/// parse the plain output.
-/// </summary>
+/// <summary>Describes a schedule in English, so that a mistaken expression stands out. Shown only on a terminal,
+/// because scripts parse the plain output.</summary>
 internal static class ScheduleSummary
 {
-    /// <summary>
-    /// For example, <c>on weekdays at 04:30, UTC</c>. Null without a terminal, or if this version cannot parse the
-    /// schedule.
-    /// </summary>
+    /// <summary>For example, <c>on weekdays at 04:30, UTC</c>. Null without a terminal, or if this version cannot parse
+    /// the schedule.</summary>
     public static string? Describe(Terminal terminal, string text, string zone, string name)
     {
         if (!terminal.OutIsTerminal || !JobId.TryParse(name, out var job))

@@ -6,9 +6,8 @@ namespace Dcron.Cli.Migration;
 /// <summary>Prints the plan or the result of a migration.</summary>
 internal static class MigrationReport
 {
-    /// <summary>
-    /// Prints the jobs of a dry run, then each difference in behaviour with the jobs that it affects.
-    /// </summary>
+    /// <summary>Prints the jobs of a dry run, then each difference in behaviour with the jobs that it
+    /// affects.</summary>
     public static void PrintPlan(Session session, DkronMigration migration, bool dryRun)
     {
         if (dryRun)

@@ -2,10 +2,8 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>
-/// The <c>--yes</c> option. Destructive commands prompt on a terminal. Without one, they proceed if the arguments name
-/// every affected resource, and otherwise require <c>--yes</c>.
-/// </summary>
+/// <summary>The <c>--yes</c> option. Destructive commands prompt on a terminal. Without one, they proceed if the
+/// arguments name every affected resource, and otherwise require <c>--yes</c>.</summary>
 internal sealed class Confirmation
 {
     public Option<bool> Option { get; } = new("--yes", "-y") { Description = "Skip the confirmation prompt." };

@@ -1,9 +1,7 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>
-/// A text table. On a terminal it has colours and wraps the last column. When redirected, each row is one line for
-/// grep, awk and cut, with a dash for an empty cell.
-/// </summary>
+/// <summary>A text table. On a terminal it has colours and wraps the last column. When redirected, each row is one line
+/// for grep, awk and cut, with a dash for an empty cell.</summary>
 internal sealed class Grid(params string[] headings)
 {
     private const string ColumnSeparator = "  ";
@@ -30,9 +28,8 @@ internal sealed class Grid(params string[] headings)
 
     public int RowCount => rows.Count;
 
-    /// <summary>
-    /// The last column holds stored reasons. A terminal shows them reworded, and scripts get the stored text.
-    /// </summary>
+    /// <summary>The last column holds stored reasons. A terminal shows them reworded, and scripts get the stored
+    /// text.</summary>
     public bool IsLastColumnReason { get; init; }
 
     public void Add(params object?[] cells) =>

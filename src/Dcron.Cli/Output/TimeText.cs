@@ -3,10 +3,8 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Output;
 
-/// <summary>
-/// Converts time arguments to RFC 3339 for the server. Accepts RFC 3339, a local date with an optional time, or a
-/// duration. The interpretation of a local time is printed, because the argument does not show it.
-/// </summary>
+/// <summary>Converts time arguments to RFC 3339 for the server. Accepts RFC 3339, a local date with an optional time,
+/// or a duration. The interpretation of a local time is printed, because the argument does not show it.</summary>
 internal static class TimeText
 {
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(3660);

@@ -3,9 +3,8 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Pbm;
 
-/// <summary>
-/// <c>dcron pbm</c>: Petabridge.Cmd-style operator commands, as an interactive shell or a single command.
-/// </summary>
+/// <summary><c>dcron pbm</c>: Petabridge.Cmd-style operator commands, as an interactive shell or a single
+/// command.</summary>
 internal static class PbmVerb
 {
     public static Verb Build(GlobalOptions options)

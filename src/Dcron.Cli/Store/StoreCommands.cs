@@ -6,10 +6,8 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Store;
 
-/// <summary>
-/// <c>dcron store</c>. It runs dcrond instead of calling the API, because the node is stopped and only dcrond can
-/// access stores.
-/// </summary>
+/// <summary><c>dcron store</c>. It runs dcrond instead of calling the API, because the node is stopped and only dcrond
+/// can access stores.</summary>
 internal static class StoreCommands
 {
     private const int DcrondUsageExitCode = 64,

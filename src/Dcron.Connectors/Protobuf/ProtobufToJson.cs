@@ -28,10 +28,8 @@ internal sealed class ProtobufToJson(TypeRegistry typeRegistry)
             _ => WireType.Varint,
         };
 
-    /// <summary>
-    /// An undecodable response does not fail the attempt: the server has done the work, and its status decides the
-    /// outcome.
-    /// </summary>
+    /// <summary>An undecodable response does not fail the attempt: the server has done the work, and its status decides
+    /// the outcome.</summary>
     public string Format(MessageDescriptor type, byte[] bytes)
     {
         try

@@ -2,10 +2,8 @@ using Grpc.Core;
 
 namespace Dcron.Connectors.Protobuf;
 
-/// <summary>
-/// Calls gRPC methods with raw bytes. On the wire every call is a bidirectional stream, so this covers all four method
-/// types.
-/// </summary>
+/// <summary>Calls gRPC methods with raw bytes. On the wire every call is a bidirectional stream, so this covers all
+/// four method types.</summary>
 internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
 {
     private static readonly Marshaller<byte[]> ByteArrayMarshaller = Marshallers.Create(bytes => bytes, bytes => bytes);

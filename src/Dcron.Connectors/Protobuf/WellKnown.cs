@@ -24,9 +24,8 @@ internal static class WellKnown
     /// <summary>The library's descriptor for the type, or null if it is not a well-known type.</summary>
     public static MessageDescriptor? FindDescriptor(MessageDescriptor type) => Registry.Find(type.FullName);
 
-    /// <summary>
-    /// True if an Any holds this type under <c>value</c>, rather than as fields next to <c>@type</c>.
-    /// </summary>
+    /// <summary>True if an Any holds this type under <c>value</c>, rather than as fields next to
+    /// <c>@type</c>.</summary>
     public static bool UsesValuePropertyInAny(MessageDescriptor type) =>
         type.FullName == AnyTypeName || FindDescriptor(type) is not null;
 

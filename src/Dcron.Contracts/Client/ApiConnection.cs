@@ -4,10 +4,8 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>
-/// The HTTP transport below <see cref="DcronApiClient"/>. Every call ends in a response or in a
-/// <see cref="DcronApiException"/>.
-/// </summary>
+/// <summary>The HTTP transport below <see cref="DcronApiClient"/>. Every call ends in a response or in a
+/// <see cref="DcronApiException"/>.</summary>
 public sealed class ApiConnection : IDisposable
 {
     /// <summary>The number of concurrent requests for bulk work. More would only queue on the server.</summary>
@@ -45,10 +43,8 @@ public sealed class ApiConnection : IDisposable
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
     }
 
-    /// <summary>
-    /// A caller's requests with the same key are recorded and undone as one change. If null, each request is a separate
-    /// change.
-    /// </summary>
+    /// <summary>A caller's requests with the same key are recorded and undone as one change. If null, each request is a
+    /// separate change.</summary>
     public string? ChangeKey
     {
         get;

@@ -149,9 +149,8 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             ?.GetInt32()
         ?? throw connection.CreateUnavailableError("returned a job list without a total.");
 
-    /// <summary>
-    /// Creates the job from a JSON document. The request is rejected with status 412 if the job already exists.
-    /// </summary>
+    /// <summary>Creates the job from a JSON document. The request is rejected with status 412 if the job already
+    /// exists.</summary>
     public Task<Response<JobResponse>> CreateJobAsync(
         string name,
         string document,
@@ -176,10 +175,8 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
     public Task<Response<JobDeletedResponse>> DeleteJobAsync(string name, CancellationToken cancel = default) =>
         DeleteAsync<JobDeletedResponse>(BuildResourcePath("jobs", name), cancel);
 
-    /// <summary>
-    /// Moves the job to the trash, unless it has changed since the response with this <see cref="Response{T}.ETag"/>
-    /// (status 412).
-    /// </summary>
+    /// <summary>Moves the job to the trash, unless it has changed since the response with this
+    /// <see cref="Response{T}.ETag"/> (status 412).</summary>
     public Task<Response<JobDeletedResponse>> DeleteJobIfMatchAsync(
         string name,
         string ifMatch,
@@ -407,10 +404,8 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
 
     // Executions, backfills and run reports
 
-    /// <summary>
-    /// Lists the executions of all jobs, without output: unfinished ones first, then finished ones, each by newest due
-    /// time.
-    /// </summary>
+    /// <summary>Lists the executions of all jobs, without output: unfinished ones first, then finished ones, each by
+    /// newest due time.</summary>
     public IAsyncEnumerable<Response<ExecutionResponse>> ListExecutionsAsync(
         ExecutionFilter? filter = null,
         int? limit = null,
@@ -451,10 +446,8 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         CancellationToken cancel = default
     ) => PostAsync<KilledResponse>(BuildResourcePath("executions", id) + "/kill", CreateReasonBody(reason), cancel);
 
-    /// <summary>
-    /// Marks a failed or skipped due time as succeeded without running it, and lets its dependent jobs continue. Safe
-    /// to repeat.
-    /// </summary>
+    /// <summary>Marks a failed or skipped due time as succeeded without running it, and lets its dependent jobs
+    /// continue. Safe to repeat.</summary>
     public Task<Response<MarkedResponse>> MarkSucceededAsync(
         string id,
         OperationReason reason,
@@ -546,9 +539,8 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
     public async Task<string> GetNightTextAsync(NightFilter filter, CancellationToken cancel = default) =>
         await GetTextAsync(BuildRunReportPath(filter, "text"), cancel);
 
-    /// <summary>
-    /// Reruns the due times of a <see cref="NightGroupResponse.Rerun"/>, then their skipped dependent jobs.
-    /// </summary>
+    /// <summary>Reruns the due times of a <see cref="NightGroupResponse.Rerun"/>, then their skipped dependent
+    /// jobs.</summary>
     public Task<Response<ListResponse<RerunResponse>>> RerunAsync(
         IEnumerable<string> dueTimes,
         string? by = null,
@@ -796,9 +788,8 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             cancel
         );
 
-    /// <summary>
-    /// Removes the acknowledgement from the firing alerts of either a job or a node, and returns them.
-    /// </summary>
+    /// <summary>Removes the acknowledgement from the firing alerts of either a job or a node, and returns
+    /// them.</summary>
     public async Task<IReadOnlyList<Response<AlertResponse>>> UnacknowledgeAlertsAsync(
         string? job,
         string? node,

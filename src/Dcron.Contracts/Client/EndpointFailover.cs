@@ -2,10 +2,8 @@ using Dcron.HttpHandlers;
 
 namespace Dcron.Contracts.Client;
 
-/// <summary>
-/// Sends requests to the first endpoint that accepts a connection, and keeps using it. It fails over only if nothing
-/// was sent, so no command is executed twice.
-/// </summary>
+/// <summary>Sends requests to the first endpoint that accepts a connection, and keeps using it. It fails over only if
+/// nothing was sent, so no command is executed twice.</summary>
 internal sealed class EndpointFailover : HttpMessageHandler
 {
     /// <summary>Each request replaces it with the address of the current endpoint.</summary>

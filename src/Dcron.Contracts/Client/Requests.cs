@@ -44,10 +44,8 @@ public sealed record JobFilter(
     string? Sort = null
 )
 {
-    /// <summary>
-    /// Only enabled jobs that cannot run, or whose node does not report their runs. Releases before 0.3.0 reject this
-    /// filter.
-    /// </summary>
+    /// <summary>Only enabled jobs that cannot run, or whose node does not report their runs. Releases before 0.3.0
+    /// reject this filter.</summary>
     public bool Blocked { get; init; }
 }
 

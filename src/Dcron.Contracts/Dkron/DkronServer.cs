@@ -23,9 +23,8 @@ public sealed class DkronServer
     /// <summary>The URL that is requested. It has no credentials, so it is safe to show.</summary>
     public Uri JobsUrl { get; }
 
-    /// <summary>
-    /// Parses an address such as <c>https://name:password@old:8080/v1</c>. Null if it is not an HTTP URL.
-    /// </summary>
+    /// <summary>Parses an address such as <c>https://name:password@old:8080/v1</c>. Null if it is not an HTTP
+    /// URL.</summary>
     public static DkronServer? At(string address) =>
         Uri.TryCreate(address.Trim(), UriKind.Absolute, out var uri)
         && uri is { Scheme: "http" or "https", Host.Length: > 0 }

@@ -5,9 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Dcron.Contracts.Responses;
 
-/// <summary>
-/// Marks an optional member. A nullable member is omitted when null, and any other when false or empty.
-/// </summary>
+/// <summary>Marks an optional member. A nullable member is omitted when null, and any other when false or
+/// empty.</summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property)]
 internal sealed class OmitEmptyAttribute : Attribute
 {
@@ -15,9 +14,8 @@ internal sealed class OmitEmptyAttribute : Attribute
     public string? WrittenWithMember { get; set; }
 }
 
-/// <summary>
-/// Refers to a named OpenAPI schema. On a member, it replaces the generated schema. On a record, it is the base schema.
-/// </summary>
+/// <summary>Refers to a named OpenAPI schema. On a member, it replaces the generated schema. On a record, it is the
+/// base schema.</summary>
 [AttributeUsage(AttributeTargets.Parameter | AttributeTargets.Property | AttributeTargets.Class, Inherited = false)]
 internal sealed class SchemaAttribute(string? name = null) : Attribute
 {

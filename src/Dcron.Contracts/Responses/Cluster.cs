@@ -108,9 +108,8 @@ public sealed record PauseResponse(
     [OmitEmpty, Schema("Unreached")] IReadOnlyList<string> Unreached
 );
 
-/// <summary>
-/// The response to resuming a cluster that is not paused. It can be read as a <see cref="PauseResponse"/>.
-/// </summary>
+/// <summary>The response to resuming a cluster that is not paused. It can be read as a
+/// <see cref="PauseResponse"/>.</summary>
 public sealed record NotPaused(string Change = "none");
 
 public sealed record HealthResponse(

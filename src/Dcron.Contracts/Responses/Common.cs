@@ -30,15 +30,12 @@ public sealed record ProblemResponse(
         IReadOnlyDictionary<string, IReadOnlyList<string>> Errors
 );
 
-/// <summary>
-/// A response that starts with the members of a job or calendar document. The document's fields are not declared again
-/// here.
-/// </summary>
+/// <summary>A response that starts with the members of a job or calendar document. The document's fields are not
+/// declared again here.</summary>
 public abstract record DocumentResponse
 {
-    /// <summary>
-    /// The members that the record does not declare: those of the document, and any that a newer server adds.
-    /// </summary>
+    /// <summary>The members that the record does not declare: those of the document, and any that a newer server
+    /// adds.</summary>
     [JsonExtensionData]
     public Dictionary<string, JsonElement> Document { get; set; } = [];
 
@@ -46,9 +43,8 @@ public abstract record DocumentResponse
     [JsonIgnore, JsonPropertyName("$name")] // Its real JSON name would keep "name" out of Document.
     public string Name => Document.TryGetValue("name", out var name) ? name.ToString() : "";
 
-    /// <summary>
-    /// Set by the server instead of <see cref="Document"/>, to avoid serializing and reparsing the document.
-    /// </summary>
+    /// <summary>Set by the server instead of <see cref="Document"/>, to avoid serializing and reparsing the
+    /// document.</summary>
     internal Action<Utf8JsonWriter>? WriteDocument { get; init; }
 }
 

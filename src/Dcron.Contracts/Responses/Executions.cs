@@ -84,9 +84,8 @@ public sealed record AttemptResponse(
         DateTimeOffset? AwaitedUntil
 );
 
-/// <summary>
-/// The <c>data</c> of an attempt's output event. <c>Skipped</c> is the number of bytes omitted before it.
-/// </summary>
+/// <summary>The <c>data</c> of an attempt's output event. <c>Skipped</c> is the number of bytes omitted before
+/// it.</summary>
 public sealed record OutputEvent(long Offset, long Skipped, string Text);
 
 [Description("A due time that is marked as succeeded.")]

@@ -6,15 +6,11 @@ using System.Runtime.CompilerServices;
 
 namespace Dcron.Contracts.Responses;
 
-/// <summary>
-/// Reads a response of any release. Unknown members are ignored, and a missing one that is not nullable is empty, zero
-/// or false.
-/// </summary>
-/// <remarks>
-/// It does not use <see cref="JsonSerializer"/>, whose code for value types ReadyToRun cannot precompile: compiling it
-/// at start-up made <c>dcron job list</c> 40 % slower. It sets fields, because calling constructors by reflection also
-/// generates code.
-/// </remarks>
+/// <summary>Reads a response of any release. Unknown members are ignored, and a missing one that is not nullable is
+/// empty, zero or false.</summary>
+/// <remarks>It does not use <see cref="JsonSerializer"/>, whose code for value types ReadyToRun cannot precompile:
+/// compiling it at start-up made <c>dcron job list</c> 40 % slower. It sets fields, because calling constructors by
+/// reflection also generates code.</remarks>
 public static class ResponseReader
 {
     private static readonly ConcurrentDictionary<Type, Member[]> MembersByType = new();

@@ -30,9 +30,8 @@ public static class LabelLimits
             );
     }
 
-    /// <summary>
-    /// Why the caller may not save this definition. Null if its labels are within the caller's scope.
-    /// </summary>
+    /// <summary>Why the caller may not save this definition. Null if its labels are within the caller's
+    /// scope.</summary>
     public static string? GetScopeViolation(Caller caller, JobDefinition job) =>
         caller.CanAccess(job)
             ? null

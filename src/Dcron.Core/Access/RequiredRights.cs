@@ -5,10 +5,8 @@ namespace Dcron.Core.Access;
 
 public static class RequiredRights
 {
-    /// <summary>
-    /// A run that overrides anything but inputs requires the edit right, because a variable such as <c>LD_PRELOAD</c>
-    /// can execute other code.
-    /// </summary>
+    /// <summary>A run that overrides anything but inputs requires the edit right, because a variable such as
+    /// <c>LD_PRELOAD</c> can execute other code.</summary>
     public static Right ForCommand(JobCommand command) =>
         command switch
         {

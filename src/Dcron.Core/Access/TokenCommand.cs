@@ -2,10 +2,8 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Access;
 
-/// <summary>
-/// A request to the token store, answered with a <see cref="TokenAnswer"/>. The requesting node generates the secret
-/// and sends only its hash.
-/// </summary>
+/// <summary>A request to the token store, answered with a <see cref="TokenAnswer"/>. The requesting node generates the
+/// secret and sends only its hash.</summary>
 public abstract record TokenCommand
 {
     public sealed record Create(Caller By, string Id, string Hash, TokenRequest Wish) : TokenCommand;

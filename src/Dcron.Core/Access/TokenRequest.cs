@@ -16,9 +16,8 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
     private static readonly TimeSpan MinLifetime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(3650);
 
-    /// <summary>
-    /// Reads <c>name</c>, <c>role</c>, <c>labels</c> and <c>for</c>. Returns null if there are problems.
-    /// </summary>
+    /// <summary>Reads <c>name</c>, <c>role</c>, <c>labels</c> and <c>for</c>. Returns null if there are
+    /// problems.</summary>
     public static TokenRequest? Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
         var request = JsonObjectReader.ReadDocument(

@@ -36,10 +36,8 @@ public sealed class TokenState
                 .SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token)))
         );
 
-    /// <summary>
-    /// The creator of the caller's token, or of the first token in its chain. Token names are chosen freely, so they do
-    /// not identify a user. Null unless a non-administrator created the token.
-    /// </summary>
+    /// <summary>The creator of the caller's token, or of the first token in its chain. Token names are chosen freely,
+    /// so they do not identify a user. Null unless a non-administrator created the token.</summary>
     public string? FindCreatorName(Caller caller)
     {
         string? creator = null;

@@ -45,9 +45,8 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>Empty if the alert is not about an execution.</summary>
     public string Execution { get; init; } = "";
 
-    /// <summary>
-    /// The node that ran the execution, or that went down or came back. Empty if there is none or it is unknown.
-    /// </summary>
+    /// <summary>The node that ran the execution, or that went down or came back. Empty if there is none or it is
+    /// unknown.</summary>
     public string Node { get; init; } = "";
 
     /// <summary>The last lines of the execution's output.</summary>
@@ -68,10 +67,8 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>The reason for a missed run.</summary>
     public MissReason Reason { get; init; }
 
-    /// <summary>
-    /// True if the alert reports a <see cref="Jobs.JobProblem"/>. It then resolves with that condition, not with the
-    /// next success.
-    /// </summary>
+    /// <summary>True if the alert reports a <see cref="Jobs.JobProblem"/>. It then resolves with that condition, not
+    /// with the next success.</summary>
     public bool IsOngoing { get; init; }
 
     /// <summary>Set only on a firing alert.</summary>
@@ -159,9 +156,8 @@ public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert
     public Alert? FindFiringAlert(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
 }
 
-/// <summary>
-/// A change to an <see cref="AlertState"/>, or a snapshot of it. Each item replaces the one with the same key or ID.
-/// </summary>
+/// <summary>A change to an <see cref="AlertState"/>, or a snapshot of it. Each item replaces the one with the same key
+/// or ID.</summary>
 public sealed record AlertEntry
 {
     public ImmutableArray<Watch> Watches { get; init; } = [];

@@ -18,9 +18,8 @@ public sealed record AcknowledgeAlerts(
     Acknowledgement? Acknowledgement
 ) : AlertQuestion;
 
-/// <summary>
-/// Adds a silence. The reply lists it in <see cref="AlertsShown.Silences"/>, unless the limit is reached.
-/// </summary>
+/// <summary>Adds a silence. The reply lists it in <see cref="AlertsShown.Silences"/>, unless the limit is
+/// reached.</summary>
 public sealed record AddSilence(Silence Silence) : AlertQuestion
 {
     /// <summary>The labels to which the caller is limited. Such a caller gets only a share of
@@ -36,9 +35,8 @@ public sealed record DeleteAlertOutput(string Job, string Execution) : AlertQues
 /// <param name="Labels">Restricts the request to a silence that is limited to all of these labels.</param>
 public sealed record RemoveSilence(ImmutableArray<JobLabel> Labels, string Id) : AlertQuestion;
 
-/// <summary>
-/// The rules for acknowledgements, silences and output deletion. Each returns the entry to store and the reply.
-/// </summary>
+/// <summary>The rules for acknowledgements, silences and output deletion. Each returns the entry to store and the
+/// reply.</summary>
 public static class AlertControls
 {
     public static (AlertEntry Entry, AlertsShown Answer) DecideAcknowledgement(

@@ -3,9 +3,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// The routing and timing of notifications. It holds no webhook URLs or secrets, which stay with the sender.
-/// </summary>
+/// <summary>The routing and timing of notifications. It holds no webhook URLs or secrets, which stay with the
+/// sender.</summary>
 public sealed record AlertPolicy(
     ImmutableArray<AlertChannel> Channels,
     TimeSpan GroupWait,
@@ -17,10 +16,8 @@ public sealed record AlertPolicy(
     public AlertChannel? FindChannel(string name) => Channels.FirstOrDefault(channel => channel.Name == name);
 }
 
-/// <summary>
-/// A channel's routing rules. An alert must match every filter that is set: all labels, and one item of each other
-/// list.
-/// </summary>
+/// <summary>A channel's routing rules. An alert must match every filter that is set: all labels, and one item of each
+/// other list.</summary>
 public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHour)
 {
     /// <summary>The entry in <see cref="EmailRecipients"/> that means the job's owner.</summary>
@@ -84,10 +81,8 @@ public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHo
         bool HasLabel(JobLabel label) => alert.Labels.GetValueOrDefault(label.Name) == label.Value;
     }
 
-    /// <summary>
-    /// The values for <see cref="Delivery.To"/>. Owners get separate messages, so that they do not see other owners'
-    /// jobs.
-    /// </summary>
+    /// <summary>The values for <see cref="Delivery.To"/>. Owners get separate messages, so that they do not see other
+    /// owners' jobs.</summary>
     public IEnumerable<string> GetRecipients(Owner owner)
     {
         var owners = EmailRecipients.Contains(OwnerRecipientKeyword)

@@ -28,10 +28,8 @@ public sealed record TestAlert(
     public string ShortName { get; init; } = "";
 }
 
-/// <summary>
-/// Records alerts that a node sent on its own during a scheduler or store outage, so that they are listed with the
-/// others.
-/// </summary>
+/// <summary>Records alerts that a node sent on its own during a scheduler or store outage, so that they are listed with
+/// the others.</summary>
 public sealed record RecordAlerts(ImmutableArray<Alert> Alerts, ImmutableArray<Delivery> Deliveries) : AlertQuestion;
 
 /// <param name="Gets">A description of the channel's filters.</param>

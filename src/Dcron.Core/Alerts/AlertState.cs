@@ -100,9 +100,8 @@ public sealed class AlertState(string instanceId)
     internal bool ReportsProblem(Delivery delivery) =>
         delivery.Alerts.Any(id => alerts[id].Kind != AlertKind.Recovered);
 
-    /// <summary>
-    /// Creates an ID generator for one entry. Its IDs sort after all existing ones, even if the clock was set back.
-    /// </summary>
+    /// <summary>Creates an ID generator for one entry. Its IDs sort after all existing ones, even if the clock was set
+    /// back.</summary>
     internal Func<string> CreateIdGenerator(DateTimeOffset now)
     {
         var last = Math.Max(highestIdCounter, now.ToUnixTimeMilliseconds() * 1000);

@@ -18,9 +18,8 @@ public static class AlertWords
     /// <summary>The kebab-case name, such as <c>too-long</c>.</summary>
     public static string ToName(this AlertKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
 
-    /// <summary>
-    /// The inverse of <see cref="ToName(AlertKind)"/>. A kind from a later release is treated as a failure.
-    /// </summary>
+    /// <summary>The inverse of <see cref="ToName(AlertKind)"/>. A kind from a later release is treated as a
+    /// failure.</summary>
     public static AlertKind ParseKind(string word) => KindsByName.GetValueOrDefault(word, AlertKind.Failed);
 
     /// <summary>Whether the kind concerns the timing of runs rather than their outcome.</summary>
@@ -94,10 +93,8 @@ public static class AlertWords
             Title = (delivery.IsReminder ? "Reminder: " : "") + FormatTitle(alerts, delivery.Omitted),
         };
 
-    /// <summary>
-    /// Groups alerts that differ only in their subject, ordered by kind. Each subject's alerts stay chronological, so
-    /// that its last one is current.
-    /// </summary>
+    /// <summary>Groups alerts that differ only in their subject, ordered by kind. Each subject's alerts stay
+    /// chronological, so that its last one is current.</summary>
     public static List<List<Alert>> GroupByReason(IEnumerable<Alert> alerts) =>
         [
             .. from ofSubject in alerts.GroupBy(alert => alert.Subject)
@@ -154,9 +151,8 @@ public static class AlertWords
     internal static string FormatRecoveryCause(TimeSpan firing) =>
         $"after {FormatDuration(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
-    /// <summary>
-    /// The displayed cause of a firing alert. It explains why the alert still fires after the job has recovered.
-    /// </summary>
+    /// <summary>The displayed cause of a firing alert. It explains why the alert still fires after the job has
+    /// recovered.</summary>
     public static string FormatCurrentCause(Alert firing) =>
         firing.ClearedAt is { } at
             ? $"{firing.Cause}; this ended at {Instants.Format(at)}, and alerts.keepFiringFor delays the recovery"

@@ -3,10 +3,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Detects incidents of nodes, the scheduler and the store. An incident starts only after a grace period, so a failover
-/// or restart does not alert.
-/// </summary>
+/// <summary>Detects incidents of nodes, the scheduler and the store. An incident starts only after a grace period, so a
+/// failover or restart does not alert.</summary>
 public sealed class ClusterIncidents
 {
     internal const string NodeKeyPrefix = "node/",

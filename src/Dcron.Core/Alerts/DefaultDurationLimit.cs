@@ -3,9 +3,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// The default duration limit for a job without <c>expect.runsAtMost</c>: far longer than its longest successful run.
-/// </summary>
+/// <summary>The default duration limit for a job without <c>expect.runsAtMost</c>: far longer than its longest
+/// successful run.</summary>
 public static class DefaultDurationLimit
 {
     /// <summary>Runs up to this duration never exceed the limit.</summary>

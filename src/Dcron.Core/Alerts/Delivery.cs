@@ -49,9 +49,8 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
 
     internal bool IsWithdrawn => this is { State: DeliveryState.Failed, Tries: 0 };
 
-    /// <summary>
-    /// Marks the delivery for removal. It is stored as failed, so that release 0.2.0 does not send it after a rollback.
-    /// </summary>
+    /// <summary>Marks the delivery for removal. It is stored as failed, so that release 0.2.0 does not send it after a
+    /// rollback.</summary>
     internal Delivery Withdraw() =>
         this with
         {

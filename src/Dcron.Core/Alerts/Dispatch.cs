@@ -1,8 +1,7 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Decides when notifications are sent and retried. New problems go first, so a recovery never overtakes its failure.
-/// </summary>
+/// <summary>Decides when notifications are sent and retried. New problems go first, so a recovery never overtakes its
+/// failure.</summary>
 public static class Dispatch
 {
     /// <summary>How long a new alert may wait behind other notifications, so that detection and delivery together take
@@ -108,9 +107,8 @@ public static class Dispatch
         }
     }
 
-    /// <summary>
-    /// The number of notifications that the rate limit allows within <see cref="MaxNewAlertQueueDelay"/>. At least one.
-    /// </summary>
+    /// <summary>The number of notifications that the rate limit allows within <see cref="MaxNewAlertQueueDelay"/>. At
+    /// least one.</summary>
     internal static int GetRateLimitCapacity(IEnumerable<Delivery> queue, AlertChannel channel, DateTimeOffset now)
     {
         var first = Instants.Later(GetNextAllowedSendTime(queue, channel, now), now - GetBurstWindow(channel));

@@ -31,9 +31,8 @@ public sealed record JobAlertFacts(
     /// <summary>Whether enough executions in a row have failed for an alert.</summary>
     public bool HasReachedFailureThreshold { get; init; } = true;
 
-    /// <summary>
-    /// Input for the <see cref="DefaultDurationLimit"/>. Null if the job has its own limit, or its runs are unknown.
-    /// </summary>
+    /// <summary>Input for the <see cref="DefaultDurationLimit"/>. Null if the job has its own limit, or its runs are
+    /// unknown.</summary>
     public Durations? DurationStatistics { get; init; }
 
     /// <summary>As in <see cref="JobView.Problem"/>.</summary>
@@ -50,9 +49,8 @@ public sealed record JobAlertFacts(
     /// <summary>The unfinished runs and the latest finished ones. Empty if they are not known for certain.</summary>
     public ImmutableArray<RunTimes> RunTimings { get; init; } = [];
 
-    /// <summary>
-    /// The due time that had to finish by the last <see cref="Expectations.DoneBy"/>, or null if there is none.
-    /// </summary>
+    /// <summary>The due time that had to finish by the last <see cref="Expectations.DoneBy"/>, or null if there is
+    /// none.</summary>
     public DateTimeOffset? RequiredDueTime { get; init; }
 
     /// <summary>For an unpaused per-node crontab line, the first due time that its node has not reported.</summary>

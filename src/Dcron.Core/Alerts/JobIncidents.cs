@@ -4,10 +4,8 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Decides which alerts of a job fire and resolve. Evaluation is idempotent, so a new scheduler can safely re-evaluate
-/// every job.
-/// </summary>
+/// <summary>Decides which alerts of a job fire and resolve. Evaluation is idempotent, so a new scheduler can safely
+/// re-evaluate every job.</summary>
 public sealed class JobIncidents
 {
     private const string JobDeletedCause = "the job was deleted";

@@ -4,9 +4,8 @@ namespace Dcron.Core.Alerts;
 /// <param name="At">When the latest notification or reminder was queued.</param>
 public sealed record Notice(string Channel, AlertKind Kind, DateTimeOffset At);
 
-/// <summary>
-/// Decides which channels get the alerts of one entry, and keeps <see cref="Watch.Notices"/> up to date.
-/// </summary>
+/// <summary>Decides which channels get the alerts of one entry, and keeps <see cref="Watch.Notices"/> up to
+/// date.</summary>
 internal sealed class NoticeLedger
 {
     private readonly AlertState state;

@@ -130,9 +130,8 @@ public sealed class NotificationQueue
         return incident.Reverse().DistinctBy(alert => alert.Kind);
     }
 
-    /// <summary>
-    /// The IDs of alerts that fired again before their recovery was sent. The receiver still considers them firing.
-    /// </summary>
+    /// <summary>The IDs of alerts that fired again before their recovery was sent. The receiver still considers them
+    /// firing.</summary>
     private IEnumerable<string> FindRefiredAlerts(
         List<Delivery> deliveries,
         List<Delivery> waiting,
@@ -165,9 +164,8 @@ public sealed class NotificationQueue
         ];
     }
 
-    /// <summary>
-    /// The IDs of a deferred recipient's pending alerts that a later email to the whole channel has superseded.
-    /// </summary>
+    /// <summary>The IDs of a deferred recipient's pending alerts that a later email to the whole channel has
+    /// superseded.</summary>
     private HashSet<string> FindSupersededAlerts(List<Delivery> pending)
     {
         if (!channel.EmailRecipients.Contains(recipient))
@@ -188,10 +186,8 @@ public sealed class NotificationQueue
         ];
     }
 
-    /// <summary>
-    /// True if the receiver is slow or was down, regardless of the rate limit. A pager is given time to catch up after
-    /// an outage.
-    /// </summary>
+    /// <summary>True if the receiver is slow or was down, regardless of the rate limit. A pager is given time to catch
+    /// up after an outage.</summary>
     private bool IsReceiverBacklogged(List<Delivery> queue, List<Delivery> deliveries, DateTimeOffset now)
     {
         var limit = now - Dispatch.MaxNewAlertQueueDelay;

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Finds alerts to resend: those that a receiver rejected before it recovered, and those in a summary that a pager has
-/// closed. It needs no state, because the new delivery becomes the latest one with that alert.
-/// </summary>
+/// <summary>Finds alerts to resend: those that a receiver rejected before it recovered, and those in a summary that a
+/// pager has closed. It needs no state, because the new delivery becomes the latest one with that alert.</summary>
 internal static class Redelivery
 {
     // Keeps an alert that a receiver always rejects from being resent forever.

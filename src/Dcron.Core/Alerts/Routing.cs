@@ -84,10 +84,8 @@ public static class Routing
         return [.. changed];
     }
 
-    /// <summary>
-    /// Creates test deliveries for one channel or email digest, or for all channels. With a job, only for channels that
-    /// match it.
-    /// </summary>
+    /// <summary>Creates test deliveries for one channel or email digest, or for all channels. With a job, only for
+    /// channels that match it.</summary>
     public static AlertEntry CreateTestDeliveries(
         AlertState state,
         TestAlert test,

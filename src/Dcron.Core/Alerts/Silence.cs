@@ -3,10 +3,8 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>
-/// Mutes the notifications of matching alerts until it expires. The alerts still fire. Every filter that is set must
-/// match.
-/// </summary>
+/// <summary>Mutes the notifications of matching alerts until it expires. The alerts still fire. Every filter that is
+/// set must match.</summary>
 public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset Until, string By, string Reason)
 {
     public const int MaxActiveSilences = 100,

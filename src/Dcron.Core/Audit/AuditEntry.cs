@@ -5,9 +5,8 @@ namespace Dcron.Core.Audit;
 /// <param name="Thing">The resource, such as <c>job/backup</c> or <c>node/host2</c>. Empty if there is none.</param>
 public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
 {
-    /// <summary>
-    /// A unique ID that sorts by time. It is assigned on recording, like <see cref="At"/> and <see cref="Node"/>.
-    /// </summary>
+    /// <summary>A unique ID that sorts by time. It is assigned on recording, like <see cref="At"/> and
+    /// <see cref="Node"/>.</summary>
     public string Id { get; init; } = "";
 
     public DateTimeOffset At { get; init; }
@@ -20,9 +19,8 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
     /// <summary>A human-readable description of the request's arguments, or of why it was rejected.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>
-    /// The resource's previous JSON document, with values masked. Null if it did not exist or has no document.
-    /// </summary>
+    /// <summary>The resource's previous JSON document, with values masked. Null if it did not exist or has no
+    /// document.</summary>
     public string? Before { get; init; }
 
     public string? After { get; init; }
@@ -31,9 +29,8 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
 
     public long? RevisionAfter { get; init; }
 
-    /// <summary>
-    /// The labels that a job had both before and after the action. They determine who may read this entry.
-    /// </summary>
+    /// <summary>The labels that a job had both before and after the action. They determine who may read this
+    /// entry.</summary>
     public ImmutableSortedDictionary<string, string> Labels { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
 

@@ -27,9 +27,8 @@ public sealed record ReadBackup(BackupPart Part, int Partition = 0, JobId? After
 /// <summary>Restores firing alerts that were already notified, so that only their recovery is sent.</summary>
 public sealed record RestoreIncidents(ImmutableArray<Watch> Incidents) : AlertQuestion;
 
-/// <summary>
-/// A part of a backup that fits in one message. Pages are restored in order, and none depends on a later one.
-/// </summary>
+/// <summary>A part of a backup that fits in one message. Pages are restored in order, and none depends on a later
+/// one.</summary>
 public sealed record BackupPage
 {
     public ImmutableArray<Drain> Drains { get; init; } = [];

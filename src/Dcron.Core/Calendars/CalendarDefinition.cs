@@ -2,10 +2,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Calendars;
 
-/// <summary>
-/// Days and time windows in which jobs do not run. It applies to jobs that reference it and, if it is a blackout, to
-/// all matching jobs.
-/// </summary>
+/// <summary>Days and time windows in which jobs do not run. It applies to jobs that reference it and, if it is a
+/// blackout, to all matching jobs.</summary>
 public sealed record CalendarDefinition
 {
     /// <summary>The limit for explicit dates. Yearly dates and weekdays do not count.</summary>
@@ -92,10 +90,8 @@ public sealed record CalendarWindow(Schedule Start, TimeSpan Duration)
         Start.GetNextDueTime(instant - Duration) is { } start && start <= instant ? start : null;
 }
 
-/// <summary>
-/// Applies a calendar to every job with all of these labels, even if the job does not reference it. Without labels, it
-/// applies to all jobs.
-/// </summary>
+/// <summary>Applies a calendar to every job with all of these labels, even if the job does not reference it. Without
+/// labels, it applies to all jobs.</summary>
 public sealed record Blackout(ImmutableSortedDictionary<string, string> Labels)
 {
     public static readonly Blackout AllJobs = new(ImmutableSortedDictionary<string, string>.Empty);

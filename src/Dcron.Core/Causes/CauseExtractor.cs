@@ -2,9 +2,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Causes;
 
-/// <summary>
-/// Picks the line of a failed run's output that most likely states the cause: the last line of the highest rank.
-/// </summary>
+/// <summary>Picks the line of a failed run's output that most likely states the cause: the last line of the highest
+/// rank.</summary>
 internal static partial class CauseExtractor
 {
     // Java prints up to 1,024 frames for each exception of a chain.
@@ -60,9 +59,8 @@ internal static partial class CauseExtractor
         return best is { Line: var cause } ? StripLogPrefix(cause) : null;
     }
 
-    /// <summary>
-    /// Whether the line only says that a tool failed. Two jobs with such a line may have different causes.
-    /// </summary>
+    /// <summary>Whether the line only says that a tool failed. Two jobs with such a line may have different
+    /// causes.</summary>
     public static bool IsGenericFailureLine(string line) => GenericFailureRegex().IsMatch(line);
 
     private static Rank RankLine(List<string> lines, int at)

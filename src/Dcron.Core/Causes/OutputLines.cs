@@ -17,9 +17,8 @@ public static partial class OutputLines
         where at >= 0
         select Truncate(line, at + text.Length > MaxLineLength ? Math.Max(0, at - 40) : 0);
 
-    /// <summary>
-    /// The line that most likely explains a failure, without its timestamp and log level. Null if there is no output.
-    /// </summary>
+    /// <summary>The line that most likely explains a failure, without its timestamp and log level. Null if there is no
+    /// output.</summary>
     public static string? FindCause(List<string> lines) =>
         CauseExtractor.FindCauseLine(lines.FindAll(line => !OutputNotes.IsNote(line)));
 

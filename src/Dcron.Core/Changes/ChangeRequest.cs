@@ -36,9 +36,8 @@ public sealed record ChangeRequest(string Action)
     public string RequestedBy { get; private init; } = "";
     public DateTimeOffset? PauseExpiresAt { get; private init; }
 
-    /// <summary>
-    /// If set, the change is applied only if the proposal still has this <see cref="Proposal.ComputeFingerprint"/>.
-    /// </summary>
+    /// <summary>If set, the change is applied only if the proposal still has this
+    /// <see cref="Proposal.ComputeFingerprint"/>.</summary>
     public string? ExpectedFingerprint { get; private init; }
 
     public static bool TryRead(

@@ -44,10 +44,8 @@ public abstract record ChangeStep
         /// <summary>The expected current pause or drain. Set only for an undo.</summary>
         public Pause? Before { get; init; }
 
-        /// <summary>
-        /// Whether the current pause equals <see cref="Before"/>. A pause restored by an undo names its original author
-        /// in parentheses.
-        /// </summary>
+        /// <summary>Whether the current pause equals <see cref="Before"/>. A pause restored by an undo names its
+        /// original author in parentheses.</summary>
         public bool MatchesBefore(Pause? present) =>
             Before is null || present is null
                 ? Before == present

@@ -13,9 +13,8 @@ public sealed record ChangeProgress(string RunId, int Count)
 {
     public const int MaxStoredRemarks = 50;
 
-    /// <summary>
-    /// The number of steps with a result. It stays below <see cref="Count"/> if the change was stopped.
-    /// </summary>
+    /// <summary>The number of steps with a result. It stays below <see cref="Count"/> if the change was
+    /// stopped.</summary>
     public int Answered { get; init; }
 
     public int Done { get; init; }
@@ -81,10 +80,8 @@ public sealed record ChangeSummary(ChangeHeader Header)
     /// <summary>The progress of the latest undo attempt, or null if there was none.</summary>
     public ChangeProgress? Undoing { get; init; }
 
-    /// <summary>
-    /// Whether a node is applying or undoing the change, and has reported progress within
-    /// <see cref="ChangeHistory.ProgressReportTimeout"/>.
-    /// </summary>
+    /// <summary>Whether a node is applying or undoing the change, and has reported progress within
+    /// <see cref="ChangeHistory.ProgressReportTimeout"/>.</summary>
     public bool IsRunning { get; init; }
 
     public ChangeProgress LatestProgress =>

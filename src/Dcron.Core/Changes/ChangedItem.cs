@@ -10,9 +10,8 @@ namespace Dcron.Core.Changes;
 /// no conflict.</param>
 public sealed record Reversal(ChangeStep? Step, string? ConflictMessage = null);
 
-/// <summary>
-/// One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an undo.
-/// </summary>
+/// <summary>One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an
+/// undo.</summary>
 public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<RecordedStep> Steps)
 {
     private const string UnknownStateMessage =
@@ -32,9 +31,8 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
 
     public bool IsJob => Target is StepTarget.Job or StepTarget.JobPause;
 
-    /// <summary>
-    /// The undo order. A calendar must exist while jobs refer to it, and a job must exist before it is paused.
-    /// </summary>
+    /// <summary>The undo order. A calendar must exist while jobs refer to it, and a job must exist before it is
+    /// paused.</summary>
     public int UndoPhase =>
         Target switch
         {

@@ -2,10 +2,8 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>
-/// The fields that one edit changed in a job or calendar document, with their old and new values. Each member of an
-/// object is a field, such as <c>labels.team</c>. A list is one field.
-/// </summary>
+/// <summary>The fields that one edit changed in a job or calendar document, with their old and new values. Each member
+/// of an object is a field, such as <c>labels.team</c>. A list is one field.</summary>
 public sealed record FieldPatch(IReadOnlyList<DocumentChange> ChangedFields)
 {
     public static FieldPatch FromDifference(JsonObject before, JsonObject after) =>

@@ -37,9 +37,8 @@ public sealed record ForecastInput(
                 .ToDictionary(job => job.Definition.Name, job => job.CooldownUntil!.Value),
         };
 
-    /// <summary>
-    /// Simulates the steps. As in a real change, a step is skipped if its job has been modified since.
-    /// </summary>
+    /// <summary>Simulates the steps. As in a real change, a step is skipped if its job has been modified
+    /// since.</summary>
     public ForecastInput WithStepsApplied(IEnumerable<ChangeStep> steps)
     {
         var jobs = Jobs.ToDictionary();

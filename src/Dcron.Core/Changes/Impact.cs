@@ -1,8 +1,7 @@
 namespace Dcron.Core.Changes;
 
-/// <summary>
-/// The effects that a change can have on a job's runs, most severe first. The API exposes these names.
-/// </summary>
+/// <summary>The effects that a change can have on a job's runs, most severe first. The API exposes these
+/// names.</summary>
 public enum ImpactKind
 {
     LosesNode,

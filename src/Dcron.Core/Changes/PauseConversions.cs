@@ -4,9 +4,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>
-/// Converts pauses and drains to the form that <see cref="ChangeStep.Hold"/> compares. Null converts to null.
-/// </summary>
+/// <summary>Converts pauses and drains to the form that <see cref="ChangeStep.Hold"/> compares. Null converts to
+/// null.</summary>
 public static class PauseConversions
 {
     /// <summary>The job's own pause, ignoring pauses by label.</summary>

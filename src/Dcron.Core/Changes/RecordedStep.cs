@@ -42,9 +42,8 @@ public enum StepState
 /// document. It may hold secrets.</param>
 public sealed record RecordedStep(StepTarget Target, string Name, StepAction Action, string Data)
 {
-    /// <summary>
-    /// A larger step is recorded as <see cref="StepAction.Unknown"/>, so that every step fits into a message.
-    /// </summary>
+    /// <summary>A larger step is recorded as <see cref="StepAction.Unknown"/>, so that every step fits into a
+    /// message.</summary>
     public const int MaxBytes = 3 * 1024 * 1024;
 
     private static readonly JsonSerializerOptions CompactJsonOptions = new()

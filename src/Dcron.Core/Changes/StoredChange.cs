@@ -1,9 +1,7 @@
 namespace Dcron.Core.Changes;
 
-/// <summary>
-/// One change in the <see cref="ChangeHistory"/>. It is mutable, because a bulk change grows to thousands of steps in
-/// small updates.
-/// </summary>
+/// <summary>One change in the <see cref="ChangeHistory"/>. It is mutable, because a bulk change grows to thousands of
+/// steps in small updates.</summary>
 internal sealed class StoredChange
 {
     private const int MaxExampleSubjects = 3;

@@ -144,10 +144,8 @@ public sealed record ConnectorField(string Name, string? Example = null)
 
     public bool Confidential { get; init; }
 
-    /// <summary>
-    /// The connector revision that introduced the field: 1 is release 0.2.0, and 2 is 0.3.0. A node would ignore
-    /// unknown fields, so it must not run work of a later revision.
-    /// </summary>
+    /// <summary>The connector revision that introduced the field: 1 is release 0.2.0, and 2 is 0.3.0. A node would
+    /// ignore unknown fields, so it must not run work of a later revision.</summary>
     public int Revision { get; init; } = 1;
 }
 

@@ -2,19 +2,15 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Connectors;
 
-/// <summary>
-/// A gRPC call, or a message to a broker. Every node can validate it, but only a node with the connectors installed can
-/// run it.
-/// </summary>
+/// <summary>A gRPC call, or a message to a broker. Every node can validate it, but only a node with the connectors
+/// installed can run it.</summary>
 public sealed record ConnectorWork : WorkSpec
 {
     /// <summary>The prefix of header names in <see cref="Fields"/>.</summary>
     public const string Header = "headers.";
 
-    /// <summary>
-    /// Connector work is stored and sent as foreign work with this executor prefix, so that older nodes can read and
-    /// preserve it.
-    /// </summary>
+    /// <summary>Connector work is stored and sent as foreign work with this executor prefix, so that older nodes can
+    /// read and preserve it.</summary>
     public const string ExecutorPrefix = "dcron-connector:";
 
     private const string FileContentSuffix = ":content";
@@ -79,10 +75,8 @@ public sealed record ConnectorWork : WorkSpec
     public IEnumerable<string> FileFields() =>
         Fields.Keys.Where(field => !IsHeader(field) && field.EndsWith("File", StringComparison.Ordinal));
 
-    /// <summary>
-    /// The content of the file that a field names, or null if the field is not set. The node checks and reads the file,
-    /// so connectors never open files.
-    /// </summary>
+    /// <summary>The content of the file that a field names, or null if the field is not set. The node checks and reads
+    /// the file, so connectors never open files.</summary>
     public string? FileContent(string field) => Fields.ContainsKey(field) ? Fields[field + FileContentSuffix] : null;
 
     public ConnectorWork WithFileContent(string field, string text) =>
@@ -91,9 +85,8 @@ public sealed record ConnectorWork : WorkSpec
             Fields = Fields.SetItem(field + FileContentSuffix, text),
         };
 
-    /// <summary>
-    /// The servers in the URL, each with a port. Both the node's access check and the connection use this list.
-    /// </summary>
+    /// <summary>The servers in the URL, each with a port. Both the node's access check and the connection use this
+    /// list.</summary>
     public IReadOnlyList<Uri> Servers() => ServerUrls.Parse(Text("url") ?? "");
 
     /// <exception cref="ConnectorException">The body is not valid Base64 after secrets were substituted.</exception>

@@ -1,16 +1,13 @@
 namespace Dcron.Core.Connectors;
 
-/// <summary>
-/// Performs one kind of <see cref="ConnectorWork"/>. A node instantiates every public implementation in
-/// Dcron.Connectors.
-/// </summary>
+/// <summary>Performs one kind of <see cref="ConnectorWork"/>. A node instantiates every public implementation in
+/// Dcron.Connectors.</summary>
 public interface IConnector
 {
     string Kind { get; }
 
-    /// <summary>
-    /// Completes when the server confirms. Nothing more is sent after the task ends, even if it fails or is cancelled.
-    /// </summary>
+    /// <summary>Completes when the server confirms. Nothing more is sent after the task ends, even if it fails or is
+    /// cancelled.</summary>
     /// <returns>The server's status code, if the protocol has one.</returns>
     /// <exception cref="ConnectorException">The server rejected the request. Client library exceptions propagate
     /// unchanged.</exception>

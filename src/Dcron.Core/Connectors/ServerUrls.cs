@@ -1,8 +1,7 @@
 namespace Dcron.Core.Connectors;
 
-/// <summary>
-/// Parses and validates the URL field of connector work, which is a comma-separated list of addresses.
-/// </summary>
+/// <summary>Parses and validates the URL field of connector work, which is a comma-separated list of
+/// addresses.</summary>
 public static class ServerUrls
 {
     /// <summary>The default port of a scheme that <see cref="Uri"/> does not know. Null for other schemes.</summary>
@@ -26,9 +25,8 @@ public static class ServerUrls
                 .Select(url => url.Port < 0 ? new UriBuilder(url) { Port = DefaultPort(url.Scheme) ?? 0 }.Uri : url),
         ];
 
-    /// <summary>
-    /// Returns an error message, or null if the URLs are valid. It never quotes a URL, which may contain a password.
-    /// </summary>
+    /// <summary>Returns an error message, or null if the URLs are valid. It never quotes a URL, which may contain a
+    /// password.</summary>
     internal static string? WhyInvalid(string urls, ConnectorKind kind)
     {
         if (urls.Contains('@'))

@@ -18,10 +18,8 @@ public sealed record CrontabOptions(
     string? MachineZone = null
 )
 {
-    /// <summary>
-    /// Checks whether a job exists, in which case its line keeps its <see cref="CrontabJob.FormerName"/>. If null, no
-    /// job is assumed to exist.
-    /// </summary>
+    /// <summary>Checks whether a job exists, in which case its line keeps its <see cref="CrontabJob.FormerName"/>. If
+    /// null, no job is assumed to exist.</summary>
     public Func<JobId, bool>? JobExists { get; init; }
 }
 
@@ -38,26 +36,22 @@ public enum CrontabFormat
     /// <summary>Each line names a user before its command, as in <c>/etc/crontab</c> and <c>/etc/cron.d</c>.</summary>
     System = 1,
 
-    /// <summary>
-    /// The lines fit both formats. Ambiguous lines are errors, and the rest are read as a user crontab.
-    /// </summary>
+    /// <summary>The lines fit both formats. Ambiguous lines are errors, and the rest are read as a user
+    /// crontab.</summary>
     Ambiguous = 2,
 }
 
 /// <summary>An imported job with its line number.</summary>
 public sealed record CrontabJob(int Line, JobDefinition Definition)
 {
-    /// <summary>
-    /// The name that release 0.2.0 gave the line, if it differs. Callers must look it up to avoid importing the line
-    /// twice.
-    /// </summary>
+    /// <summary>The name that release 0.2.0 gave the line, if it differs. Callers must look it up to avoid importing
+    /// the line twice.</summary>
     public JobId? FormerName { get; init; }
 
     public CrontabFlags Flags { get; init; }
 
-    /// <summary>
-    /// Whether the file or an option specifies the time zone. Otherwise the definition has the default zone.
-    /// </summary>
+    /// <summary>Whether the file or an option specifies the time zone. Otherwise the definition has the default
+    /// zone.</summary>
     public bool HasTimeZone { get; init; }
 }
 

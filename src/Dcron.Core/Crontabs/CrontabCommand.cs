@@ -1,9 +1,7 @@
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Encodes and decodes the command of a crontab line. The first <c>%</c> starts the standard input, each later one is a
-/// line break, and <c>\%</c> is a literal percent sign. The input always ends with a line break.
-/// </summary>
+/// <summary>Encodes and decodes the command of a crontab line. The first <c>%</c> starts the standard input, each later
+/// one is a line break, and <c>\%</c> is a literal percent sign. The input always ends with a line break.</summary>
 internal static partial class CrontabCommand
 {
     /// <param name="unescapesBackslash">Two backslashes become one, as in Debian's cron. Imports keep both.</param>

@@ -34,10 +34,8 @@ internal sealed partial record CrontabDirectives
 
     public bool OmitsCronEnvironment { get; init; }
 
-    /// <summary>
-    /// Splits the text after <c># dcron:</c> into single directives, without their quotes and with their keys in lower
-    /// case.
-    /// </summary>
+    /// <summary>Splits the text after <c># dcron:</c> into single directives, without their quotes and with their keys
+    /// in lower case.</summary>
     public static string[] Split(string text) =>
         [.. WordPattern().Matches(text).Select(word => NormalizeDirective(word.Value)).Where(word => word.Length > 0)];
 

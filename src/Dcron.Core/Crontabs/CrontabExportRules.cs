@@ -76,9 +76,8 @@ internal static class CrontabExportRules
         return other is null ? null : $"{other} has a special meaning in a crontab";
     }
 
-    /// <summary>
-    /// Whether the job's environment or standard input is masked, as it is for viewers and operators.
-    /// </summary>
+    /// <summary>Whether the job's environment or standard input is masked, as it is for viewers and
+    /// operators.</summary>
     public static bool HasMaskedValues(JobDefinition job) =>
         job.Work is ShellWork work
         && (work.Stdin == SecretNames.Mask || work.Environment.ContainsValue(SecretNames.Mask));

@@ -55,10 +55,8 @@ internal static partial class CrontabFormats
         "vagrant",
     ];
 
-    /// <summary>
-    /// Accounts that indicate a user column even before a flag. Others may be daemons with options, as in <c>nginx -s
-    /// reload</c>.
-    /// </summary>
+    /// <summary>Accounts that indicate a user column even before a flag. Others may be daemons with options, as in
+    /// <c>nginx -s reload</c>.</summary>
     private static readonly HashSet<string> AccountsRecognizedBeforeFlags =
     [
         "root",

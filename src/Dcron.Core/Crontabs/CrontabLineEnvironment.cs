@@ -3,11 +3,9 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// The environment that cron gives a command besides ordinary variables: the control variables MAILTO, CRON_TZ and
-/// SHELL, and the user's home as working directory. Jobs that were not imported often lack it, so an export marks them
-/// with <see cref="NoCronEnvironmentDirective"/>.
-/// </summary>
+/// <summary>The environment that cron gives a command besides ordinary variables: the control variables MAILTO, CRON_TZ
+/// and SHELL, and the user's home as working directory. Jobs that were not imported often lack it, so an export marks
+/// them with <see cref="NoCronEnvironmentDirective"/>.</summary>
 public static class CrontabLineEnvironment
 {
     /// <summary>The directive <c># dcron: bare</c>, which runs the next line without this environment.</summary>

@@ -4,10 +4,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Decides what an import stores for a line, by a three-way merge. Fields that the crontab sets win, fields that only
-/// the previous import set are reset, and all others keep their existing values.
-/// </summary>
+/// <summary>Decides what an import stores for a line, by a three-way merge. Fields that the crontab sets win, fields
+/// that only the previous import set are reset, and all others keep their existing values.</summary>
 public static class CrontabMerge
 {
     private const string VariableFieldPrefix = "work.environment.";

@@ -2,10 +2,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Finds lines that cron accepts but probably runs differently than intended. The watcher, the <c>crontab</c> command
-/// and the import share these warnings. Viewers see them, so they never quote a value or a command.
-/// </summary>
+/// <summary>Finds lines that cron accepts but probably runs differently than intended. The watcher, the <c>crontab</c>
+/// command and the import share these warnings. Viewers see them, so they never quote a value or a command.</summary>
 internal static partial class CrontabMistakes
 {
     public static IEnumerable<string> CheckVariable(string name, string value)

@@ -1,10 +1,8 @@
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Derives job names for unnamed lines. A name does not depend on the file, position or variables, so re-importing an
-/// edited file updates its jobs. Names must never change: an existing job keeps its name even if the naming scheme
-/// improves.
-/// </summary>
+/// <summary>Derives job names for unnamed lines. A name does not depend on the file, position or variables, so
+/// re-importing an edited file updates its jobs. Names must never change: an existing job keeps its name even if the
+/// naming scheme improves.</summary>
 internal static class CrontabNames
 {
     public const int MaxPrefixLength = 64;

@@ -5,10 +5,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Reads crontabs like Debian's cron, with the extensions of cronie, SUSE and BSD. The same text always gives the same
-/// jobs. Anything that cannot be imported gets a note.
-/// </summary>
+/// <summary>Reads crontabs like Debian's cron, with the extensions of cronie, SUSE and BSD. The same text always gives
+/// the same jobs. Anything that cannot be imported gets a note.</summary>
 public static class CrontabReader
 {
     /// <summary>Why a file that fails <see cref="IsCronFileName"/> does not run.</summary>

@@ -3,10 +3,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Exports jobs as a crontab that any cron can read. A job without a note survives a re-import unchanged. Unsupported
-/// settings are omitted with a note, and a job that cannot be exported appears as a comment.
-/// </summary>
+/// <summary>Exports jobs as a crontab that any cron can read. A job without a note survives a re-import unchanged.
+/// Unsupported settings are omitted with a note, and a job that cannot be exported appears as a comment.</summary>
 public static class CrontabWriter
 {
     /// <param name="system">Whether to write a user on each line.</param>

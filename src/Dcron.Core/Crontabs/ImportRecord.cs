@@ -2,11 +2,9 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// The import metadata of a job. The source is a label, so that jobs can be filtered by it. <c>foreign.crontab</c>
-/// lists the fields that the crontab set. It also holds the job's name, so that a copy under another name does not
-/// count as imported.
-/// </summary>
+/// <summary>The import metadata of a job. The source is a label, so that jobs can be filtered by it.
+/// <c>foreign.crontab</c> lists the fields that the crontab set. It also holds the job's name, so that a copy under
+/// another name does not count as imported.</summary>
 public static class ImportRecord
 {
     public const string SourceLabel = "crontab-source";

@@ -6,10 +6,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Parses a watched crontab once. It shares the import's parsers, but never guesses: each line is interpreted as
-/// Debian's cron would.
-/// </summary>
+/// <summary>Parses a watched crontab once. It shares the import's parsers, but never guesses: each line is interpreted
+/// as Debian's cron would.</summary>
 internal sealed class WatchedCrontabParser(
     WatchedFile file,
     WatchedFileState previousState,

@@ -2,10 +2,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Translates the time fields of a watched line, which must keep the times at which Debian's cron ran it. An import
-/// uses <see cref="CrontabTimes"/> directly, which translates what the author probably meant.
-/// </summary>
+/// <summary>Translates the time fields of a watched line, which must keep the times at which Debian's cron ran it. An
+/// import uses <see cref="CrontabTimes"/> directly, which translates what the author probably meant.</summary>
 internal static partial class WatchedCrontabTimes
 {
     /// <summary>A line that cron accepts but never runs becomes <c>@manually</c>. No note quotes the line.</summary>
@@ -62,9 +60,8 @@ internal static partial class WatchedCrontabTimes
             && ScheduleParser.TryParse(CrontabTimes.Translate(alone, job, (_, _) => { }), null, job, out _, out _);
     }
 
-    /// <summary>
-    /// Removes the parts of a field that cron ignores. Empty if it matches nothing, and null if cron rejects it.
-    /// </summary>
+    /// <summary>Removes the parts of a field that cron ignores. Empty if it matches nothing, and null if cron rejects
+    /// it.</summary>
     private static string? NormalizeLikeCron(string field, int index, Action<CrontabSeverity, string> notes)
     {
         var (name, low, high) = CrontabTimes.Fields[index];

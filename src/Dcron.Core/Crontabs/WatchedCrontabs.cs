@@ -26,14 +26,12 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 
     public ImmutableArray<InactiveLine> InactiveLines { get; init; } = [];
 
-    /// <summary>
-    /// The <c>@reboot</c> lines to start now. The boot marker is already written, so later scans omit them.
-    /// </summary>
+    /// <summary>The <c>@reboot</c> lines to start now. The boot marker is already written, so later scans omit
+    /// them.</summary>
     public ImmutableArray<JobId> RebootJobsToStart { get; init; } = [];
 
-    /// <summary>
-    /// A cron daemon has run since this node last held cron's lock, so it may have started recent due times.
-    /// </summary>
+    /// <summary>A cron daemon has run since this node last held cron's lock, so it may have started recent due
+    /// times.</summary>
     public bool HasCronDaemonRunSinceLastLock { get; init; }
 }
 
@@ -42,9 +40,8 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 /// node.</param>
 public sealed record WatchedLine(JobDefinition Job, CronLaunch LaunchOptions)
 {
-    /// <summary>
-    /// The job as it is stored and sent. Variables and standard input may hold passwords, so they stay in the file.
-    /// </summary>
+    /// <summary>The job as it is stored and sent. Variables and standard input may hold passwords, so they stay in the
+    /// file.</summary>
     public JobDefinition SanitizedJob => Job with { Work = SanitizeWork((ShellWork)Job.Work) };
 
     // cron runs commands with control characters, which a job document cannot hold.

@@ -46,9 +46,8 @@ internal sealed record WatchedEntry(
     private IEnumerable<CrontabEntry> OrderedEntries =>
         SourceEntries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
 
-    /// <summary>
-    /// Keys and digests are compared between releases, so neither this hash nor its inputs may change.
-    /// </summary>
+    /// <summary>Keys and digests are compared between releases, so neither this hash nor its inputs may
+    /// change.</summary>
     public static string ComputeHash(params string?[] parts) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))).AsSpan(0, 16));
 

@@ -16,10 +16,8 @@ public sealed record WatchedFile(string Path, string Node)
     /// <summary>Whether the crontab belongs to root, and may therefore set labels and refer to secrets.</summary>
     public bool IsOwnedByRoot { get; init; }
 
-    /// <summary>
-    /// Whether this is the file of <c>dcrond --crontab</c>. No cron daemon has read it, so cron's reasons to ignore a
-    /// file do not apply.
-    /// </summary>
+    /// <summary>Whether this is the file of <c>dcrond --crontab</c>. No cron daemon has read it, so cron's reasons to
+    /// ignore a file do not apply.</summary>
     public bool IsStandalone { get; init; }
 
     /// <summary>The machine's time zone, or null for UTC.</summary>
@@ -47,9 +45,8 @@ public sealed record WatchedParseResult(
     bool IsFileIgnored
 )
 {
-    /// <summary>
-    /// Probable mistakes in lines that run exactly as under cron. They are logged, but do not count as node problems.
-    /// </summary>
+    /// <summary>Probable mistakes in lines that run exactly as under cron. They are logged, but do not count as node
+    /// problems.</summary>
     public ImmutableArray<CrontabNote> Hints { get; init; } = [];
 }
 

@@ -3,10 +3,9 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// Builds the names of watched jobs: a readable slug, and a suffix that binds the name to its node, file and account.
-/// The hash is cryptographic, so a line cannot be crafted to get another line's name. These names must never change.
-/// </summary>
+/// <summary>Builds the names of watched jobs: a readable slug, and a suffix that binds the name to its node, file and
+/// account. The hash is cryptographic, so a line cannot be crafted to get another line's name. These names must never
+/// change.</summary>
 public static class WatchedNames
 {
     public const int MaxSlugLength = JobId.MaxLength - SuffixLength - 1;

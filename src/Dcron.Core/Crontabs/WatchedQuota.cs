@@ -5,10 +5,8 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Combines the lines of a node's files within the limits of <see cref="WatchedCrontabs"/>.</summary>
 public static class WatchedQuota
 {
-    /// <summary>
-    /// Root's files come first. The users share the rest evenly, so the largest crontab is the first to lose its last
-    /// lines.
-    /// </summary>
+    /// <summary>Root's files come first. The users share the rest evenly, so the largest crontab is the first to lose
+    /// its last lines.</summary>
     public static ImmutableArray<WatchedLine> SelectLinesWithinQuota(
         IEnumerable<(WatchedFile File, ImmutableArray<WatchedLine> Lines)> files,
         List<string> problems

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Crontabs;
 
-/// <summary>
-/// The readable part of a watched job's name. These rules must never change: nodes of different releases would
-/// otherwise give one <c>once</c> line two names, and run it twice.
-/// </summary>
+/// <summary>The readable part of a watched job's name. These rules must never change: nodes of different releases would
+/// otherwise give one <c>once</c> line two names, and run it twice.</summary>
 internal static partial class WatchedSlugs
 {
     // Commands that only prepare or guard the real one. They are skipped up to the next operator.

@@ -1,8 +1,7 @@
 namespace Dcron.Core.Definitions;
 
-/// <summary>
-/// When a job's failures raise an alert, and when that alert resolves. These options do not affect how the job runs.
-/// </summary>
+/// <summary>When a job's failures raise an alert, and when that alert resolves. These options do not affect how the job
+/// runs.</summary>
 [JobPart]
 public sealed record AlertOptions
 {

@@ -40,9 +40,8 @@ public sealed class CalendarCatalogue
         IEnumerable<CalendarId> deleted
     ) => new(version, All.RemoveRange(deleted).SetItems(put.Select(c => KeyValuePair.Create(c.Name, c))));
 
-    /// <summary>
-    /// The calendars that apply to a job: those that it names, then blackouts. Unknown names are ignored.
-    /// </summary>
+    /// <summary>The calendars that apply to a job: those that it names, then blackouts. Unknown names are
+    /// ignored.</summary>
     public ImmutableArray<CalendarDefinition> GetApplicable(JobDefinition job)
     {
         if (job.Calendars.IsEmpty && (blackouts.IsEmpty || job.IgnoreBlackouts || job.IsLocal))

@@ -15,9 +15,8 @@ public sealed record CrontabSource
     [JobField(Secrecy.Public, OnEdit.Keep, AltersRuns = false, MinStorageFormat = 3)]
     public required string Key { get; init; }
 
-    /// <summary>
-    /// A hash of schedule, zone, account, command and options. Equal lines have the same digest on all machines.
-    /// </summary>
+    /// <summary>A hash of schedule, zone, account, command and options. Equal lines have the same digest on all
+    /// machines.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, MinStorageFormat = 3)]
     public required string Digest { get; init; }
 
@@ -25,9 +24,8 @@ public sealed record CrontabSource
     [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, MinStorageFormat = 3)]
     public required ImmutableArray<string> Nodes { get; init; }
 
-    /// <summary>
-    /// True for a per-node line, which its node plans and the scheduler only mirrors. False for <c># dcron: once</c>.
-    /// </summary>
+    /// <summary>True for a per-node line, which its node plans and the scheduler only mirrors. False for <c># dcron:
+    /// once</c>.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, MinStorageFormat = 3)]
     public bool IsLocal { get; init; }
 

@@ -43,9 +43,8 @@ public sealed class Exclusions
         && postponesExcludedDueTimes == (job.OnExcluded == OnExcluded.Next)
         && Calendars.SequenceEqual(calendars);
 
-    /// <summary>
-    /// Why this instant is excluded (null if it is not), and the earliest time at which that can change.
-    /// </summary>
+    /// <summary>Why this instant is excluded (null if it is not), and the earliest time at which that can
+    /// change.</summary>
     public (string? Reason, DateTimeOffset Until) GetExclusionAt(DateTimeOffset instant)
     {
         string? reason = null;

@@ -45,9 +45,8 @@ public static class DayTime
 
     public static string Format(TimeOnly time) => time.ToString("HH:mm", CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// The latest instant up to and including now at which the zone's clock reached or skipped this time.
-    /// </summary>
+    /// <summary>The latest instant up to and including now at which the zone's clock reached or skipped this
+    /// time.</summary>
     public static DateTimeOffset LastOccurrence(TimeOnly time, string? zone, DateTimeOffset now) =>
         OccurrencesAround(time, zone, now).Last(at => at <= now);
 

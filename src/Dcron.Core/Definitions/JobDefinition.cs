@@ -6,10 +6,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>
-/// The user-supplied definition of a job: its work, schedule, target and failure handling. It never holds runtime
-/// state.
-/// </summary>
+/// <summary>The user-supplied definition of a job: its work, schedule, target and failure handling. It never holds
+/// runtime state.</summary>
 /// <remarks>Declaration order decides which field a storage format error names first.</remarks>
 public sealed record JobDefinition
 {
@@ -26,17 +24,13 @@ public sealed record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public bool IgnoreBlackouts { get; init; }
 
-    /// <summary>
-    /// The maximum start delay after a due time, in whole seconds. The actual delay is derived from the execution ID.
-    /// Zero disables it.
-    /// </summary>
+    /// <summary>The maximum start delay after a due time, in whole seconds. The actual delay is derived from the
+    /// execution ID. Zero disables it.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
 
-    /// <summary>
-    /// Each node has its own offset within <see cref="Jitter"/>. It has no effect on a job for one node, so such a job
-    /// keeps the fast path.
-    /// </summary>
+    /// <summary>Each node has its own offset within <see cref="Jitter"/>. It has no effect on a job for one node, so
+    /// such a job keeps the fast path.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false, MinStorageFormat = 3)]
     public bool JitterPerNode { get; init; }
 
@@ -68,9 +62,8 @@ public sealed record JobDefinition
     /// <summary>The work as sent to executors, with the input defaults applied.</summary>
     public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
 
-    /// <summary>
-    /// The target used for node selection, narrowed to the nodes that have the job's crontab line or connector.
-    /// </summary>
+    /// <summary>The target used for node selection, narrowed to the nodes that have the job's crontab line or
+    /// connector.</summary>
     public Target EffectiveTarget
     {
         get
@@ -82,10 +75,8 @@ public sealed record JobDefinition
         }
     }
 
-    /// <summary>
-    /// Null unless a watched crontab defines the job. Its schedule then follows
-    /// <see cref="Schedule.WithCronDaylightSaving"/>.
-    /// </summary>
+    /// <summary>Null unless a watched crontab defines the job. Its schedule then follows
+    /// <see cref="Schedule.WithCronDaylightSaving"/>.</summary>
     public CrontabSource? Crontab { get; init; }
 
     /// <inheritdoc cref="CrontabSource.IsLocal"/>
@@ -96,10 +87,8 @@ public sealed record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Allow;
 
-    /// <summary>
-    /// Due times within this period after the previous run ends are skipped. Zero disables it. It requires the overlap
-    /// policy <c>skip</c>.
-    /// </summary>
+    /// <summary>Due times within this period after the previous run ends are skipped. Zero disables it. It requires the
+    /// overlap policy <c>skip</c>.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, MinStorageFormat = 3)]
     public TimeSpan Cooldown { get; init; }
 
@@ -138,9 +127,8 @@ public sealed record JobDefinition
     /// <summary>Where the output of each attempt goes besides the history.</summary>
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
 
-    /// <summary>
-    /// From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot first.
-    /// </summary>
+    /// <summary>From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot
+    /// first.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public int Priority { get; init; }
 
@@ -148,10 +136,8 @@ public sealed record JobDefinition
 
     public AlertOptions Alerts { get; init; } = AlertOptions.None;
 
-    /// <summary>
-    /// Data from other schedulers that Dcron has no field for, keyed by scheduler name. Their clients can read it back,
-    /// and it does not affect runs.
-    /// </summary>
+    /// <summary>Data from other schedulers that Dcron has no field for, keyed by scheduler name. Their clients can read
+    /// it back, and it does not affect runs.</summary>
     [JobField(Secrecy.Secret, OnEdit.Keep, SupportsFastPath = true)]
     public ImmutableSortedDictionary<string, string> Foreign { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
@@ -159,10 +145,8 @@ public sealed record JobDefinition
     /// <summary>Whether <see cref="JitterPerNode"/> takes effect.</summary>
     public bool HasNodeOffsets => JitterPerNode && Jitter > TimeSpan.Zero && Target.Nodes != 1;
 
-    /// <summary>
-    /// The calendar exclusions, set by <see cref="BindCalendars"/>. They are not part of the definition, so they are
-    /// neither compared nor stored.
-    /// </summary>
+    /// <summary>The calendar exclusions, set by <see cref="BindCalendars"/>. They are not part of the definition, so
+    /// they are neither compared nor stored.</summary>
     internal Exclusions? Exclusions { get; private init; }
 
     /// <summary>Returns the definition with its calendars resolved, so that its due times respect them.</summary>
@@ -180,16 +164,13 @@ public sealed record JobDefinition
     /// <summary>Why the job's calendars skip a due time, or null if they do not.</summary>
     public string? WhyExcluded(DateTimeOffset due) => ExclusionAt(due).Reason;
 
-    /// <summary>
-    /// Why the job's calendars exclude an instant (null if they do not), and the earliest time at which that can
-    /// change.
-    /// </summary>
+    /// <summary>Why the job's calendars exclude an instant (null if they do not), and the earliest time at which that
+    /// can change.</summary>
     public (string? Reason, DateTimeOffset Until) ExclusionAt(DateTimeOffset instant) =>
         Exclusions?.GetExclusionAt(instant) ?? (null, DateTimeOffset.MaxValue);
 
-    /// <summary>
-    /// The planned start for a due time, including jitter. Each attempt adds its <see cref="GetNodeOffset"/>.
-    /// </summary>
+    /// <summary>The planned start for a due time, including jitter. Each attempt adds its
+    /// <see cref="GetNodeOffset"/>.</summary>
     public DateTimeOffset GetPlannedStart(DateTimeOffset due)
     {
         if (HasNodeOffsets)
@@ -201,10 +182,8 @@ public sealed record JobDefinition
             : due.AddSeconds((StableHash.Compute(ExecutionId.Scheduled(Name, due).ToString()) >> 32) % (ulong)seconds);
     }
 
-    /// <summary>
-    /// A node's delay after the start of a scheduled execution. It is the same for every due time, so each node keeps a
-    /// regular interval.
-    /// </summary>
+    /// <summary>A node's delay after the start of a scheduled execution. It is the same for every due time, so each
+    /// node keeps a regular interval.</summary>
     public TimeSpan GetNodeOffset(string node)
     {
         var seconds = Jitter.Ticks / TimeSpan.TicksPerSecond;
@@ -226,9 +205,8 @@ public sealed record JobDefinition
         return next is { } due && ExpiresAt is { } expires && due >= expires ? null : next;
     }
 
-    /// <summary>
-    /// Whether both definitions launch the same work at the same times, so that an edit need not revoke armed attempts.
-    /// </summary>
+    /// <summary>Whether both definitions launch the same work at the same times, so that an edit need not revoke armed
+    /// attempts.</summary>
     /// <remarks>Inputs reach a launch only through <see cref="WorkToRun"/>.</remarks>
     public bool HasSameLaunches(JobDefinition other) =>
         JobFields.RearmingOnEdit.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
@@ -274,9 +252,8 @@ public enum OnLost
     Rerun = 1,
 }
 
-/// <summary>
-/// How a due time on an excluded day is handled. The values are a wire contract, so only append new ones.
-/// </summary>
+/// <summary>How a due time on an excluded day is handled. The values are a wire contract, so only append new
+/// ones.</summary>
 public enum OnExcluded
 {
     /// <summary>It is skipped, with the reason recorded.</summary>
@@ -298,10 +275,8 @@ public enum CatchUp
     All = 2,
 }
 
-/// <summary>
-/// How missed due times are handled. A due time that is late by less than <see cref="Threshold"/> is not a misfire and
-/// always runs.
-/// </summary>
+/// <summary>How missed due times are handled. A due time that is late by less than <see cref="Threshold"/> is not a
+/// misfire and always runs.</summary>
 [JobPart]
 public sealed record MisfirePolicy(
     [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] CatchUp Policy,
@@ -311,9 +286,8 @@ public sealed record MisfirePolicy(
     /// <summary>A due time that is missed by more than this is a misfire.</summary>
     public static readonly TimeSpan Threshold = TimeSpan.FromSeconds(60);
 
-    /// <summary>
-    /// At most this many misfires of one job are run in one catch-up; older ones are skipped with that reason.
-    /// </summary>
+    /// <summary>At most this many misfires of one job are run in one catch-up; older ones are skipped with that
+    /// reason.</summary>
     public const int MaxCatchUp = 1000;
 
     public static readonly MisfirePolicy Default = new(CatchUp.Latest, TimeSpan.FromHours(1));
@@ -334,9 +308,8 @@ public sealed record RetryPolicy(
 {
     public static readonly RetryPolicy None = new(1, TimeSpan.FromSeconds(10), 2.0, TimeSpan.FromHours(1));
 
-    /// <summary>
-    /// The fraction (0 to 1) by which each delay may vary, so that jobs that fail together do not retry together.
-    /// </summary>
+    /// <summary>The fraction (0 to 1) by which each delay may vary, so that jobs that fail together do not retry
+    /// together.</summary>
     [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
     public double Jitter { get; init; }
 
@@ -355,9 +328,8 @@ public sealed record RetryPolicy(
         return seconds >= MaxDelay.TotalSeconds ? MaxDelay : TimeSpan.FromSeconds(seconds);
     }
 
-    /// <summary>
-    /// The delay after this attempt failed, with deterministic jitter. Null if it was the last attempt.
-    /// </summary>
+    /// <summary>The delay after this attempt failed, with deterministic jitter. Null if it was the last
+    /// attempt.</summary>
     public TimeSpan? DelayAfter(AttemptId attempt)
     {
         if (DelayAfter(attempt.Number) is not { } delay || Jitter <= 0)

@@ -7,10 +7,8 @@ namespace Dcron.Core.Definitions;
 /// <summary>Which storage format a job or a calendar needs.</summary>
 public static class JobFormats
 {
-    /// <summary>
-    /// Names a feature of this job that release 0.2.0 cannot read, or returns null. The trash and earlier revisions
-    /// store job documents, so a field counts even if the job's protobuf form is readable.
-    /// </summary>
+    /// <summary>Names a feature of this job that release 0.2.0 cannot read, or returns null. The trash and earlier
+    /// revisions store job documents, so a field counts even if the job's protobuf form is readable.</summary>
     public static string? FindFeatureRequiringFormat3(JobDefinition job) =>
         job.Work switch
         {

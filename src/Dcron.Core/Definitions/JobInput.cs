@@ -1,18 +1,15 @@
 namespace Dcron.Core.Definitions;
 
-/// <summary>
-/// A value that a job prompts for on a manual run. The work receives it only as an environment variable.
-/// </summary>
+/// <summary>A value that a job prompts for on a manual run. The work receives it only as an environment
+/// variable.</summary>
 [JobPart]
 public sealed record JobInput(
     [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] string Name,
     [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] InputKind Kind
 )
 {
-    /// <summary>
-    /// Operators may set variables with this prefix because, unlike <c>LD_PRELOAD</c>, they do not alter how other
-    /// programs behave.
-    /// </summary>
+    /// <summary>Operators may set variables with this prefix because, unlike <c>LD_PRELOAD</c>, they do not alter how
+    /// other programs behave.</summary>
     public const string VariablePrefix = "DCRON_INPUT_";
 
     internal static readonly TextRule ValueTextRule = new(1024, "eu", AllowsEmpty: true);

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Definitions;
 
-/// <summary>
-/// The optional reason, author and pause expiry that an operator gives with a command. Omitted values are empty or
-/// null.
-/// </summary>
+/// <summary>The optional reason, author and pause expiry that an operator gives with a command. Omitted values are
+/// empty or null.</summary>
 public sealed record OperatorNote(string Reason, string Author, DateTimeOffset? PauseExpiresAt = null)
 {
     public const int MaxReasonLength = 500;
@@ -19,9 +17,8 @@ public sealed record OperatorNote(string Reason, string Author, DateTimeOffset? 
             _ => $"{Reason} ({Author})",
         };
 
-    /// <summary>
-    /// Makes stored text valid. Imports and earlier releases accept more than <see cref="Validate"/> does.
-    /// </summary>
+    /// <summary>Makes stored text valid. Imports and earlier releases accept more than <see cref="Validate"/>
+    /// does.</summary>
     public static string Sanitize(string text, int longest)
     {
         var truncated = text.Length > longest ? Excerpt.TakeAndAppendEllipsis(text, longest - 1) : text;

@@ -19,10 +19,8 @@ public sealed record Pause(DateTimeOffset At, string Reason)
     /// <summary>Whether an authenticated administrator set the pause. Recorded only for a job's own pause.</summary>
     public bool ByAdministrator { get; init; }
 
-    /// <summary>
-    /// Whether the scheduler set the pause because of a fault. Such a pause is unintended, so the job counts as
-    /// unhealthy.
-    /// </summary>
+    /// <summary>Whether the scheduler set the pause because of a fault. Such a pause is unintended, so the job counts
+    /// as unhealthy.</summary>
     public bool IsAutomatic => Rule is null && By is RunawayGuardAuthor or FailureGuardAuthor;
 
     /// <summary>

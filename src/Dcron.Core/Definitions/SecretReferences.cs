@@ -3,9 +3,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>
-/// Finds and resolves <c>${secret:NAME}</c> references in work. Only the node that runs the work knows the values.
-/// </summary>
+/// <summary>Finds and resolves <c>${secret:NAME}</c> references in work. Only the node that runs the work knows the
+/// values.</summary>
 public static partial class SecretReferences
 {
     internal const string Prefix = "${secret:";
@@ -50,9 +49,8 @@ public static partial class SecretReferences
             all.SetItems(all.Select(pair => KeyValuePair.Create(pair.Key, ResolveText(pair.Value))));
     }
 
-    /// <summary>
-    /// Warnings about references that are unsafe or not substituted. Each starts with its field's name.
-    /// </summary>
+    /// <summary>Warnings about references that are unsafe or not substituted. Each starts with its field's
+    /// name.</summary>
     public static ImmutableArray<string> GetWarnings(WorkSpec work) =>
         work switch
         {

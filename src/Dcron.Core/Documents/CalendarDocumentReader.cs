@@ -3,9 +3,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>
-/// Reads a calendar document. It continues after a problem, so that all problems are reported at once.
-/// </summary>
+/// <summary>Reads a calendar document. It continues after a problem, so that all problems are reported at
+/// once.</summary>
 internal static class CalendarDocumentReader
 {
     public static readonly JobDocumentWords<DayOfWeek> WeekdayNames = new(

@@ -2,9 +2,8 @@ using Dcron.Core.Channels;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>
-/// Reads and writes managed channels as JSON. Only the shape is validated here, and problems never quote a value.
-/// </summary>
+/// <summary>Reads and writes managed channels as JSON. Only the shape is validated here, and problems never quote a
+/// value.</summary>
 public static class ChannelDocument
 {
     private const string Example = """{"type": "slack", "url": "https://hooks.slack.com/services/SECRET"}""";
@@ -32,9 +31,8 @@ public static class ChannelDocument
         return values;
     }
 
-    /// <summary>
-    /// A value that does not fit its field's type is written as a string, which <see cref="Read"/> rejects.
-    /// </summary>
+    /// <summary>A value that does not fit its field's type is written as a string, which <see cref="Read"/>
+    /// rejects.</summary>
     public static JsonElement Write(ImmutableSortedDictionary<string, string> values)
     {
         var buffer = new ArrayBufferWriter<byte>();

@@ -3,9 +3,8 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>
-/// Validates connector work without contacting a server. Job documents and Dkron jobs share these rules.
-/// </summary>
+/// <summary>Validates connector work without contacting a server. Job documents and Dkron jobs share these
+/// rules.</summary>
 public static class ConnectorRules
 {
     public const string MissingFieldMessage = "is missing";

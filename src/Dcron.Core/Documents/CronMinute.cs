@@ -2,10 +2,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>
-/// Reads and replaces the minute of a single-minute schedule, such as <c>30 2 * * *</c> or <c>@daily</c>, without
-/// changing its frequency.
-/// </summary>
+/// <summary>Reads and replaces the minute of a single-minute schedule, such as <c>30 2 * * *</c> or <c>@daily</c>,
+/// without changing its frequency.</summary>
 internal static class CronMinute
 {
     public const string NoSingleMinuteReason = "its schedule does not specify a single minute of the hour";
@@ -24,10 +22,8 @@ internal static class CronMinute
     public static int? ParseNumber(string? text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n < 60 ? n : null;
 
-    /// <summary>
-    /// The schedule's text with only the minute replaced. <see cref="FromSchedule"/> must return a minute for the
-    /// schedule.
-    /// </summary>
+    /// <summary>The schedule's text with only the minute replaced. <see cref="FromSchedule"/> must return a minute for
+    /// the schedule.</summary>
     public static string ReplaceMinute(Schedule schedule, string minute)
     {
         if (FromSchedule(schedule) == minute)

@@ -13,18 +13,15 @@ public static class JobDocument
 
     private static readonly TextRule PauseTextRule = new(2048, AllowsEmpty: true);
 
-    /// <summary>
-    /// The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c> readable, so
-    /// the output is not safe to embed in HTML.
-    /// </summary>
+    /// <summary>The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c>
+    /// readable, so the output is not safe to embed in HTML.</summary>
     public static readonly JsonWriterOptions WriterOptions = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>
-    /// The members of a document in the order in which they are written. It has either <c>schedule</c> or <c>after</c>.
-    /// </summary>
+    /// <summary>The members of a document in the order in which they are written. It has either <c>schedule</c> or
+    /// <c>after</c>.</summary>
     public static ImmutableArray<string> Members => JobDocumentFields.Members;
 
     /// <summary>

@@ -78,9 +78,8 @@ internal static class JobDocumentWords
         ("syslog", Work.OutputPlace.Syslog)
     );
 
-    /// <summary>
-    /// Disables <c>history.maxAge</c>. A keyword is needed because omitting the field applies the default limit.
-    /// </summary>
+    /// <summary>Disables <c>history.maxAge</c>. A keyword is needed because omitting the field applies the default
+    /// limit.</summary>
     public const string NoLimit = "none";
 
     /// <summary>For <c>target.nodes</c>: every node that matches.</summary>

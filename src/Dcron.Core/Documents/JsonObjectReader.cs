@@ -2,10 +2,9 @@ using static Dcron.Core.Primitives.JsonText;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>
-/// Reads the members of one JSON object by name and type. It records each problem under the member's path and
-/// continues, so that all problems are reported at once. A method returns null for an absent, null or invalid member.
-/// </summary>
+/// <summary>Reads the members of one JSON object by name and type. It records each problem under the member's path and
+/// continues, so that all problems are reported at once. A method returns null for an absent, null or invalid
+/// member.</summary>
 public sealed class JsonObjectReader
 {
     /// <summary>How a flat request reports invalid Unicode.</summary>
@@ -247,10 +246,8 @@ public sealed class JsonObjectReader
         return read.ToImmutable();
     }
 
-    /// <summary>
-    /// Returns the raw member, or null if it is absent or null. It marks the member as known, so the caller must
-    /// validate it.
-    /// </summary>
+    /// <summary>Returns the raw member, or null if it is absent or null. It marks the member as known, so the caller
+    /// must validate it.</summary>
     public JsonElement? ReadRaw(string name)
     {
         if (!knownNames.Contains(name))

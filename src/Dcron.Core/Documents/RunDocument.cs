@@ -19,9 +19,8 @@ public sealed record RunDocument(bool IgnoresOverlapPolicy, RunOverrides Overrid
 
     public static readonly RunDocument Default = new(false, RunOverrides.None);
 
-    /// <summary>
-    /// Reads the request and reports all of its problems at once. Do not use the result if there are any.
-    /// </summary>
+    /// <summary>Reads the request and reports all of its problems at once. Do not use the result if there are
+    /// any.</summary>
     public static RunDocument Read(JsonElement root, out IReadOnlyList<Problem> problems) =>
         JsonObjectReader.ReadDocument(root, """{"force": true}""", Read, out problems) ?? Default;
 

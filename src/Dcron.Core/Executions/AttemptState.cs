@@ -23,9 +23,8 @@ public enum AttemptState
     Ended,
 }
 
-/// <summary>
-/// Maps <see cref="AttemptState"/> to its names in the API and between nodes. Released names must not change.
-/// </summary>
+/// <summary>Maps <see cref="AttemptState"/> to its names in the API and between nodes. Released names must not
+/// change.</summary>
 public static class AttemptStates
 {
     private static readonly AttemptState[] All = Enum.GetValues<AttemptState>();

@@ -39,26 +39,20 @@ public sealed record ArmedAttempt(
         waitEndedAt,
         plannedAt;
 
-    /// <summary>
-    /// The overlap policy for the executor to enforce. It is <c>Allow</c> if the scheduler has already enforced the
-    /// job's policy.
-    /// </summary>
+    /// <summary>The overlap policy for the executor to enforce. It is <c>Allow</c> if the scheduler has already
+    /// enforced the job's policy.</summary>
     public OverlapPolicy Overlap { get; init; }
 
-    /// <summary>
-    /// Whether the job forbids overlap, regardless of whether the executor or the scheduler enforces it.
-    /// </summary>
+    /// <summary>Whether the job forbids overlap, regardless of whether the executor or the scheduler enforces
+    /// it.</summary>
     public bool Exclusive { get; init; }
 
-    /// <summary>
-    /// Whether the scheduler would retry a failure. If so, the execution counts as unfinished until the scheduler
-    /// responds.
-    /// </summary>
+    /// <summary>Whether the scheduler would retry a failure. If so, the execution counts as unfinished until the
+    /// scheduler responds.</summary>
     public bool RetryPossible { get; init; }
 
-    /// <summary>
-    /// The deadline after which the misfire policy skips the attempt. Null if it may start however late.
-    /// </summary>
+    /// <summary>The deadline after which the misfire policy skips the attempt. Null if it may start however
+    /// late.</summary>
     public DateTimeOffset? StartBy
     {
         get => startDeadline.Value;
@@ -97,9 +91,8 @@ public sealed record ArmedAttempt(
         ImmutableSortedDictionary<string, string>.Empty;
 }
 
-/// <summary>
-/// The phase of an attempt in its executor's ledger. The values are a wire contract, so only append new ones.
-/// </summary>
+/// <summary>The phase of an attempt in its executor's ledger. The values are a wire contract, so only append new
+/// ones.</summary>
 public enum LedgerPhase
 {
     Armed = 1,

@@ -7,10 +7,8 @@ namespace Dcron.Core.Executions;
 /// <param name="Revision">The revision of the definition that it was planned with.</param>
 public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<AttemptView> Attempts)
 {
-    /// <summary>
-    /// Null while the execution is unfinished. It is never set from the scheduler's data alone, because the history may
-    /// be more accurate.
-    /// </summary>
+    /// <summary>Null while the execution is unfinished. It is never set from the scheduler's data alone, because the
+    /// history may be more accurate.</summary>
     public Outcome? Outcome { get; init; }
 
     /// <summary>Why the execution ended or is being stopped. May be empty.</summary>
@@ -19,16 +17,13 @@ public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revisio
     /// <summary>The options of a manual run.</summary>
     public RunRequest Request { get; init; } = RunRequest.None;
 
-    /// <summary>
-    /// The execution that this one replaces for dependent jobs. Null if there is none, or while this one is unfinished.
-    /// </summary>
+    /// <summary>The execution that this one replaces for dependent jobs. Null if there is none, or while this one is
+    /// unfinished.</summary>
     public ExecutionId? InPlaceOf => Request.InPlaceOf is { } place ? Id with { Suffix = place } : null;
 
-    /// <summary>
-    /// Whether the execution belongs to the job created at this time, rather than an earlier job with the same name.
-    /// The planning time decides, because a backfill can be due before its job existed, and an earlier job's run may
-    /// start or end afterwards.
-    /// </summary>
+    /// <summary>Whether the execution belongs to the job created at this time, rather than an earlier job with the same
+    /// name. The planning time decides, because a backfill can be due before its job existed, and an earlier job's run
+    /// may start or end afterwards.</summary>
     public bool BelongsToJobCreatedAt(DateTimeOffset createdAt) =>
         Attempts.Max(attempt => attempt.PlannedAt) is { } planned
             ? planned.ToUnixTimeMilliseconds() >= createdAt.ToUnixTimeMilliseconds()

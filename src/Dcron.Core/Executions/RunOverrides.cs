@@ -66,10 +66,8 @@ public sealed record RunOverrides(
             ? null
             : $"only shell jobs accept environment variables and arguments, and this job's type is {work.Kind}; run it without them";
 
-    /// <summary>
-    /// Applies the overrides to shell work. Other work is returned unchanged, because the job's type may have been
-    /// edited since.
-    /// </summary>
+    /// <summary>Applies the overrides to shell work. Other work is returned unchanged, because the job's type may have
+    /// been edited since.</summary>
     public WorkSpec Apply(WorkSpec work) =>
         IsEmpty || work is not ShellWork shell
             ? work

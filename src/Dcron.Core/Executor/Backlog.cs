@@ -2,15 +2,12 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// The attempts of one job that wait for a slot on one executor, oldest first, and the rules that keep them bounded.
-/// </summary>
+/// <summary>The attempts of one job that wait for a slot on one executor, oldest first, and the rules that keep them
+/// bounded.</summary>
 internal sealed class Backlog
 {
-    /// <summary>
-    /// The time between two starts from a backlog. No schedule is faster than once a second, so a backlog always
-    /// drains.
-    /// </summary>
+    /// <summary>The time between two starts from a backlog. No schedule is faster than once a second, so a backlog
+    /// always drains.</summary>
     public static readonly TimeSpan PacedStartInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A shorter wait is an ordinary burst, which starts as fast as slots allow.</summary>
@@ -28,10 +25,8 @@ internal sealed class Backlog
 
     public void Remove(LedgerItem item) => items.Remove(item);
 
-    /// <summary>
-    /// Removes the oldest attempt so that it can start. Returns true if the next one must wait for
-    /// <see cref="PacedStartInterval"/>.
-    /// </summary>
+    /// <summary>Removes the oldest attempt so that it can start. Returns true if the next one must wait for
+    /// <see cref="PacedStartInterval"/>.</summary>
     public bool DequeueAndCheckPacing(DateTimeOffset now, out LedgerItem item)
     {
         item = items[0];
@@ -39,10 +34,8 @@ internal sealed class Backlog
         return items.Count > 0 && IsAutomaticFirstAttempt(item) && now - item.Attempt.ExpectedStartAt > PacingThreshold;
     }
 
-    /// <summary>
-    /// The attempts to skip while the job is blocked. The latest misfire is kept, so that the scheduler can see how
-    /// long the job has not started.
-    /// </summary>
+    /// <summary>The attempts to skip while the job is blocked. The latest misfire is kept, so that the scheduler can
+    /// see how long the job has not started.</summary>
     public List<(LedgerItem Item, string Why)> FindExcessAttemptsToSkip(DateTimeOffset now)
     {
         var skipped = items
@@ -65,11 +58,9 @@ internal sealed class Backlog
         ];
     }
 
-    /// <summary>
-    /// The attempts to skip when the job gets a slot again, or null if there are none. A job with nothing running here
-    /// keeps its latest due time, however late, because it was only queued behind other jobs. Requested runs and
-    /// retries are never skipped.
-    /// </summary>
+    /// <summary>The attempts to skip when the job gets a slot again, or null if there are none. A job with nothing
+    /// running here keeps its latest due time, however late, because it was only queued behind other jobs. Requested
+    /// runs and retries are never skipped.</summary>
     public List<(LedgerItem Item, string Why)>? FindMisfires(DateTimeOffset now, bool jobIsRunning)
     {
         if (!IsMisfire(First, now))

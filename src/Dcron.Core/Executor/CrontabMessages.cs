@@ -25,9 +25,8 @@ public sealed record CrontabReport(
     /// <summary>Whether this report has the last pending results and every unfinished execution.</summary>
     public bool IsComplete { get; init; }
 
-    /// <summary>
-    /// Whether the system clock is far behind <see cref="Clock"/>. No per-node line runs until it catches up.
-    /// </summary>
+    /// <summary>Whether the system clock is far behind <see cref="Clock"/>. No per-node line runs until it catches
+    /// up.</summary>
     public bool IsClockSetBack { get; init; }
 
     /// <summary>The per-node lines whose pause is saved on the node's disk.</summary>
@@ -55,9 +54,8 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
     /// <summary>The results are durable, and the node may drop them.</summary>
     public bool IsRecorded { get; init; }
 
-    /// <summary>
-    /// All paused per-node lines, and the once lines with a pause of their own. All others are resumed.
-    /// </summary>
+    /// <summary>All paused per-node lines, and the once lines with a pause of their own. All others are
+    /// resumed.</summary>
     public ImmutableArray<LinePause> Pauses { get; init; } = [];
 
     /// <summary>Manual runs to start, and executions to kill.</summary>
@@ -65,9 +63,8 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
 
     public ImmutableArray<DuplicateLine> Duplicates { get; init; } = [];
 
-    /// <summary>
-    /// If true, a new scheduler lacks reports from some nodes, so <see cref="Duplicates"/> must be ignored.
-    /// </summary>
+    /// <summary>If true, a new scheduler lacks reports from some nodes, so <see cref="Duplicates"/> must be
+    /// ignored.</summary>
     public bool IsProvisional { get; init; }
 
     /// <summary>An operator has confirmed that the node's clock is correct.</summary>

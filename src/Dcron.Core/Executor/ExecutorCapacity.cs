@@ -12,9 +12,8 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
 
     public const int DefaultRequestSlotLimit = 2000;
 
-    /// <summary>
-    /// File descriptors reserved for the node itself: stores, API connections, and assemblies that load late.
-    /// </summary>
+    /// <summary>File descriptors reserved for the node itself: stores, API connections, and assemblies that load
+    /// late.</summary>
     public const int ReservedFileDescriptors = 128;
 
     /// <summary>The pipes for stdin, stdout and stderr.</summary>
@@ -84,10 +83,8 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
     public int GetSlotsJobMustLeaveFree(int held) =>
         held == 0 ? 0 : Math.Min(MaxReservedSlots, (MaxReservedSlots / 2) + held);
 
-    /// <summary>
-    /// The additional slots that a host must leave free. A few requests are exempt, so that a burst of commands cannot
-    /// lock a host out.
-    /// </summary>
+    /// <summary>The additional slots that a host must leave free. A few requests are exempt, so that a burst of
+    /// commands cannot lock a host out.</summary>
     public int GetSlotsHostMustLeaveFree(int held) => held < MaxReservedSlots / 10 ? 0 : GetSlotsJobMustLeaveFree(held);
 }
 

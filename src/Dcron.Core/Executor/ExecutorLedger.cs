@@ -3,11 +3,9 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// The attempts of one executor process: armed, running, or finished but unacknowledged. An attempt is removed only
-/// after both the scheduler and the history acknowledge it. The ledger is not thread-safe and does no I/O. Its actor
-/// supplies the time.
-/// </summary>
+/// <summary>The attempts of one executor process: armed, running, or finished but unacknowledged. An attempt is removed
+/// only after both the scheduler and the history acknowledge it. The ledger is not thread-safe and does no I/O. Its
+/// actor supplies the time.</summary>
 public sealed class ExecutorLedger
 {
     private readonly LedgerItems items = new();
@@ -54,9 +52,8 @@ public sealed class ExecutorLedger
 
     public int AwaitingSlotCount => commandSlots.WaitingCount + requestSlots.WaitingCount;
 
-    /// <summary>
-    /// Armed attempts that were to start after the given instant and have passed their start deadline.
-    /// </summary>
+    /// <summary>Armed attempts that were to start after the given instant and have passed their start
+    /// deadline.</summary>
     public IReadOnlyList<ArmedAttempt> FindAttemptsPastStartDeadline(DateTimeOffset after, DateTimeOffset now) =>
         [
             .. items
@@ -76,9 +73,8 @@ public sealed class ExecutorLedger
         return true;
     }
 
-    /// <summary>
-    /// Holds an attempt until its start time. Returns false if the attempt is already known, in any phase.
-    /// </summary>
+    /// <summary>Holds an attempt until its start time. Returns false if the attempt is already known, in any
+    /// phase.</summary>
     public bool Arm(ArmedAttempt attempt)
     {
         if (items.Find(attempt.Id) is not null)
@@ -153,25 +149,20 @@ public sealed class ExecutorLedger
     /// <summary>When to call <see cref="ApplyOverlapPolicies"/> again. Null if no decision is pending.</summary>
     public DateTimeOffset? NextOverlapDecisionAt => overlapEnforcer.NextDecisionAt;
 
-    /// <summary>
-    /// Applies the overlap policy to due and waiting attempts. Those that may start become available from
-    /// <see cref="StartNextDue"/>. The caller must end the returned attempts, whether running or armed.
-    /// </summary>
+    /// <summary>Applies the overlap policy to due and waiting attempts. Those that may start become available from
+    /// <see cref="StartNextDue"/>. The caller must end the returned attempts, whether running or armed.</summary>
     public IReadOnlyList<OverlapEnd> ApplyOverlapPolicies(DateTimeOffset now) =>
         overlapEnforcer.ApplyPoliciesToDueAttempts(now);
 
-    /// <summary>
-    /// The number of due attempts that are waiting for an execution lease, a slot or another execution.
-    /// </summary>
+    /// <summary>The number of due attempts that are waiting for an execution lease, a slot or another
+    /// execution.</summary>
     public int CountWaiting(DateTimeOffset now) =>
         EarliestQueuedStartTime <= now || BlockedByOverlapCount > 0
             ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now)
             : AwaitingSlotCount;
 
-    /// <summary>
-    /// Marks the next due attempt that gets a slot as running, and returns it. Null if there is none. Call
-    /// <see cref="TakeSkippedAttempts"/> afterwards.
-    /// </summary>
+    /// <summary>Marks the next due attempt that gets a slot as running, and returns it. Null if there is none. Call
+    /// <see cref="TakeSkippedAttempts"/> afterwards.</summary>
     public DueStart? StartNextDue(DateTimeOffset now)
     {
         while (EarliestQueuedStartTime is { } next && next <= now)
@@ -186,18 +177,16 @@ public sealed class ExecutorLedger
             : null;
     }
 
-    /// <summary>
-    /// Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkippedAttempts"/> afterwards.
-    /// </summary>
+    /// <summary>Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkippedAttempts"/>
+    /// afterwards.</summary>
     public void TrimBacklogs(DateTimeOffset now)
     {
         commandSlots.TrimBacklogs(now);
         requestSlots.TrimBacklogs(now);
     }
 
-    /// <summary>
-    /// Attempts that have left the queue for slots without starting. They stay armed until the caller finishes them.
-    /// </summary>
+    /// <summary>Attempts that have left the queue for slots without starting. They stay armed until the caller finishes
+    /// them.</summary>
     public IReadOnlyList<SkippedAttempt> TakeSkippedAttempts() =>
         requestSlots.TakeSkippedAttempts() is { Count: > 0 } some
             ? [.. commandSlots.TakeSkippedAttempts(), .. some]
@@ -247,10 +236,8 @@ public sealed class ExecutorLedger
 
     public bool IsRunning(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Running };
 
-    /// <summary>
-    /// Records the acknowledgement. Returns true if both the scheduler and the history have now acknowledged, which
-    /// removes the attempt.
-    /// </summary>
+    /// <summary>Records the acknowledgement. Returns true if both the scheduler and the history have now acknowledged,
+    /// which removes the attempt.</summary>
     public bool RecordSchedulerAck(AttemptId id) =>
         items.Find(id) is { Phase: LedgerPhase.Finished } item && RecordAck(item, scheduler: true, history: false);
 
@@ -258,9 +245,8 @@ public sealed class ExecutorLedger
     public bool RecordHistoryAck(AttemptId id) =>
         items.Find(id) is { Phase: LedgerPhase.Finished } item && RecordAck(item, scheduler: false, history: true);
 
-    /// <summary>
-    /// Attempts that ended before an instant and that the scheduler has not acknowledged, to be reported again.
-    /// </summary>
+    /// <summary>Attempts that ended before an instant and that the scheduler has not acknowledged, to be reported
+    /// again.</summary>
     public IReadOnlyList<Report.Finished> GetUnacknowledgedResults(DateTimeOffset endedBefore)
     {
         finishedItems.RemoveAll(item => item.IsAckedByScheduler);

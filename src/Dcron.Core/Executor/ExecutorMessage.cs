@@ -4,10 +4,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// The protocol between the scheduler and an executor. Every message carries the scheduler's term or the executor's
-/// incarnation, so that stale messages are rejected.
-/// </summary>
+/// <summary>The protocol between the scheduler and an executor. Every message carries the scheduler's term or the
+/// executor's incarnation, so that stale messages are rejected.</summary>
 public abstract record ExecutorMessage;
 
 /// <summary>
@@ -18,9 +16,8 @@ public abstract record ExecutorMessage;
 /// for the current one.</param>
 public sealed record Hello(long Term, Incarnation To, long Session = 0) : ExecutorMessage
 {
-    /// <summary>
-    /// The scheduler honours <see cref="LedgerReport.ReturnGrace"/>. False from releases up to 0.2.0.
-    /// </summary>
+    /// <summary>The scheduler honours <see cref="LedgerReport.ReturnGrace"/>. False from releases up to
+    /// 0.2.0.</summary>
     public bool AwaitsReturn { get; init; }
 }
 
@@ -39,39 +36,31 @@ public sealed record LedgerReport(
     bool More = false
 ) : ExecutorMessage
 {
-    /// <summary>
-    /// Earlier processes of the node. An attempt sent to them that is missing from the entries either never started or
-    /// was acknowledged.
-    /// </summary>
+    /// <summary>Earlier processes of the node. An attempt sent to them that is missing from the entries either never
+    /// started or was acknowledged.</summary>
     public ImmutableArray<Incarnation> Predecessors { get; init; } = [];
 
     /// <summary>Null unless a reload has changed the node's tags.</summary>
     public NodeProfile? Profile { get; init; }
 
-    /// <summary>
-    /// How long attempts stay open after this process exits, so that its successor can adopt them. Zero if adoption is
-    /// disabled.
-    /// </summary>
+    /// <summary>How long attempts stay open after this process exits, so that its successor can adopt them. Zero if
+    /// adoption is disabled.</summary>
     public TimeSpan ReturnGrace { get; init; }
 
     /// <summary>If false, the node has no crontab lines and sends no <see cref="CrontabReport"/>.</summary>
     public bool WatchesCrontabs { get; init; }
 }
 
-/// <summary>
-/// Scheduler to executor: a batch of orders, numbered from 1 per link. Batches are resent until acknowledged, and
-/// executed once and in order.
-/// </summary>
+/// <summary>Scheduler to executor: a batch of orders, numbered from 1 per link. Batches are resent until acknowledged,
+/// and executed once and in order.</summary>
 public sealed record OrderBatch(long Term, Incarnation Recipient, long SequenceNumber, ImmutableArray<Order> Orders)
     : ExecutorMessage;
 
 /// <summary>Executor to scheduler: acknowledges all batches up to this number.</summary>
 public sealed record OrdersTaken(long Term, Incarnation From, long Number) : ExecutorMessage
 {
-    /// <summary>
-    /// The node's tags have changed since its ledger. Sent each second until a new <see cref="Hello"/> arrives. Earlier
-    /// releases ignore it.
-    /// </summary>
+    /// <summary>The node's tags have changed since its ledger. Sent each second until a new <see cref="Hello"/>
+    /// arrives. Earlier releases ignore it.</summary>
     public bool WantsHello { get; init; }
 }
 
@@ -109,10 +98,8 @@ public sealed record PulseRequest(
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.Adoptable"/>
     public int Adoptable { get; init; }
 
-    /// <summary>
-    /// Why commands cannot start, cannot be adopted or were recently lost, with the remedy. Null if the shim works or
-    /// is not used.
-    /// </summary>
+    /// <summary>Why commands cannot start, cannot be adopted or were recently lost, with the remedy. Null if the shim
+    /// works or is not used.</summary>
     public string? ShimProblem { get; init; }
 
     /// <summary>A problem with the node's watched crontabs, or null if there is none.</summary>
@@ -134,15 +121,12 @@ public sealed record Pulse(long Term, Incarnation Recipient, long RequestBootClo
     public MembershipVerdict MembershipStatus { get; init; }
 }
 
-/// <summary>
-/// Executor to scheduler, each second during shutdown: send no more work, and move the armed attempts elsewhere.
-/// </summary>
+/// <summary>Executor to scheduler, each second during shutdown: send no more work, and move the armed attempts
+/// elsewhere.</summary>
 public sealed record DrainNotice(long Term, Incarnation From) : ExecutorMessage
 {
-    /// <summary>
-    /// The time, by the node's clock, after which it started nothing. Set only in a member's last notice, which goes to
-    /// every scheduler node. Earlier releases ignore it.
-    /// </summary>
+    /// <summary>The time, by the node's clock, after which it started nothing. Set only in a member's last notice,
+    /// which goes to every scheduler node. Earlier releases ignore it.</summary>
     public DateTimeOffset? StoppedBy { get; init; }
 }
 
@@ -161,9 +145,8 @@ public abstract record Order
     /// <summary>Stops a running attempt with the outcome Cancelled.</summary>
     public sealed record Kill(AttemptId Attempt, string Reason) : Order;
 
-    /// <summary>
-    /// Stops an adopted attempt that the scheduler has closed or that this process may not own. Its outcome is Lost.
-    /// </summary>
+    /// <summary>Stops an adopted attempt that the scheduler has closed or that this process may not own. Its outcome is
+    /// Lost.</summary>
     public sealed record CutOff(AttemptId Attempt) : Order;
 
     /// <summary>Requests a <see cref="CrontabReport"/>, because the scheduler's reply to it has changed.</summary>
@@ -187,9 +170,8 @@ public abstract record Report(AttemptId Attempt)
     public sealed record DisarmRefused(AttemptId Attempt) : Report(Attempt);
 }
 
-/// <summary>
-/// Executor to a history actor. Resent, possibly to another node, until <see cref="AttemptsRecorded"/> arrives.
-/// </summary>
+/// <summary>Executor to a history actor. Resent, possibly to another node, until <see cref="AttemptsRecorded"/>
+/// arrives.</summary>
 public sealed record RecordAttempts(Incarnation Sender, long BatchNumber, ImmutableArray<AttemptRecord> Records)
     : ExecutorMessage;
 

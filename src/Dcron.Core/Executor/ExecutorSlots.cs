@@ -3,12 +3,10 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// One pool of executor slots, with the due attempts that wait for one. A free slot goes to the attempt with the
-/// smallest reserve (<see cref="ExecutorCapacity"/>), then to the job with the fewest slots, then to the earliest.
+/// <summary>One pool of executor slots, with the due attempts that wait for one. A free slot goes to the attempt with
+/// the smallest reserve (<see cref="ExecutorCapacity"/>), then to the job with the fewest slots, then to the earliest.
 /// Waiting jobs are sorted within their host, and hosts by their first job, so a start costs O(log n) even when
-/// thousands of jobs wait for one host.
-/// </summary>
+/// thousands of jobs wait for one host.</summary>
 internal sealed class ExecutorSlots
 {
     private readonly Dictionary<JobId, JobShare> jobShares = [];
@@ -63,10 +61,8 @@ internal sealed class ExecutorSlots
 
     private bool IsStartRateLimited => recentStarts.Count >= Capacity.MaxRecentStarts;
 
-    /// <summary>
-    /// Requests a slot for a due attempt. Returns true if it starts now. Otherwise it waits until
-    /// <see cref="GrantNextWaiting"/> returns it.
-    /// </summary>
+    /// <summary>Requests a slot for a due attempt. Returns true if it starts now. Otherwise it waits until
+    /// <see cref="GrantNextWaiting"/> returns it.</summary>
     public bool AcquireOrEnqueue(LedgerItem item)
     {
         var name = item.Attempt.Id.Execution.Job;

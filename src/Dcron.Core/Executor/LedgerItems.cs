@@ -2,11 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Core.Executor;
 
-/// <summary>
-/// A ledger's attempts, as one linked list per job in arming order. A lookup nearly always finds the job's first
-/// attempt, or asks for one newer than all. This avoids a table of all attempts, whose lookups would miss the CPU
-/// cache.
-/// </summary>
+/// <summary>A ledger's attempts, as one linked list per job in arming order. A lookup nearly always finds the job's
+/// first attempt, or asks for one newer than all. This avoids a table of all attempts, whose lookups would miss the CPU
+/// cache.</summary>
 internal sealed class LedgerItems
 {
     private readonly Dictionary<JobId, (LedgerItem First, LedgerItem Last, long LatestDue)> listsByJob = [];

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Files;
 
-/// <summary>
-/// Decodes user-written text files: UTF-8, or UTF-16 and UTF-32 with a byte order mark. Invalid bytes are never
-/// replaced or guessed.
-/// </summary>
+/// <summary>Decodes user-written text files: UTF-8, or UTF-16 and UTF-32 with a byte order mark. Invalid bytes are
+/// never replaced or guessed.</summary>
 public static class FileText
 {
     // UTF-32 comes first, because its little-endian byte order mark starts with that of UTF-16.

@@ -1,8 +1,7 @@
 namespace Dcron.Core.Findings;
 
-/// <summary>
-/// Critical findings that the readiness check omits. The CLI also creates them for older nodes that report no findings.
-/// </summary>
+/// <summary>Critical findings that the readiness check omits. The CLI also creates them for older nodes that report no
+/// findings.</summary>
 public static class ClusterFindings
 {
     /// <summary>The author of the pause of all jobs during a restore. It is stored, so never change it.</summary>

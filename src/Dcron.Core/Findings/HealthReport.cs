@@ -32,9 +32,8 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
             _ => "healthy",
         };
 
-    /// <summary>
-    /// The problems to show in addition to the jobs' own findings. A view of one label shows only critical ones.
-    /// </summary>
+    /// <summary>The problems to show in addition to the jobs' own findings. A view of one label shows only critical
+    /// ones.</summary>
     public ImmutableArray<Finding> GetNonJobProblems(bool isLabelView) =>
         Problems.RemoveAll(one =>
             one.JobName is not null

@@ -14,9 +14,8 @@ public static class JobFindings
 
     private const int MaxFindingsPerCode = 10;
 
-    /// <summary>
-    /// An intentionally stopped job counts as neither healthy nor failing, regardless of earlier results.
-    /// </summary>
+    /// <summary>An intentionally stopped job counts as neither healthy nor failing, regardless of earlier
+    /// results.</summary>
     public static bool IsStoppedOnPurpose(JobView job, JobProblem? blocker = null) =>
         job is { QuarantineReason: null, Pause.IsAutomatic: false } || blocker?.Reason.IsIntended() == true;
 
@@ -54,9 +53,8 @@ public static class JobFindings
         return hasError ? byLastRun with { Finding = byLastRun.Finding with { Cause = alert.Cause } } : byLastRun;
     }
 
-    /// <summary>
-    /// Keeps a few findings per code and summarizes the rest, because an outage may affect every job.
-    /// </summary>
+    /// <summary>Keeps a few findings per code and summarizes the rest, because an outage may affect every
+    /// job.</summary>
     public static IEnumerable<Finding> LimitPerCode(IEnumerable<Finding> findings) =>
         findings
             .GroupBy(one => (one.CheckName, one.Code, one.Severity))

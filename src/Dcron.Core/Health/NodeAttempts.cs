@@ -8,9 +8,8 @@ namespace Dcron.Core.Health;
 /// job.</param>
 public sealed record NodeAttempts(ImmutableArray<AttemptView> Items, int Running, int Queued, int Armed)
 {
-    /// <summary>
-    /// Why the requested job's due attempts get no slot. Null if none is waiting or the node does not report it.
-    /// </summary>
+    /// <summary>Why the requested job's due attempts get no slot. Null if none is waiting or the node does not report
+    /// it.</summary>
     public string? WaitReason { get; init; }
 
     public bool IsEmpty => Running + Queued + Armed == 0;

@@ -23,9 +23,8 @@ public interface IOutcomeContext
     /// <summary>False if the node has left or is drained. That is a problem of the node, not of its jobs.</summary>
     bool IsNodeActive(string node);
 
-    /// <summary>
-    /// Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at this time.
-    /// </summary>
+    /// <summary>Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at
+    /// this time.</summary>
     bool IsWaitingInMovingSlotQueue(string node, SlotPool pool, DateTimeOffset ready);
 
     bool HasConcurrencyLimit(JobDefinition job);
@@ -36,19 +35,16 @@ public interface IOutcomeContext
     /// <summary>Why none of the job's nodes can read its crontab line, or null if one can.</summary>
     string? WhyCrontabLineInactive(JobState job);
 
-    /// <summary>
-    /// If the node's clock was set back, the time until which it runs no per-node lines. Otherwise null.
-    /// </summary>
+    /// <summary>If the node's clock was set back, the time until which it runs no per-node lines. Otherwise
+    /// null.</summary>
     DateTimeOffset? GetClockSuspensionEnd(string node);
 
     /// <summary>Empty if the reason is unknown.</summary>
     string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt);
 }
 
-/// <summary>
-/// Compares a job's schedule with what actually started and ended. The same rule covers cluster jobs, per-node lines
-/// and once lines, and does not rely on the planner or executor that should have started them.
-/// </summary>
+/// <summary>Compares a job's schedule with what actually started and ended. The same rule covers cluster jobs, per-node
+/// lines and once lines, and does not rely on the planner or executor that should have started them.</summary>
 public static class OutcomeCheck
 {
     // A job with a cooldown is due more often than it runs, so passed due times do not prove a hang. The run must also

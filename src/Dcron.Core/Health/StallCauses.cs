@@ -1,9 +1,7 @@
 namespace Dcron.Core.Health;
 
-/// <summary>
-/// The causes of a <see cref="Stall"/>. The names appear in the API and in metric labels, so released ones must not
-/// change.
-/// </summary>
+/// <summary>The causes of a <see cref="Stall"/>. The names appear in the API and in metric labels, so released ones
+/// must not change.</summary>
 public static class StallCauses
 {
     public const string PartitionStuck = "partition-stuck";

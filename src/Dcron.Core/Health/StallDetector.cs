@@ -27,10 +27,8 @@ public sealed class StallDetector(
     private Dictionary<string, Stall> suspectedStalls = [];
     private Dictionary<string, Stall> confirmedStalls = [];
 
-    /// <summary>
-    /// The executors to probe before the next evaluation: those with a symptom, then those with long-running work in
-    /// rotation.
-    /// </summary>
+    /// <summary>The executors to probe before the next evaluation: those with a symptom, then those with long-running
+    /// work in rotation.</summary>
     public IReadOnlyList<string> NodesToProbe { get; private set; } = [];
 
     public void RecordSample(int partition, WorkSample sample) => samplesByPartition[partition] = sample;

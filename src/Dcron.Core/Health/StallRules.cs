@@ -11,9 +11,8 @@ public sealed record ExecutorProbe(DateTimeOffset SentAt, NodeAttempts? Reported
 /// <summary>Everything that is known about the work of one node, from all partitions.</summary>
 internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> WorkItems)
 {
-    /// <summary>
-    /// Whether the node is an executor that is up and not drained, yet the scheduler cannot place work on it.
-    /// </summary>
+    /// <summary>Whether the node is an executor that is up and not drained, yet the scheduler cannot place work on
+    /// it.</summary>
     public bool RefusesWork { get; init; }
 
     public IReadOnlyList<SlotPool> PoolsMakingProgress { get; init; } = [];
@@ -41,10 +40,8 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> WorkIte
         };
 }
 
-/// <summary>
-/// Diagnoses one node. Observed results determine whether it has a symptom, and its own reports only identify the
-/// cause.
-/// </summary>
+/// <summary>Diagnoses one node. Observed results determine whether it has a symptom, and its own reports only identify
+/// the cause.</summary>
 internal static class StallRules
 {
     private const int MaxReasonLength = 200;

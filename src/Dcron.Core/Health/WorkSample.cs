@@ -5,9 +5,8 @@ namespace Dcron.Core.Health;
 /// <summary>What one partition knows about the progress of its jobs' work.</summary>
 public sealed record WorkSample(DateTimeOffset SampledAt)
 {
-    /// <summary>
-    /// Attempts that have been in their state for at least <see cref="StallTimes.LateThreshold"/>, and failed starts.
-    /// </summary>
+    /// <summary>Attempts that have been in their state for at least <see cref="StallTimes.LateThreshold"/>, and failed
+    /// starts.</summary>
     public ImmutableArray<WorkItem> Items { get; init; } = [];
 
     /// <summary>The nodes on which the partition can place work.</summary>
@@ -22,9 +21,8 @@ public sealed record WorkSample(DateTimeOffset SampledAt)
 
     public ImmutableArray<JobId> QuarantinedJobs { get; init; } = [];
 
-    /// <summary>
-    /// All findings of <see cref="OutcomeCheck"/>, including transient ones. The node is set only for a per-node line.
-    /// </summary>
+    /// <summary>All findings of <see cref="OutcomeCheck"/>, including transient ones. The node is set only for a
+    /// per-node line.</summary>
     public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> MissedRuns { get; init; } = [];
 }
 

@@ -22,10 +22,9 @@ public sealed record SampleContext(
     Func<Incarnation, bool> IsInGracePeriod
 );
 
-/// <summary>
-/// Makes the <see cref="WorkSample"/> of one partition. It compares what the scheduler ordered with what executors
-/// reported, so it needs no cooperation from a node that is stuck. Not thread-safe, and not durable.
-/// </summary>
+/// <summary>Makes the <see cref="WorkSample"/> of one partition. It compares what the scheduler ordered with what
+/// executors reported, so it needs no cooperation from a node that is stuck. Not thread-safe, and not
+/// durable.</summary>
 public sealed class WorkSampler(StallTimes times)
 {
     private readonly Dictionary<
@@ -36,13 +35,10 @@ public sealed class WorkSampler(StallTimes times)
     private readonly Dictionary<(Incarnation On, JobId Job), WorkItem> failedStarts = [];
     private Dictionary<AttemptId, (SlotPool Pool, DateTimeOffset Ready)> queuedAttempts = [];
 
-    /// <summary>
-    /// A sample needs only the jobs with an attempt that was to start by this instant, or that is being revoked.
-    /// </summary>
-    /// <remarks>
-    /// The cutoff is more recent than <see cref="StallTimes.LateThreshold"/>, so that an attempt is seen as queued
-    /// before it becomes a symptom.
-    /// </remarks>
+    /// <summary>A sample needs only the jobs with an attempt that was to start by this instant, or that is being
+    /// revoked.</summary>
+    /// <remarks>The cutoff is more recent than <see cref="StallTimes.LateThreshold"/>, so that an attempt is seen as
+    /// queued before it becomes a symptom.</remarks>
     public DateTimeOffset GetSamplingCutoff(DateTimeOffset now) => now - (times.LateThreshold / 2);
 
     /// <summary>Called for every attempt, so it does almost nothing for work that is on time.</summary>
@@ -146,9 +142,8 @@ public sealed class WorkSampler(StallTimes times)
         && ran > timeout
         && ran - timeout >= job.Definition.KillGrace;
 
-    /// <summary>
-    /// The time since which the attempt has been waiting only for its node. Null if something else blocks it.
-    /// </summary>
+    /// <summary>The time since which the attempt has been waiting only for its node. Null if something else blocks
+    /// it.</summary>
     private static DateTimeOffset? GetReadyTime(
         JobState job,
         OpenExecution open,

@@ -7,15 +7,13 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.History;
 
-/// <summary>
-/// Accounts for every due time of a job, to show that none is lost. It merges recorded, unfinished, skipped and future
-/// due times, and marks any other due time of the current schedule as Unknown. It has no side effects.
-/// </summary>
-/// <remarks>
-/// For each due time, an unfinished execution takes precedence (it may still change the outcome), then a recorded one,
-/// then a skip, then the current schedule. Due times before the job's last change are known only from records. Manual
-/// runs have no due time and are omitted, but dependent runs that they triggered, or should have, get separate entries.
-/// </remarks>
+/// <summary>Accounts for every due time of a job, to show that none is lost. It merges recorded, unfinished, skipped
+/// and future due times, and marks any other due time of the current schedule as Unknown. It has no side
+/// effects.</summary>
+/// <remarks>For each due time, an unfinished execution takes precedence (it may still change the outcome), then a
+/// recorded one, then a skip, then the current schedule. Due times before the job's last change are known only from
+/// records. Manual runs have no due time and are omitted, but dependent runs that they triggered, or should have, get
+/// separate entries.</remarks>
 public static class Accounting
 {
     /// <summary>The maximum number of due times per request.</summary>
@@ -260,9 +258,8 @@ public static class Accounting
     }
 }
 
-/// <summary>
-/// The requested range has too many due times or records for one request. The message gives the remedy.
-/// </summary>
+/// <summary>The requested range has too many due times or records for one request. The message gives the
+/// remedy.</summary>
 public sealed class TooManyDueTimesException(string message) : Exception(message)
 {
     public TooManyDueTimesException(JobId job, DateTimeOffset from, DateTimeOffset to)

@@ -13,30 +13,24 @@ public sealed record AccountingEntry(
     ExecutionId? Execution
 )
 {
-    /// <summary>
-    /// For a dependent job, the execution suffix of the manual run or backfill that started the workflow. It
-    /// distinguishes entries with the same due time. Empty for scheduled workflows and all other jobs.
-    /// </summary>
+    /// <summary>For a dependent job, the execution suffix of the manual run or backfill that started the workflow. It
+    /// distinguishes entries with the same due time. Empty for scheduled workflows and all other jobs.</summary>
     public string Suffix { get; init; } = "";
 
-    /// <summary>
-    /// When the first attempt started, by its node's clock. Null if none has started or the time is unknown.
-    /// </summary>
+    /// <summary>When the first attempt started, by its node's clock. Null if none has started or the time is
+    /// unknown.</summary>
     public DateTimeOffset? StartedAt { get; init; }
 
-    /// <summary>
-    /// When the scheduler planned or skipped the due time. Null if it has not yet or the time is unknown.
-    /// </summary>
+    /// <summary>When the scheduler planned or skipped the due time. Null if it has not yet or the time is
+    /// unknown.</summary>
     public DateTimeOffset? DecidedAt { get; init; }
 
-    /// <summary>
-    /// The eligible nodes at the time of the decision, or now if it is still pending. Null if unknown.
-    /// </summary>
+    /// <summary>The eligible nodes at the time of the decision, or now if it is still pending. Null if
+    /// unknown.</summary>
     public Candidates? Candidates { get; init; }
 
-    /// <summary>
-    /// The expected start time of the first started attempt. Null if none has started or the time is unknown.
-    /// </summary>
+    /// <summary>The expected start time of the first started attempt. Null if none has started or the time is
+    /// unknown.</summary>
     public DateTimeOffset? ToStartAt { get; init; }
 
     public TimeSpan? Lateness => Dcron.Core.History.Lateness.Compute(Due, ToStartAt, StartedAt);

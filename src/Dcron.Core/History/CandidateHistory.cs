@@ -13,9 +13,8 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
 
     public static CandidateHistory Empty(JobView job) => new(job, Roster.None, []);
 
-    /// <summary>
-    /// Null if the instant precedes the retained roster or the job's last change, which may have altered its target.
-    /// </summary>
+    /// <summary>Null if the instant precedes the retained roster or the job's last change, which may have altered its
+    /// target.</summary>
     public Candidates? GetCandidatesAt(DateTimeOffset instant)
     {
         if (instant < job.UpdatedAt)

@@ -3,10 +3,8 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>
-/// Aggregates executions into the steps of a <see cref="HistoryChart"/>. Stores add either precomputed counts or single
-/// executions.
-/// </summary>
+/// <summary>Aggregates executions into the steps of a <see cref="HistoryChart"/>. Stores add either precomputed counts
+/// or single executions.</summary>
 public sealed class ChartBuilder
 {
     private readonly DateTimeOffset from;

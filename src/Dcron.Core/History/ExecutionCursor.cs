@@ -1,9 +1,8 @@
 namespace Dcron.Core.History;
 
-/// <summary>
-/// A position after one execution in a job's list, which is sorted newest first. It identifies the execution rather
-/// than an offset, so it stays valid while executions are added and trimmed. Clients treat its text as opaque.
-/// </summary>
+/// <summary>A position after one execution in a job's list, which is sorted newest first. It identifies the execution
+/// rather than an offset, so it stays valid while executions are added and trimmed. Clients treat its text as
+/// opaque.</summary>
 public readonly record struct ExecutionCursor(DateTimeOffset Due, string Suffix)
 {
     public static ExecutionCursor After(ExecutionId id) => new(id.Due, id.Suffix ?? "");

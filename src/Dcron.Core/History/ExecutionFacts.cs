@@ -3,14 +3,11 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.History;
 
-/// <summary>
-/// Merges the scheduler's and the history's data on an execution, in the same way for every interface. An execution has
-/// an outcome once the scheduler closes it. That outcome covers all attempts, including those not recorded yet.
-/// </summary>
-/// <remarks>
-/// The two sources are not read atomically, so read the history first. Anything that it lacks of a closed execution is
-/// then still in the scheduler's memory.
-/// </remarks>
+/// <summary>Merges the scheduler's and the history's data on an execution, in the same way for every interface. An
+/// execution has an outcome once the scheduler closes it. That outcome covers all attempts, including those not
+/// recorded yet.</summary>
+/// <remarks>The two sources are not read atomically, so read the history first. Anything that it lacks of a closed
+/// execution is then still in the scheduler's memory.</remarks>
 public static class ExecutionFacts
 {
     /// <summary>How long the scheduler remembers a closed execution. One with several attempts is kept longer while

@@ -20,7 +20,6 @@ public sealed record ChartStep(
     public int Total => Outcomes.Values.Sum();
 }
 
-/// <summary>
-/// Start delay statistics. Values are exact below one second, and have three significant digits above.
-/// </summary>
+/// <summary>Start delay statistics. Values are exact below one second, and have three significant digits
+/// above.</summary>
 public sealed record ChartLateness(TimeSpan Median, TimeSpan P99, TimeSpan Worst);

@@ -1,10 +1,8 @@
 namespace Dcron.Core.History;
 
-/// <summary>
-/// Merges adjacent entries of one job, so that <see cref="HistoryShares"/> can plan for millions of rows in little
-/// memory. A group's size is at most 1/16 of all newer records and output. The newest entries therefore stay separate,
-/// and a cut between groups evicts at most 1/16 too much.
-/// </summary>
+/// <summary>Merges adjacent entries of one job, so that <see cref="HistoryShares"/> can plan for millions of rows in
+/// little memory. A group's size is at most 1/16 of all newer records and output. The newest entries therefore stay
+/// separate, and a cut between groups evicts at most 1/16 too much.</summary>
 public sealed class HistoryEntryGroups
 {
     private const int MaxGroupSizeDivisor = 16;

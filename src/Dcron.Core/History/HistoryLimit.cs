@@ -6,10 +6,8 @@ public sealed record HistoryLimit(string SettingName, long Bytes)
 {
     private const string OutputRemovedPrefix = OutputNotes.RemovedPrefix;
 
-    /// <summary>
-    /// How much a node may write before it measures the history again. An eviction also frees this much extra, so that
-    /// evictions are rare.
-    /// </summary>
+    /// <summary>How much a node may write before it measures the history again. An eviction also frees this much extra,
+    /// so that evictions are rare.</summary>
     public long HeadroomBytes => Bytes / 20;
 
     /// <summary>The maximum total size of packs. Rows get the remainder.</summary>

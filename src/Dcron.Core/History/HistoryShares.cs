@@ -10,10 +10,9 @@ public readonly record struct HistoryEntry(long Due, bool IsRun, long RecordByte
 /// </summary>
 public readonly record struct HistoryCut(int KeptRecordCount, int KeptOutputCount, long KeptBytes);
 
-/// <summary>
-/// Divides a size limit among the histories of jobs. All jobs get the same share, the largest that fits, so a job that
-/// is below it loses nothing. A job above it loses old output first, then old records, but not its last run.
-/// </summary>
+/// <summary>Divides a size limit among the histories of jobs. All jobs get the same share, the largest that fits, so a
+/// job that is below it loses nothing. A job above it loses old output first, then old records, but not its last
+/// run.</summary>
 public static class HistoryShares
 {
     /// <param name="jobs">The entries of each job, newest first.</param>

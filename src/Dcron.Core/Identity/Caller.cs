@@ -27,9 +27,8 @@ public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableAr
     /// <summary>The caller of every request when authentication is disabled.</summary>
     public static readonly Caller Anonymous = new(CallerKind.Anonymous, "anonymous", Role.Administrator, []);
 
-    /// <summary>
-    /// A unique identifier, unlike the name, which may be reused. The caller owns the tokens with the same subject.
-    /// </summary>
+    /// <summary>A unique identifier, unlike the name, which may be reused. The caller owns the tokens with the same
+    /// subject.</summary>
     public string Subject { get; init; } = $"{Kind}:{Name}";
 
     /// <summary>The ID of the presented API token or session, if any.</summary>

@@ -2,9 +2,8 @@ using System.Collections.Frozen;
 
 namespace Dcron.Core.Identity;
 
-/// <summary>
-/// A permission that a route, command or client method requires. <see cref="Rights.RulesByRight"/> maps it to roles.
-/// </summary>
+/// <summary>A permission that a route, command or client method requires. <see cref="Rights.RulesByRight"/> maps it to
+/// roles.</summary>
 public enum Right
 {
     See = 1,

@@ -9,10 +9,8 @@ public sealed record Cause(string Text)
     /// <summary>Whether any job of the workflow ran for this due time.</summary>
     public bool Ran { get; init; }
 
-    /// <summary>
-    /// Whether the skip is intentional: caused by a calendar, a pause or an edit, or there was nothing to do. Such a
-    /// due time is accounted for, but not listed as an execution.
-    /// </summary>
+    /// <summary>Whether the skip is intentional: caused by a calendar, a pause or an edit, or there was nothing to do.
+    /// Such a due time is accounted for, but not listed as an execution.</summary>
     public bool Expected { get; init; }
 
     /// <summary>An upstream job ended with an outcome that does not trigger this job.</summary>

@@ -12,18 +12,15 @@ public sealed record DeletedJob(
     ImmutableArray<EarlierDefinition> Definitions
 )
 {
-    /// <summary>
-    /// The trash retention of the scheduler that reported the job. Null for an older release, which always keeps jobs
-    /// for a week.
-    /// </summary>
+    /// <summary>The trash retention of the scheduler that reported the job. Null for an older release, which always
+    /// keeps jobs for a week.</summary>
     public TimeSpan? RetentionPeriod { get; init; }
 
     /// <summary>Null if the job never ran.</summary>
     public TrackRecord? RunStatistics { get; init; }
 
-    /// <summary>
-    /// Earlier deleted jobs with this name and other labels, latest first. They may be another team's.
-    /// </summary>
+    /// <summary>Earlier deleted jobs with this name and other labels, latest first. They may be another
+    /// team's.</summary>
     public ImmutableArray<DeletedJob> Predecessors { get; init; } = [];
 
     /// <summary>When the job is purged. If very many jobs are deleted, the oldest are purged earlier.</summary>

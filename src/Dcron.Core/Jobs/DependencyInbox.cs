@@ -27,10 +27,8 @@ public sealed record DependencyInbox(
 
     public static readonly DependencyInbox None = new([], [], DateTimeOffset.MinValue, DateTimeOffset.MinValue);
 
-    /// <summary>
-    /// The due times for which the job was skipped, oldest first. If an upstream job is rerun for one of them, this job
-    /// runs too.
-    /// </summary>
+    /// <summary>The due times for which the job was skipped, oldest first. If an upstream job is rerun for one of them,
+    /// this job runs too.</summary>
     public ImmutableArray<Join> Missed { get; init; } = [];
 
     public Join? FindJoin(DateTimeOffset due, string suffix) => FindJoin(Joins, due, suffix);
@@ -45,9 +43,8 @@ public sealed record DependencyInbox(
         return null;
     }
 
-    /// <summary>
-    /// Whether no join can be created for a due time, because it is settled or would be evicted at once.
-    /// </summary>
+    /// <summary>Whether no join can be created for a due time, because it is settled or would be evicted at
+    /// once.</summary>
     public bool IsTooLateForJoin(DateTimeOffset due, string suffix) =>
         FindJoin(due, suffix) is null
         && (due <= Floor || (Joins.Length >= MaxJoins && !Joins[0].IsBefore(due, suffix)));
@@ -101,9 +98,8 @@ public sealed record DependencyInbox(
             : inbox.WithMissed(join with { Settled = true }, parents);
     }
 
-    /// <summary>
-    /// Settles a due time that was run manually, so that later upstream results for it start nothing.
-    /// </summary>
+    /// <summary>Settles a due time that was run manually, so that later upstream results for it start
+    /// nothing.</summary>
     internal DependencyInbox SettleManually(
         DateTimeOffset due,
         string suffix,
@@ -221,10 +217,8 @@ public readonly record struct ParentEnd(JobId Parent, Outcome Outcome)
     /// <summary>Why the upstream job was skipped. Null if it was not, or the cause is unknown.</summary>
     public Cause? Cause { get; init; }
 
-    /// <summary>
-    /// Whether the result was inferred because the upstream job had none to report. A paused job may still report a
-    /// skip later.
-    /// </summary>
+    /// <summary>Whether the result was inferred because the upstream job had none to report. A paused job may still
+    /// report a skip later.</summary>
     public bool Silent { get; init; }
 
     /// <summary>Whether the upstream job, or one of its own upstream jobs, ran.</summary>

@@ -95,10 +95,8 @@ public sealed record DuePlan(ImmutableArray<int> CountsPerStep, int OmittedJobCo
         }
     }
 
-    /// <summary>
-    /// The jobs with a future due time in the range, each listed once, earliest first. The end of the range is
-    /// exclusive.
-    /// </summary>
+    /// <summary>The jobs with a future due time in the range, each listed once, earliest first. The end of the range is
+    /// exclusive.</summary>
     public static ImmutableArray<JobDue> FindJobsDue(
         IEnumerable<(JobDefinition Job, Pause? Pause)> jobs,
         DateTimeOffset from,

@@ -28,10 +28,8 @@ public static class DueTimes
     public static bool HaveThreeDueTimesPassed(JobDefinition job, DateTimeOffset since, DateTimeOffset now) =>
         RunnableBetween(job, since, now).Skip(2).Any();
 
-    /// <summary>
-    /// The first due time that no calendar excludes, or null. It is called for every run, so without calendars it
-    /// allocates nothing.
-    /// </summary>
+    /// <summary>The first due time that no calendar excludes, or null. It is called for every run, so without calendars
+    /// it allocates nothing.</summary>
     public static DateTimeOffset? FirstRunnable(JobDefinition job, DateTimeOffset after, DateTimeOffset through)
     {
         var first = job.Exclusions is null
@@ -40,9 +38,8 @@ public static class DueTimes
         return first <= through ? first : null;
     }
 
-    /// <summary>
-    /// Yields each runnable due time, and a null for each excluded period, so that callers can bound their work.
-    /// </summary>
+    /// <summary>Yields each runnable due time, and a null for each excluded period, so that callers can bound their
+    /// work.</summary>
     public static IEnumerable<DateTimeOffset?> EnumerateWithExclusionGaps(
         JobDefinition job,
         DateTimeOffset after,

@@ -16,9 +16,8 @@ public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, Immu
     public static EarlierDefinition Create(long revision, DateTimeOffset until, JobDefinition definition) =>
         new(revision, until, [.. Encoding.UTF8.GetBytes(JobDocument.ToJson(definition))]);
 
-    /// <summary>
-    /// A job's earlier definitions after an edit, latest first. The latest is kept regardless of its size.
-    /// </summary>
+    /// <summary>A job's earlier definitions after an edit, latest first. The latest is kept regardless of its
+    /// size.</summary>
     internal static ImmutableArray<EarlierDefinition> GetHistoryAfterEdit(JobState before, JobEvent.Put edit)
     {
         if (DiffersOnlyInMetadata(before.Definition, edit.Definition))

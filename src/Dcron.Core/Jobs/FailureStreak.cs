@@ -1,8 +1,7 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// Counts the executions that failed, timed out or were lost since the last success. Skips and kills change nothing.
-/// </summary>
+/// <summary>Counts the executions that failed, timed out or were lost since the last success. Skips and kills change
+/// nothing.</summary>
 public static class FailureStreak
 {
     public static bool IsFailure(Outcome outcome) => outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost;

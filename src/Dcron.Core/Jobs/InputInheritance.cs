@@ -3,10 +3,8 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// How reruns and dependent jobs get the values of an earlier run. A value that cannot be inherited blocks the run:
-/// falling back to the default could turn a dry run into a real one.
-/// </summary>
+/// <summary>How reruns and dependent jobs get the values of an earlier run. A value that cannot be inherited blocks the
+/// run: falling back to the default could turn a dry run into a real one.</summary>
 public static class InputInheritance
 {
     // A job's state holds the inputs of up to 150 pending due times, and must fit into one message.
@@ -68,9 +66,8 @@ public static class InputInheritance
         return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretInputsFromJob(job);
     }
 
-    /// <summary>
-    /// Why a dependent job cannot run with the inputs from <see cref="SelectDeclaredInputs"/>, or null if it can.
-    /// </summary>
+    /// <summary>Why a dependent job cannot run with the inputs from <see cref="SelectDeclaredInputs"/>, or null if it
+    /// can.</summary>
     internal static string? WhyNotInheritable(JobDefinition job, RunOverrides? inherited)
     {
         if (inherited is null)
@@ -81,10 +78,8 @@ public static class InputInheritance
             : InputRules.WhyInvalid(job.Inputs, inherited.Environment);
     }
 
-    /// <summary>
-    /// Merges the inputs that are passed to dependent jobs. The later value wins. Secrets are masked, because a
-    /// dependent job may belong to another team. Null if there are no inputs.
-    /// </summary>
+    /// <summary>Merges the inputs that are passed to dependent jobs. The later value wins. Secrets are masked, because
+    /// a dependent job may belong to another team. Null if there are no inputs.</summary>
     internal static RunOverrides? Merge(RunOverrides? earlier, RunOverrides? later)
     {
         if (later?.WithOnlyInputVariables().WithSecretsMasked() is not { IsEmpty: false } added)

@@ -4,29 +4,23 @@ using Dcron.Core.Identity;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// A client's command for one job. The <see cref="JobReply"/> is sent once the change is persisted and any affected
-/// launches are revoked.
-/// </summary>
+/// <summary>A client's command for one job. The <see cref="JobReply"/> is sent once the change is persisted and any
+/// affected launches are revoked.</summary>
 public abstract record JobCommand(JobId Job)
 {
-    /// <summary>
-    /// The sender, whose labels limit the command's scope. Null for the node itself, or if authentication is disabled.
-    /// </summary>
+    /// <summary>The sender, whose labels limit the command's scope. Null for the node itself, or if authentication is
+    /// disabled.</summary>
     public Caller? Caller { get; init; }
 
     /// <summary>Create or replace. An identical definition changes nothing.</summary>
     public sealed record Put(JobDefinition Definition) : JobCommand(Definition.Name)
     {
-        /// <summary>
-        /// The version that the job must have, or null for any. It is ignored if the job already has this definition.
-        /// </summary>
+        /// <summary>The version that the job must have, or null for any. It is ignored if the job already has this
+        /// definition.</summary>
         public JobVersion? Expected { get; init; }
 
-        /// <summary>
-        /// A pause to apply together with the definition, unless the job is already paused. Null leaves the pause
-        /// unchanged.
-        /// </summary>
+        /// <summary>A pause to apply together with the definition, unless the job is already paused. Null leaves the
+        /// pause unchanged.</summary>
         public Definitions.Pause? Paused { get; init; }
 
         /// <summary>The deleted job that this command restores, if any.</summary>
@@ -54,10 +48,8 @@ public abstract record JobCommand(JobId Job)
         /// <summary>When the pause expires, or null if it lasts until the job is resumed.</summary>
         public DateTimeOffset? Until { get; init; }
 
-        /// <summary>
-        /// Refuse if the job's own pause already lasts at least as long. Set by bulk pauses, whose author has not seen
-        /// each job.
-        /// </summary>
+        /// <summary>Refuse if the job's own pause already lasts at least as long. Set by bulk pauses, whose author has
+        /// not seen each job.</summary>
         public bool OnlyExtends { get; init; }
     }
 
@@ -75,10 +67,8 @@ public abstract record JobCommand(JobId Job)
 
         public RunOverrides Overrides { get; init; } = RunOverrides.None;
 
-        /// <summary>
-        /// The failed or missing execution that this run replaces. The run uses its due time and triggers dependent
-        /// jobs from there. Null for an independent run that is due now.
-        /// </summary>
+        /// <summary>The failed or missing execution that this run replaces. The run uses its due time and triggers
+        /// dependent jobs from there. Null for an independent run that is due now.</summary>
         public ExecutionId? InPlaceOf { get; init; }
 
         /// <summary>The self-reported name of the requester, or empty if none was given.</summary>
@@ -100,10 +90,8 @@ public abstract record JobCommand(JobId Job)
         /// this suffix.</summary>
         public string BackfillId { get; init; } = "";
 
-        /// <summary>
-        /// The time of the job's latest result when the client checked, or null if it had none. A later result for the
-        /// due time invalidates the check.
-        /// </summary>
+        /// <summary>The time of the job's latest result when the client checked, or null if it had none. A later result
+        /// for the due time invalidates the check.</summary>
         public DateTimeOffset? LatestCheckedResultAt { get; init; }
     }
 

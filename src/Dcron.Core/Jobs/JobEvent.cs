@@ -22,9 +22,8 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public JobState? RestoredState { get; init; }
     }
 
-    /// <summary>
-    /// The job's calendars or their content changed. Due times up to <c>At</c> follow the previous calendars.
-    /// </summary>
+    /// <summary>The job's calendars or their content changed. Due times up to <c>At</c> follow the previous
+    /// calendars.</summary>
     public sealed record CalendarsChanged(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
     public sealed record Deleted(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
@@ -45,9 +44,8 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
 
     public sealed record Resumed(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
-    /// <summary>
-    /// An execution was created and placed. For a scheduled execution, the cursor advances to its due time.
-    /// </summary>
+    /// <summary>An execution was created and placed. For a scheduled execution, the cursor advances to its due
+    /// time.</summary>
     public sealed record ExecutionPlanned(
         JobId Job,
         DateTimeOffset At,
@@ -101,17 +99,13 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         /// <summary>The latest skipped due times, which the dependent jobs are notified of.</summary>
         public ImmutableArray<DateTimeOffset> NotifiedDueTimes { get; init; } = [];
 
-        /// <summary>
-        /// True if an outage, a missing node or an overlap caused the skip, rather than a pause, calendar or edit. The
-        /// first release did not record this.
-        /// </summary>
+        /// <summary>True if an outage, a missing node or an overlap caused the skip, rather than a pause, calendar or
+        /// edit. The first release did not record this.</summary>
         public bool IsUnintended { get; init; }
     }
 
-    /// <summary>
-    /// These armed attempts must not start; each is answered by <see cref="AttemptDisarmed"/> or
-    /// <see cref="RevocationRefused"/>.
-    /// </summary>
+    /// <summary>These armed attempts must not start; each is answered by <see cref="AttemptDisarmed"/> or
+    /// <see cref="RevocationRefused"/>.</summary>
     public sealed record AttemptsRevoked(
         JobId Job,
         DateTimeOffset At,
@@ -176,9 +170,8 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         long Number
     ) : JobEvent(Job, At)
     {
-        /// <summary>
-        /// Why the upstream job was skipped. Null if it was not, or if the first release reported it.
-        /// </summary>
+        /// <summary>Why the upstream job was skipped. Null if it was not, or if the first release reported
+        /// it.</summary>
         public Cause? Cause { get; init; }
 
         /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
@@ -201,10 +194,8 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     public sealed record JoinSkipped(JobId Job, DateTimeOffset At, DateTimeOffset Due, string Suffix, string Reason)
         : JobEvent(Job, At)
     {
-        /// <summary>
-        /// The cause to pass on to its own dependent jobs. Null in events of the first release, which did not notify
-        /// them.
-        /// </summary>
+        /// <summary>The cause to pass on to its own dependent jobs. Null in events of the first release, which did not
+        /// notify them.</summary>
         public Cause? Cause { get; init; }
 
         /// <summary>The dependent jobs to notify.</summary>

@@ -7,10 +7,8 @@ public readonly record struct JobRate(DateTimeOffset Since, int Count)
 
     private static readonly TimeSpan WindowLength = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// Adds an execution, or subtracts a revoked one that will be planned again. Dependent runs are not counted,
-    /// because the runaway guard already covers their upstream jobs.
-    /// </summary>
+    /// <summary>Adds an execution, or subtracts a revoked one that will be planned again. Dependent runs are not
+    /// counted, because the runaway guard already covers their upstream jobs.</summary>
     internal JobRate AdjustCount(OpenExecution execution, DateTimeOffset at, int by)
     {
         if (execution.Trigger is Trigger.CatchUp or Trigger.Backfill or Trigger.After || execution.Forced)

@@ -5,10 +5,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// The scheduler's persisted state of a job: its definition and its progress. <see cref="Apply"/> derives the next
-/// state from an event.
-/// </summary>
+/// <summary>The scheduler's persisted state of a job: its definition and its progress. <see cref="Apply"/> derives the
+/// next state from an event.</summary>
 public sealed record JobState
 {
     /// <summary>How many last outcomes are kept for display.</summary>
@@ -34,15 +32,12 @@ public sealed record JobState
     /// <summary>Every due time up to here is settled or has an execution.</summary>
     public required DateTimeOffset Cursor { get; init; }
 
-    /// <summary>
-    /// The latest due time of the schedule that is known to have started. The cursor does not go back before it.
-    /// </summary>
+    /// <summary>The latest due time of the schedule that is known to have started. The cursor does not go back before
+    /// it.</summary>
     public DateTimeOffset StartedThrough { get; init; } = DateTimeOffset.MinValue;
 
-    /// <summary>
-    /// Due times that ended early and must never be planned again. They are after the cursor because a revocation came
-    /// too late, or were killed before they were due.
-    /// </summary>
+    /// <summary>Due times that ended early and must never be planned again. They are after the cursor because a
+    /// revocation came too late, or were killed before they were due.</summary>
     public ImmutableArray<DateTimeOffset> EndedAhead { get; init; } = [];
 
     public ImmutableArray<OpenExecution> Open { get; init; } = [];
@@ -53,9 +48,8 @@ public sealed record JobState
     /// <summary>A longer list of outcomes than <see cref="Last"/>, without details.</summary>
     public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
 
-    /// <summary>
-    /// Executions that failed, timed out or were lost, after their last retry, since the last success.
-    /// </summary>
+    /// <summary>Executions that failed, timed out or were lost, after their last retry, since the last
+    /// success.</summary>
     /// <remarks>Resuming a job with <see cref="JobDefinition.PauseAfterFailures"/> also resets it.</remarks>
     public int ConsecutiveFailures { get; init; }
 
@@ -79,16 +73,12 @@ public sealed record JobState
     /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
     public Backfill? Backfill { get; init; }
 
-    /// <summary>
-    /// When the latest attempt ended, if any. Kept only for jobs with a cooldown, so that the stored state of other
-    /// jobs is unchanged.
-    /// </summary>
+    /// <summary>When the latest attempt ended, if any. Kept only for jobs with a cooldown, so that the stored state of
+    /// other jobs is unchanged.</summary>
     public DateTimeOffset? LastRunEnd { get; init; }
 
-    /// <summary>
-    /// Due times before this are skipped. It is rounded up to a whole second, like due times. Null without a cooldown
-    /// or a previous run.
-    /// </summary>
+    /// <summary>Due times before this are skipped. It is rounded up to a whole second, like due times. Null without a
+    /// cooldown or a previous run.</summary>
     public DateTimeOffset? CooldownUntil =>
         LastRunEnd is { } end
             ? TruncateToSecond((end + Definition.Cooldown).AddTicks(TimeSpan.TicksPerSecond - 1))
@@ -106,14 +96,12 @@ public sealed record JobState
         return ReferenceEquals(bound, Definition) ? this : this with { Definition = bound };
     }
 
-    /// <summary>
-    /// Nothing is planned while a revocation is unconfirmed, because the executor's reply determines what is still due.
-    /// </summary>
+    /// <summary>Nothing is planned while a revocation is unconfirmed, because the executor's reply determines what is
+    /// still due.</summary>
     public bool IsRevoking => HasAttempt(AttemptPhase.Revoking);
 
-    /// <summary>
-    /// Whether any open attempt is in this phase. It is called for every job on each change, so it allocates nothing.
-    /// </summary>
+    /// <summary>Whether any open attempt is in this phase. It is called for every job on each change, so it allocates
+    /// nothing.</summary>
     internal bool HasAttempt(AttemptPhase phase)
     {
         foreach (var execution in Open)
@@ -131,9 +119,8 @@ public sealed record JobState
         return null;
     }
 
-    /// <summary>
-    /// The next due time without an execution. Null if there is none, or the job is paused or deleted.
-    /// </summary>
+    /// <summary>The next due time without an execution. Null if there is none, or the job is paused or
+    /// deleted.</summary>
     public DateTimeOffset? NextDue => Pause is not null || Deleted ? null : NextUnsettled;
 
     /// <summary>Like <see cref="NextDue"/>, but also for a paused or deleted job.</summary>
@@ -151,9 +138,8 @@ public sealed record JobState
         }
     }
 
-    /// <summary>
-    /// The due times after the cursor that must not be planned, because they have or had an execution.
-    /// </summary>
+    /// <summary>The due times after the cursor that must not be planned, because they have or had an
+    /// execution.</summary>
     internal IEnumerable<DateTimeOffset> PlannedDueTimes =>
         Open.Where(o => o.IsScheduled && o.Due > Cursor).Select(o => o.Due).Concat(EndedAhead);
 
@@ -171,9 +157,8 @@ public sealed record JobState
         return EndedAhead.Contains(due);
     }
 
-    /// <summary>
-    /// Applies an event, identically in recovery and live operation. Returns null if the job no longer exists.
-    /// </summary>
+    /// <summary>Applies an event, identically in recovery and live operation. Returns null if the job no longer
+    /// exists.</summary>
     /// <exception cref="InvalidOperationException">The event is invalid for this state, so the journal does not match
     /// the job.</exception>
     public static JobState? Apply(JobState? state, JobEvent e)

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// Identifies one revision of one job. The creation time distinguishes it from an earlier job with the same name, whose
-/// revisions also began at 1.
-/// </summary>
+/// <summary>Identifies one revision of one job. The creation time distinguishes it from an earlier job with the same
+/// name, whose revisions also began at 1.</summary>
 public readonly record struct JobVersion(long Revision, DateTimeOffset CreatedAt)
 {
     /// <summary>The version of a job that does not exist.</summary>

@@ -68,9 +68,8 @@ public sealed record JobView(
         }
     }
 
-    /// <summary>
-    /// The job's state in one word. A pause takes precedence over running attempts, and those over future runs.
-    /// </summary>
+    /// <summary>The job's state in one word. A pause takes precedence over running attempts, and those over future
+    /// runs.</summary>
     public string State
     {
         get

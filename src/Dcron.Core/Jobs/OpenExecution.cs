@@ -7,10 +7,8 @@ namespace Dcron.Core.Jobs;
 /// <param name="Revision">The revision of the definition that it was planned with.</param>
 public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<OpenAttempt> Attempts)
 {
-    /// <summary>
-    /// Whether an edit, pause or deletion moved the cursor back before its due time. Its pending attempts never start,
-    /// and if none has started, it is dropped without a record.
-    /// </summary>
+    /// <summary>Whether an edit, pause or deletion moved the cursor back before its due time. Its pending attempts
+    /// never start, and if none has started, it is dropped without a record.</summary>
     public bool Withdrawn { get; init; }
 
     /// <summary>Whether the run ignores the overlap policy.</summary>
@@ -19,23 +17,19 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
     /// <summary>Null if the run has no overrides.</summary>
     public RunOverrides? Overrides { get; init; }
 
-    /// <summary>
-    /// Inputs from upstream jobs, if any. They are kept for dependent jobs, whether or not this job declares them.
-    /// </summary>
+    /// <summary>Inputs from upstream jobs, if any. They are kept for dependent jobs, whether or not this job declares
+    /// them.</summary>
     public RunOverrides? ChainInputs { get; init; }
 
     /// <summary>The requester of a manual run, or empty if unknown.</summary>
     public string By { get; init; } = "";
 
-    /// <summary>
-    /// The suffix of the execution with the same due time that this one replaces for dependent jobs. Set for a rerun
-    /// and the runs that it triggers. Null for the first execution of a due time.
-    /// </summary>
+    /// <summary>The suffix of the execution with the same due time that this one replaces for dependent jobs. Set for a
+    /// rerun and the runs that it triggers. Null for the first execution of a due time.</summary>
     public string? InPlaceOf { get; init; }
 
-    /// <summary>
-    /// Why the execution was killed, or null if it was not. A killed execution starts no further attempts.
-    /// </summary>
+    /// <summary>Why the execution was killed, or null if it was not. A killed execution starts no further
+    /// attempts.</summary>
     public string? KillReason { get; init; }
 
     public DateTimeOffset Due => Id.Due;

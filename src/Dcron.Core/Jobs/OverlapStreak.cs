@@ -1,9 +1,7 @@
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// Detects consecutive overlaps. A single overlap is normal, but several in a row mean that the job hangs or never gets
-/// to finish.
-/// </summary>
+/// <summary>Detects consecutive overlaps. A single overlap is normal, but several in a row mean that the job hangs or
+/// never gets to finish.</summary>
 public static class OverlapStreak
 {
     private const int MinLength = 3;

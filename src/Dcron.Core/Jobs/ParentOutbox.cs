@@ -9,9 +9,8 @@ namespace Dcron.Core.Jobs;
 /// <param name="Undelivered">Oldest first.</param>
 public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<UndeliveredEnd> Undelivered)
 {
-    /// <summary>
-    /// The maximum number of results kept for unreachable dependent jobs. The oldest is evicted first.
-    /// </summary>
+    /// <summary>The maximum number of results kept for unreachable dependent jobs. The oldest is evicted
+    /// first.</summary>
     public const int MaxUndelivered = 1000;
 
     public static readonly ParentOutbox None = new(0, 0, []);
@@ -70,9 +69,8 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
     }
 }
 
-/// <summary>
-/// The result of an execution or a skipped due time, with the dependent jobs that have not acknowledged it.
-/// </summary>
+/// <summary>The result of an execution or a skipped due time, with the dependent jobs that have not acknowledged
+/// it.</summary>
 public sealed record UndeliveredEnd(
     long Number,
     DateTimeOffset Due,

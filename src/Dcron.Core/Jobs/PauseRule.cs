@@ -35,10 +35,8 @@ public sealed record PauseRules(long Version, ImmutableArray<PauseRule> Rules)
 {
     public static readonly PauseRules None = new(0, []);
 
-    /// <summary>
-    /// The rule that pauses the job. The rule for all jobs takes precedence over label rules, and older rules over
-    /// newer ones.
-    /// </summary>
+    /// <summary>The rule that pauses the job. The rule for all jobs takes precedence over label rules, and older rules
+    /// over newer ones.</summary>
     public PauseRule? FindFor(JobDefinition job) =>
         Rules.IsEmpty
             ? null

@@ -37,9 +37,8 @@ public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcom
 
     public int CountFailures() => this.Count(IsFailure);
 
-    /// <summary>
-    /// Whether the job recovered from a failure three times or more. Skipped and cancelled runs do not count.
-    /// </summary>
+    /// <summary>Whether the job recovered from a failure three times or more. Skipped and cancelled runs do not
+    /// count.</summary>
     public bool IsFlapping()
     {
         var recoveries = 0;

@@ -2,9 +2,8 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// The due times of many jobs in one range, computed once for all jobs that are due at the same times. Not thread-safe.
-/// </summary>
+/// <summary>The due times of many jobs in one range, computed once for all jobs that are due at the same times. Not
+/// thread-safe.</summary>
 public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
 {
     // These limits bound memory use.
@@ -14,9 +13,8 @@ public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
     private readonly Dictionary<JobDefinition, long[]?> dueTimesCache = new(new DueTimesComparer());
     private int computedCount;
 
-    /// <summary>
-    /// Like <see cref="DueTimes.Between"/>, in Unix seconds. Null if there are too many, or a calendar may move them.
-    /// </summary>
+    /// <summary>Like <see cref="DueTimes.Between"/>, in Unix seconds. Null if there are too many, or a calendar may
+    /// move them.</summary>
     public long[]? GetDueTimes(JobDefinition job)
     {
         if (job.OnExcluded != OnExcluded.Skip)

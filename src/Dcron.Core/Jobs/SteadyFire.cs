@@ -3,10 +3,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// A single-attempt execution of a <see cref="SteadyJob"/>. Times are ticks, to keep it at 40 bytes, because a million
-/// may be armed.
-/// </summary>
+/// <summary>A single-attempt execution of a <see cref="SteadyJob"/>. Times are ticks, to keep it at 40 bytes, because a
+/// million may be armed.</summary>
 public readonly record struct SteadyFire(
     string Node,
     Incarnation ExecutorProcess,

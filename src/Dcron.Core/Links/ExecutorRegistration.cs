@@ -15,9 +15,8 @@ public sealed class ExecutorRegistration(
     LinkTimeouts timeouts
 )
 {
-    /// <summary>
-    /// A gateway that has been silent for more seconds than this may have executors that no other gateway reaches.
-    /// </summary>
+    /// <summary>A gateway that has been silent for more seconds than this may have executors that no other gateway
+    /// reaches.</summary>
     private const int MaxReportAgeSeconds = 2;
 
     private readonly Dictionary<Incarnation, GatewayState> gateways = [];
@@ -67,10 +66,8 @@ public sealed class ExecutorRegistration(
     /// <summary>Called once per second.</summary>
     public void Tick() => elapsedSeconds++;
 
-    /// <summary>
-    /// The executors whose route has changed since the last call, each with its gateway. The gateway is null if none
-    /// reaches it.
-    /// </summary>
+    /// <summary>The executors whose route has changed since the last call, each with its gateway. The gateway is null
+    /// if none reaches it.</summary>
     public List<(LinkedNode Node, Incarnation? Hub)> TakeChangedRoutes()
     {
         List<(LinkedNode, Incarnation?)> changed = [];

@@ -2,11 +2,9 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// The linked executors that belong to the cluster. The scheduler keeps the registry in the journal, and each scheduler
-/// node uses a copy to renew the leases of admitted executors. A downed executor stays listed as barred while it may
-/// still start work.
-/// </summary>
+/// <summary>The linked executors that belong to the cluster. The scheduler keeps the registry in the journal, and each
+/// scheduler node uses a copy to renew the leases of admitted executors. A downed executor stays listed as barred while
+/// it may still start work.</summary>
 public sealed class ExecutorRegistry
 {
     /// <summary>The whole registry must fit into one message, and so must the list of nodes.</summary>

@@ -17,9 +17,8 @@ public sealed record GatewayView(
     TimeSpan Spread
 );
 
-/// <summary>
-/// Whether a cluster accepts linked executors. The values are a wire contract, so only append new ones.
-/// </summary>
+/// <summary>Whether a cluster accepts linked executors. The values are a wire contract, so only append new
+/// ones.</summary>
 public enum LinkOffer
 {
     Open = 1,

@@ -8,13 +8,11 @@ namespace Dcron.Core.Links;
 /// <param name="DownAfterSeconds">An executor without an available connection for longer is downed.</param>
 public sealed record LinkTimeouts(int UnavailableAfterSeconds, int DownAfterSeconds)
 {
-    /// <summary>
-    /// A connection that is silent for longer is closed, because reconnecting is faster than TCP retransmission.
-    /// </summary>
+    /// <summary>A connection that is silent for longer is closed, because reconnecting is faster than TCP
+    /// retransmission.</summary>
     public int CloseAfterSeconds => UnavailableAfterSeconds + 2;
 
-    /// <summary>
-    /// The period over which executors connect to a new scheduler node, which allows it 2 ms per handshake.
-    /// </summary>
+    /// <summary>The period over which executors connect to a new scheduler node, which allows it 2 ms per
+    /// handshake.</summary>
     public static TimeSpan GetReconnectWindow(int executors) => TimeSpan.FromSeconds(executors / 500);
 }

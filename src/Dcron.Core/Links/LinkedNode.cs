@@ -20,9 +20,8 @@ public sealed record LinkedNode(
     /// <summary>Members have 32-bit process IDs, so IDs from this value up never collide with theirs.</summary>
     public const long MinProcessId = 1L << 32;
 
-    /// <summary>
-    /// The registry version that admitted the process, or 0 if none has. A process is admitted only once.
-    /// </summary>
+    /// <summary>The registry version that admitted the process, or 0 if none has. A process is admitted only
+    /// once.</summary>
     public long Ticket { get; init; }
 
     /// <summary>The version of the membership table at admission, or 0 if there was none.</summary>
@@ -34,10 +33,8 @@ public sealed record LinkedNode(
     public static int EstimateTagsSize(ImmutableSortedDictionary<string, string> tags) =>
         tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
 
-    /// <summary>
-    /// Whether scheduler nodes from before the cluster was re-formed may still be running behind a network partition
-    /// and renewing its lease.
-    /// </summary>
+    /// <summary>Whether scheduler nodes from before the cluster was re-formed may still be running behind a network
+    /// partition and renewing its lease.</summary>
     public bool MayHaveLeaseFromOldCluster(MemberList? list) =>
         list is not null
         && list.Changes.Any(c => c is { Kind: ListChangeKind.Founded, Free: false } && c.Number > ListNumber);

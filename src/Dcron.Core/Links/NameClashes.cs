@@ -2,10 +2,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// Tracks the names that a gateway keeps rejecting because a running node uses them, for example after a machine was
-/// cloned.
-/// </summary>
+/// <summary>Tracks the names that a gateway keeps rejecting because a running node uses them, for example after a
+/// machine was cloned.</summary>
 public sealed class NameClashes(LinkTimeouts timeouts)
 {
     /// <summary>A rejected executor retries every second, so a clash ends after this long without a retry.</summary>
@@ -14,10 +12,8 @@ public sealed class NameClashes(LinkTimeouts timeouts)
     private readonly Dictionary<string, Clash> clashesByName = [];
     private long elapsedSeconds;
 
-    /// <summary>
-    /// The problems by node name. Brief clashes are ignored, because a crashed process's successor is also rejected
-    /// until the old connection times out.
-    /// </summary>
+    /// <summary>The problems by node name. Brief clashes are ignored, because a crashed process's successor is also
+    /// rejected until the old connection times out.</summary>
     public ImmutableDictionary<string, string> Problems =>
         clashesByName
             .Where(one => one.Value.LastRefusedAtSecond - one.Value.FirstRefusedAtSecond > timeouts.CloseAfterSeconds)

@@ -2,9 +2,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// Scheduler to every gateway, each second and on each change. Answered by <see cref="ConnectionsReport"/>.
-/// </summary>
+/// <summary>Scheduler to every gateway, each second and on each change. Answered by
+/// <see cref="ConnectionsReport"/>.</summary>
 public sealed record RegistryUpdate(Incarnation To, long Term, RegistryChange Change);
 
 /// <summary>

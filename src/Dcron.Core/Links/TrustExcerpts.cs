@@ -3,10 +3,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// The part of the cluster's trust list that a linked executor needs: everything except other executors that are not
-/// revoked.
-/// </summary>
+/// <summary>The part of the cluster's trust list that a linked executor needs: everything except other executors that
+/// are not revoked.</summary>
 public sealed class TrustExcerpts(ClusterTrust fullTrustList)
 {
     private readonly ImmutableArray<TrustedNode> nodesRelevantToAll =

@@ -21,9 +21,8 @@ internal sealed class ClusterDiscovery(
     /// <summary>The shorter timeout for when a new process has taken over each node's address.</summary>
     private static readonly TimeSpan ReplacedNodeTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>
-    /// A cluster without a membership table may be running at the seeds, and can be slow to admit a node.
-    /// </summary>
+    /// <summary>A cluster without a membership table may be running at the seeds, and can be slow to admit a
+    /// node.</summary>
     private static readonly TimeSpan SeedTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan JoinRetryInterval = TimeSpan.FromSeconds(5);

@@ -2,29 +2,23 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Decides which nodes to down, and when. The majority side of a split acts at once. A minority first gives the other
-/// side time to act, unless that side's heartbeats have stopped.
-/// </summary>
+/// <summary>Decides which nodes to down, and when. The majority side of a split acts at once. A minority first gives
+/// the other side time to act, unless that side's heartbeats have stopped.</summary>
 internal sealed class DowningPolicy
 {
-    /// <summary>
-    /// A minority waits this long, plus the duration of three store reads, so that the majority can act first.
-    /// </summary>
+    /// <summary>A minority waits this long, plus the duration of three store reads, so that the majority can act
+    /// first.</summary>
     private static readonly TimeSpan MinorityDelay = TimeSpan.FromSeconds(4);
 
     /// <summary>How long the heartbeat of a node that refuses connections must be stalled.</summary>
     private static readonly TimeSpan RefusalStallThreshold = TimeSpan.FromMilliseconds(700);
 
-    /// <summary>
-    /// How long the heartbeat of a merely unreachable node must be stalled: three heartbeat intervals.
-    /// </summary>
+    /// <summary>How long the heartbeat of a merely unreachable node must be stalled: three heartbeat
+    /// intervals.</summary>
     private static readonly TimeSpan UnreachableStallThreshold = TimeSpan.FromSeconds(3);
 
-    /// <summary>
-    /// TCP backs off its retransmissions, so a connection may stay silent this long after a brief outage that this node
-    /// survived.
-    /// </summary>
+    /// <summary>TCP backs off its retransmissions, so a connection may stay silent this long after a brief outage that
+    /// this node survived.</summary>
     private static readonly TimeSpan ReconnectGrace = TimeSpan.FromSeconds(7);
 
     private readonly Dictionary<Incarnation, (bool IsCertain, TimeSpan At)> connectionRefusals = [];

@@ -1,8 +1,7 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Decides from one round of answers whether a member without the scheduler role still belongs to the cluster.
-/// </summary>
+/// <summary>Decides from one round of answers whether a member without the scheduler role still belongs to the
+/// cluster.</summary>
 public static class EvictionRule
 {
     /// <param name="schedulers">The scheduler nodes in this node's own cluster state.</param>

@@ -1,10 +1,8 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Detects members that are alive and reachable but exchange no gossip. Akka ignores gossip from unknown members, so
-/// the split is permanent once the only node that knew both sides has died. The failure detector misses it, because
-/// nodes answer heartbeats from any sender.
-/// </summary>
+/// <summary>Detects members that are alive and reachable but exchange no gossip. Akka ignores gossip from unknown
+/// members, so the split is permanent once the only node that knew both sides has died. The failure detector misses it,
+/// because nodes answer heartbeats from any sender.</summary>
 internal sealed class GossipSplit(ListedNode self)
 {
     /// <summary>Gossip would have introduced a new member long before this.</summary>
@@ -37,10 +35,8 @@ internal sealed class GossipSplit(ListedNode self)
             : null;
     }
 
-    /// <summary>
-    /// The live nodes of the table that this node is to remove because gossip has never shown them. Call it after
-    /// <see cref="WhyMustStop"/>.
-    /// </summary>
+    /// <summary>The live nodes of the table that this node is to remove because gossip has never shown them. Call it
+    /// after <see cref="WhyMustStop"/>.</summary>
     public ImmutableArray<ListedNode> FindNodesMissingFromGossip(
         MemberList list,
         GossipView gossip,

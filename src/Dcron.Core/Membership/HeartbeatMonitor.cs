@@ -46,9 +46,8 @@ internal sealed class HeartbeatMonitor
             observationTimes.RemoveAt(0);
     }
 
-    /// <summary>
-    /// The time of the last observation in which the heartbeat had advanced, or null if there is none.
-    /// </summary>
+    /// <summary>The time of the last observation in which the heartbeat had advanced, or null if there is
+    /// none.</summary>
     public TimeSpan? LastAdvancedAt(Incarnation process) =>
         heartbeatsByProcess.TryGetValue(process, out var known) ? known.MovedAt : null;
 

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Stores a cluster's <see cref="MemberList"/> next to its shared journal. Every method throws if the store does not
-/// respond, in which case the operation may still have been applied.
-/// </summary>
+/// <summary>Stores a cluster's <see cref="MemberList"/> next to its shared journal. Every method throws if the store
+/// does not respond, in which case the operation may still have been applied.</summary>
 public interface IMemberStore : IAsyncDisposable
 {
     /// <summary>A description of the store, for messages.</summary>

@@ -37,11 +37,9 @@ public sealed record MemberList(
     /// <summary>The change that last formed the cluster, or null if it is no longer retained.</summary>
     public ListChange? LastFoundingChange => Changes.LastOrDefault(c => c.Kind == ListChangeKind.Founded);
 
-    /// <summary>
-    /// Whether the cluster may still be running a release without a membership table, which writes no heartbeats. That
-    /// is possible if such nodes were members at the last write, or if all nodes have stopped for the first time since
-    /// the upgrade.
-    /// </summary>
+    /// <summary>Whether the cluster may still be running a release without a membership table, which writes no
+    /// heartbeats. That is possible if such nodes were members at the last write, or if all nodes have stopped for the
+    /// first time since the upgrade.</summary>
     internal bool MayBeRunningLegacyRelease =>
         Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == MixedReleasesReason
         || (Members.IsEmpty && LastFoundingChange?.Why is CreatedAfterUpgradeReason or MixedReleasesReason);
@@ -63,11 +61,9 @@ public sealed record MemberList(
         return null;
     }
 
-    /// <summary>
-    /// Whether a former member's armed attempts can move elsewhere, one lease period after a scheduler reads this
-    /// table. That requires that no remaining node could have renewed its lease. Otherwise only the process or its
-    /// successor knows what it started.
-    /// </summary>
+    /// <summary>Whether a former member's armed attempts can move elsewhere, one lease period after a scheduler reads
+    /// this table. That requires that no remaining node could have renewed its lease. Otherwise only the process or its
+    /// successor knows what it started.</summary>
     public bool CanReassignWork(Incarnation process)
     {
         if (FindDowningChange(process) is { } change)

@@ -22,14 +22,12 @@ public sealed class MembershipCoordinator(
     /// <summary>An older store read is too stale to act on.</summary>
     public static readonly TimeSpan MaxObservationAge = TimeSpan.FromSeconds(3);
 
-    /// <summary>
-    /// Timeout for a membership table read or write. A slower read must have spanned a pause of this process.
-    /// </summary>
+    /// <summary>Timeout for a membership table read or write. A slower read must have spanned a pause of this
+    /// process.</summary>
     public static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>
-    /// A member that is still not in the table after this long has joined the losing side of a cluster split.
-    /// </summary>
+    /// <summary>A member that is still not in the table after this long has joined the losing side of a cluster
+    /// split.</summary>
     public static readonly TimeSpan NotInTableTimeout = TimeSpan.FromSeconds(10);
 
     // Staggers writes, so that the oldest member normally writes a change.
@@ -65,10 +63,8 @@ public sealed class MembershipCoordinator(
 
     public bool IsMember => gossip.Find(self.Process) is not null;
 
-    /// <summary>
-    /// Whether the table decides membership. While a scheduler node of an older release is a member, the majority rule
-    /// applies instead.
-    /// </summary>
+    /// <summary>Whether the table decides membership. While a scheduler node of an older release is a member, the
+    /// majority rule applies instead.</summary>
     public bool IsTableAuthoritative => Table is not null && gossip.AllUseMembershipTable;
 
     /// <summary>While true, the store should be polled more often.</summary>
@@ -121,14 +117,12 @@ public sealed class MembershipCoordinator(
         wasInTable |= Table?.Contains(self.Process) == true;
     }
 
-    /// <summary>
-    /// Records the result of <see cref="MembershipStep.ReadRevocations"/>, which is null if the read failed.
-    /// </summary>
+    /// <summary>Records the result of <see cref="MembershipStep.ReadRevocations"/>, which is null if the read
+    /// failed.</summary>
     public void RecordRevocations(RevokedNodes? read, TimeSpan now) => revocations.RecordRead(read, now);
 
-    /// <summary>
-    /// Records that a node refuses connections. This is certain if a majority has observed it, and not only this node.
-    /// </summary>
+    /// <summary>Records that a node refuses connections. This is certain if a majority has observed it, and not only
+    /// this node.</summary>
     public void RecordConnectionRefusal(Incarnation process, bool isCertain, TimeSpan now) =>
         downingPolicy.RecordConnectionRefusal(process, isCertain, now);
 
@@ -142,9 +136,8 @@ public sealed class MembershipCoordinator(
     /// <summary>Begins a graceful leave, after which removal from the table is expected.</summary>
     public void BeginLeaving() => isLeaving = true;
 
-    /// <summary>
-    /// Records that this node has left. It then removes itself from the table, so the next node need not wait for it.
-    /// </summary>
+    /// <summary>Records that this node has left. It then removes itself from the table, so the next node need not wait
+    /// for it.</summary>
     public void MarkLeft()
     {
         isLeaving = true;

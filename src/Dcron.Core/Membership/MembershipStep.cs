@@ -20,9 +20,8 @@ public abstract record MembershipStep
     /// <summary>Form a new cluster with this node as its first member.</summary>
     public sealed record FoundCluster(string Reason) : MembershipStep;
 
-    /// <summary>
-    /// Read the revocations from the store, and report them to <see cref="MembershipCoordinator.RecordRevocations"/>.
-    /// </summary>
+    /// <summary>Read the revocations from the store, and report them to
+    /// <see cref="MembershipCoordinator.RecordRevocations"/>.</summary>
     public sealed record ReadRevocations : MembershipStep;
 
     /// <summary>Stop the process, because it is no longer a member.</summary>

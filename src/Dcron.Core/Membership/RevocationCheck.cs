@@ -1,14 +1,11 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Decides when a node outside the cluster reads the revocations from the store. A node that was revoked while offline
-/// cannot learn that from its peers, because they reject its certificate.
-/// </summary>
+/// <summary>Decides when a node outside the cluster reads the revocations from the store. A node that was revoked while
+/// offline cannot learn that from its peers, because they reject its certificate.</summary>
 internal sealed class RevocationCheck
 {
-    /// <summary>
-    /// The founder of a new store creates the journal's tables. A concurrent reader would try to create them too.
-    /// </summary>
+    /// <summary>The founder of a new store creates the journal's tables. A concurrent reader would try to create them
+    /// too.</summary>
     private static readonly TimeSpan NewStoreGrace = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
@@ -37,10 +34,8 @@ internal sealed class RevocationCheck
     public bool AllowsClusterDiscovery(MembershipObservation look, DateTimeOffset at) =>
         lastSuccessfulReadStartedAt is not null || IsNewStore(look, at);
 
-    /// <summary>
-    /// Any live member can still revoke a node, so founding requires a read that began after all members were found
-    /// dead.
-    /// </summary>
+    /// <summary>Any live member can still revoke a node, so founding requires a read that began after all members were
+    /// found dead.</summary>
     public bool AllowsFounding(MembershipObservation look, TimeSpan now)
     {
         if (pendingFounding is null || pendingFounding.Value.List != look.Table?.Number)

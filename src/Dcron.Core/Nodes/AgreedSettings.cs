@@ -1,9 +1,7 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>
-/// Settings that must be equal on all nodes of a role, because each node reads its own configuration and the active
-/// scheduler uses its own values.
-/// </summary>
+/// <summary>Settings that must be equal on all nodes of a role, because each node reads its own configuration and the
+/// active scheduler uses its own values.</summary>
 public static class AgreedSettings
 {
     /// <summary>Finds the settings that differ, with the nodes that have each value.</summary>

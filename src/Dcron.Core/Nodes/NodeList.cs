@@ -2,10 +2,8 @@ using System.Collections;
 
 namespace Dcron.Core.Nodes;
 
-/// <summary>
-/// Executors sorted by unique name, and indexed so that the cost of choosing one does not grow with their number. Not
-/// thread-safe.
-/// </summary>
+/// <summary>Executors sorted by unique name, and indexed so that the cost of choosing one does not grow with their
+/// number. Not thread-safe.</summary>
 public sealed class NodeList : IReadOnlyList<NodeInfo>
 {
     private readonly Group allNodes = new([]);

@@ -1,8 +1,7 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>
-/// Builds <see cref="NodeView.Problems"/>. The keys are the names of the checks of <c>dcron doctor</c>.
-/// </summary>
+/// <summary>Builds <see cref="NodeView.Problems"/>. The keys are the names of the checks of <c>dcron
+/// doctor</c>.</summary>
 public static class NodeProblems
 {
     public const int MaxLength = 600;

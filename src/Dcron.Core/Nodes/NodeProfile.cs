@@ -12,14 +12,11 @@ public sealed record NodeProfile(
     ImmutableSortedDictionary<string, string> Settings
 )
 {
-    /// <summary>
-    /// Why the last reload failed, or which settings still need a restart. Null if everything is in effect.
-    /// </summary>
+    /// <summary>Why the last reload failed, or which settings still need a restart. Null if everything is in
+    /// effect.</summary>
     public string? ReloadProblem { get; init; }
 
-    /// <summary>
-    /// What other users of the node's machine can read or run, formatted by <see cref="NodeProblems.Join"/>. Null if
-    /// nothing is exposed.
-    /// </summary>
+    /// <summary>What other users of the node's machine can read or run, formatted by <see cref="NodeProblems.Join"/>.
+    /// Null if nothing is exposed.</summary>
     public string? Exposure { get; init; }
 }

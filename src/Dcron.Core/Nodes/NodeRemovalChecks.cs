@@ -1,9 +1,7 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>
-/// Safety checks for removing a node or handing over the active scheduler. Each returns an objection as a sentence, or
-/// null if the operation is safe.
-/// </summary>
+/// <summary>Safety checks for removing a node or handing over the active scheduler. Each returns an objection as a
+/// sentence, or null if the operation is safe.</summary>
 public static class NodeRemovalChecks
 {
     public static string? WhyUnsafeToLeave(NodeView node, ImmutableArray<NodeView> nodes) =>

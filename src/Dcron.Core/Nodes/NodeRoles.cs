@@ -57,9 +57,8 @@ public static class NodeRoles
     public static bool SupportsMembershipTable(IEnumerable<string> encoded) =>
         encoded.Contains($"{SettingPrefix}{MembershipTableCapability.Key}={MembershipTableCapability.Value}");
 
-    /// <summary>
-    /// Advertised by a scheduler node that accepts linked executors, and by an API node that can query them.
-    /// </summary>
+    /// <summary>Advertised by a scheduler node that accepts linked executors, and by an API node that can query
+    /// them.</summary>
     public static readonly KeyValuePair<string, string> LinksCapability = new("links", "on");
 
     public static bool SupportsLinks(IEnumerable<string> encoded) =>
@@ -85,20 +84,16 @@ public static class NodeRoles
         encoded.Contains(Scheduler)
         && !encoded.Contains($"{SettingPrefix}{Release4Capability.Key}={Release4Capability.Value}");
 
-    /// <summary>
-    /// Advertised by a scheduler node that can read compressed journal entries and packed history, and allows writing
-    /// them.
-    /// </summary>
+    /// <summary>Advertised by a scheduler node that can read compressed journal entries and packed history, and allows
+    /// writing them.</summary>
     public static readonly KeyValuePair<string, string> Format2Capability = new("formats-2", "on");
 
-    /// <summary>
-    /// Advertised by a member that can read <see cref="StoreFormat.V3"/>, and allows storing and sending it.
-    /// </summary>
+    /// <summary>Advertised by a member that can read <see cref="StoreFormat.V3"/>, and allows storing and sending
+    /// it.</summary>
     public static readonly KeyValuePair<string, string> Format3Capability = new("formats-3", "on");
 
-    /// <summary>
-    /// Only scheduler nodes read format 2. Format 3 also travels in messages, so it concerns every member.
-    /// </summary>
+    /// <summary>Only scheduler nodes read format 2. Format 3 also travels in messages, so it concerns every
+    /// member.</summary>
     public static bool AllowsFormat(IReadOnlySet<string> encoded, StoreFormat format) =>
         format switch
         {

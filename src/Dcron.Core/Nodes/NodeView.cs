@@ -31,9 +31,8 @@ public sealed record NodeView(
         }
     }
 
-    /// <summary>
-    /// Describes the settings that should match other nodes but do not, or null. Completes "node n1: ...".
-    /// </summary>
+    /// <summary>Describes the settings that should match other nodes but do not, or null. Completes "node n1:
+    /// ...".</summary>
     public string? Disagreement { get; init; }
 
     /// <summary>Completes "node n1: ...".</summary>
@@ -53,16 +52,12 @@ public sealed record NodeView(
     /// <summary>The node's release, or null if it does not report one.</summary>
     public string? Version { get; init; }
 
-    /// <summary>
-    /// The number of slots, excluding <see cref="MaxRequests"/>. Null if the node is not an executor or has not
-    /// reported yet.
-    /// </summary>
+    /// <summary>The number of slots, excluding <see cref="MaxRequests"/>. Null if the node is not an executor or has
+    /// not reported yet.</summary>
     public int? MaxRunning { get; init; }
 
-    /// <summary>
-    /// Separate slots for work that needs no process. If 0, <see cref="MaxRunning"/> covers all work, as in releases
-    /// before 0.3.0.
-    /// </summary>
+    /// <summary>Separate slots for work that needs no process. If 0, <see cref="MaxRunning"/> covers all work, as in
+    /// releases before 0.3.0.</summary>
     public int MaxRequests { get; init; }
 
     /// <summary>How many of <see cref="Running"/> use a request slot.</summary>
@@ -104,8 +99,7 @@ public sealed record NodeView(
     /// <summary>How many of its running attempts would survive a restart or a handover.</summary>
     public int Adoptable { get; init; }
 
-    /// <summary>
-    /// Problems that the node reports about itself, keyed by check name. See <see cref="NodeProblems"/>.
-    /// </summary>
+    /// <summary>Problems that the node reports about itself, keyed by check name. See
+    /// <see cref="NodeProblems"/>.</summary>
     public ImmutableSortedDictionary<string, string> Problems { get; init; } = NodeProblems.None;
 }

@@ -1,8 +1,7 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>
-/// The storage format of a cluster. It only rises, and a release refuses a store whose format is newer than its own.
-/// </summary>
+/// <summary>The storage format of a cluster. It only rises, and a release refuses a store whose format is newer than
+/// its own.</summary>
 public enum StoreFormat
 {
     /// <summary>Release 0.1.0.</summary>

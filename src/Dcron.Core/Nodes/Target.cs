@@ -14,10 +14,8 @@ public sealed record Target(
     [JobField(Secrecy.Public, OnEdit.Rearm)]
     public PlacementPolicy Place { get; init; } = PlacementPolicy.Random;
 
-    /// <summary>
-    /// How long past its due time an execution waits for a matching node before it is skipped. Null uses the cluster's
-    /// setting.
-    /// </summary>
+    /// <summary>How long past its due time an execution waits for a matching node before it is skipped. Null uses the
+    /// cluster's setting.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public TimeSpan? Wait { get; init; }
 
@@ -47,8 +45,7 @@ public enum PlacementPolicy
     /// <summary>The node that follows the job's previous node in name order.</summary>
     RoundRobin = 1,
 
-    /// <summary>
-    /// The less busy of two nodes drawn by hash, so that executions planned together do not all go to one idle node.
-    /// </summary>
+    /// <summary>The less busy of two nodes drawn by hash, so that executions planned together do not all go to one idle
+    /// node.</summary>
     LeastRunning = 2,
 }

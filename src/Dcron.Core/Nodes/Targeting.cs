@@ -1,8 +1,7 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>
-/// Chooses the nodes of an execution. The choice is deterministic and stateless, and spreads many executions evenly.
-/// </summary>
+/// <summary>Chooses the nodes of an execution. The choice is deterministic and stateless, and spreads many executions
+/// evenly.</summary>
 public static class Targeting
 {
     /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
@@ -49,9 +48,8 @@ public static class Targeting
     public static string WhyNoEligibleNode(Target target, IReadOnlyList<NodeInfo> nodes) =>
         $"no eligible node: {DescribeMismatch(target, nodes)}";
 
-    /// <summary>
-    /// The explanation of <see cref="WhyNoEligibleNode"/> without its prefix, to complete a sentence about the target.
-    /// </summary>
+    /// <summary>The explanation of <see cref="WhyNoEligibleNode"/> without its prefix, to complete a sentence about the
+    /// target.</summary>
     public static string DescribeMismatch(Target target, IReadOnlyList<NodeInfo> nodes)
     {
         if (target.AllowedNodes is { } holders)

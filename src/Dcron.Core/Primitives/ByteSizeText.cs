@@ -1,8 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Parses and formats sizes: a whole number and one of the units <c>B KiB MiB GiB TiB</c>, as in <c>512MiB</c>.
-/// </summary>
+/// <summary>Parses and formats sizes: a whole number and one of the units <c>B KiB MiB GiB TiB</c>, as in
+/// <c>512MiB</c>.</summary>
 public static class ByteSizeText
 {
     public const string FormatDescription = "a whole number with one of the units B, KiB, MiB, GiB, TiB";

@@ -1,8 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// The current time in whole milliseconds, the journal's precision, so that decisions stay the same after a replay.
-/// </summary>
+/// <summary>The current time in whole milliseconds, the journal's precision, so that decisions stay the same after a
+/// replay.</summary>
 public static class Clock
 {
     public static DateTimeOffset Now(this TimeProvider clock)

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Rewords the notes on an imported Dkron job for display. The notes keep their released text, because <c>/v1</c>
-/// returns them in <c>X-Dcron-Note</c> headers.
-/// </summary>
+/// <summary>Rewords the notes on an imported Dkron job for display. The notes keep their released text, because
+/// <c>/v1</c> returns them in <c>X-Dcron-Note</c> headers.</summary>
 public static class DkronNote
 {
     private static readonly ReasonTemplate[] Templates =

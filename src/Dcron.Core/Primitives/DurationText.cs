@@ -1,9 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Parses and formats durations: numbers with the units <c>w d h m s ms</c>, each at most once and largest first, as in
-/// <c>90s</c>, <c>1h30m</c> or <c>250ms</c>.
-/// </summary>
+/// <summary>Parses and formats durations: numbers with the units <c>w d h m s ms</c>, each at most once and largest
+/// first, as in <c>90s</c>, <c>1h30m</c> or <c>250ms</c>.</summary>
 public static class DurationText
 {
     public const string FormatDescription = "numbers with the units w, d, h, m, s, ms, the larger first";
@@ -53,10 +51,8 @@ public static class DurationText
             ? duration
             : throw new FormatException($"'{text}' is not a duration: {FormatDescription} (for example: 1h30m)");
 
-    /// <summary>
-    /// The canonical form that <see cref="Parse"/> accepts, with each non-zero unit from days down. 90 seconds is
-    /// <c>1m30s</c>, a week is <c>7d</c> and zero is <c>0s</c>. Fractions of a millisecond are truncated.
-    /// </summary>
+    /// <summary>The canonical form that <see cref="Parse"/> accepts, with each non-zero unit from days down. 90 seconds
+    /// is <c>1m30s</c>, a week is <c>7d</c> and zero is <c>0s</c>. Fractions of a millisecond are truncated.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative.</exception>
     public static string Format(TimeSpan duration)
     {

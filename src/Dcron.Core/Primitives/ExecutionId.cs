@@ -1,10 +1,8 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Identifies an execution before it starts: the job, the due time and, for unscheduled runs, a suffix that
+/// <summary>Identifies an execution before it starts: the job, the due time and, for unscheduled runs, a suffix that
 /// distinguishes runs in the same second. Examples: <c>backup.20261124T070000Z</c>,
-/// <c>backup.20261124T070003Z.m4f1d09ab</c>.
-/// </summary>
+/// <c>backup.20261124T070003Z.m4f1d09ab</c>.</summary>
 public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string Suffix)
 {
     private const string DueFormat = "yyyyMMdd'T'HHmmss'Z'";

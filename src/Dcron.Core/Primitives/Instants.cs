@@ -14,10 +14,9 @@ public static partial class Instants
     public static string FormatWithFullPrecision(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// Also accepts a space or a lower-case <c>t</c> between date and time, and any number of fractional digits, of
-    /// which seven are used. The offset is required, because the meaning would otherwise depend on the machine.
-    /// </summary>
+    /// <summary>Also accepts a space or a lower-case <c>t</c> between date and time, and any number of fractional
+    /// digits, of which seven are used. The offset is required, because the meaning would otherwise depend on the
+    /// machine.</summary>
     public static bool TryParse(string? text, out DateTimeOffset at)
     {
         at = default;
@@ -37,9 +36,8 @@ public static partial class Instants
     /// <summary>Whether the text has the syntax of a timestamp, even if the date does not exist.</summary>
     public static bool HasTimestampSyntax(string text) => TimestampRegex().IsMatch(text);
 
-    /// <summary>
-    /// Like <see cref="TryParse"/>, but only for the years 1970 to 9000, so that date arithmetic cannot overflow.
-    /// </summary>
+    /// <summary>Like <see cref="TryParse"/>, but only for the years 1970 to 9000, so that date arithmetic cannot
+    /// overflow.</summary>
     public static bool TryParseInSafeRange(string? text, out DateTimeOffset at) =>
         TryParse(text, out at) && at.Year is >= 1970 and <= 9000;
 

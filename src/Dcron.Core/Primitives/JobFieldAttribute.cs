@@ -1,10 +1,8 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Classifies a field of a job, of its work or of one of its policies. Masking, edits, forecasts, the fast path and the
-/// storage format follow from it. A field without it is masked, rearms on an edit and keeps the job off the fast path,
-/// and <c>JobFieldsSpec</c> fails.
-/// </summary>
+/// <summary>Classifies a field of a job, of its work or of one of its policies. Masking, edits, forecasts, the fast
+/// path and the storage format follow from it. A field without it is masked, rearms on an edit and keeps the job off
+/// the fast path, and <c>JobFieldsSpec</c> fails.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribute
 {
@@ -12,27 +10,21 @@ public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribut
 
     public OnEdit OnEdit => onEdit;
 
-    /// <summary>
-    /// Whether <c>SteadyJob</c> handles every value. If not, a job takes that fast path only while the field is false,
-    /// zero or empty.
-    /// </summary>
+    /// <summary>Whether <c>SteadyJob</c> handles every value. If not, a job takes that fast path only while the field
+    /// is false, zero or empty.</summary>
     public bool SupportsFastPath { get; init; }
 
-    /// <summary>
-    /// False if the field only describes the job, or decides when or where it runs. A forecast reports an edit of any
-    /// other field as altered runs.
-    /// </summary>
+    /// <summary>False if the field only describes the job, or decides when or where it runs. A forecast reports an edit
+    /// of any other field as altered runs.</summary>
     public bool AltersRuns { get; init; } = true;
 
-    /// <summary>
-    /// The storage format that a job needs unless the field is false, zero or empty. Release 0.2.0 reads format 2.
-    /// </summary>
+    /// <summary>The storage format that a job needs unless the field is false, zero or empty. Release 0.2.0 reads
+    /// format 2.</summary>
     public int MinStorageFormat { get; init; } = 2;
 }
 
-/// <summary>
-/// Marks a record within a job, such as its work or a policy, whose properties are classified one by one.
-/// </summary>
+/// <summary>Marks a record within a job, such as its work or a policy, whose properties are classified one by
+/// one.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class JobPartAttribute : Attribute;
 

@@ -3,10 +3,8 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// The fields of a job and of its parts that have one trait of <see cref="JobFieldAttribute"/>. The attributes of a
-/// type are read once, at its first use.
-/// </summary>
+/// <summary>The fields of a job and of its parts that have one trait of <see cref="JobFieldAttribute"/>. The attributes
+/// of a type are read once, at its first use.</summary>
 public sealed class JobFields
 {
     public static readonly JobFields All = new(_ => true);
@@ -21,9 +19,8 @@ public sealed class JobFields
 
     private JobFields(Func<JobFieldAttribute, bool> includes) => fieldFilter = includes;
 
-    /// <summary>
-    /// Whether two jobs, or two parts, are equal in these fields. Collections are compared by content.
-    /// </summary>
+    /// <summary>Whether two jobs, or two parts, are equal in these fields. Collections are compared by
+    /// content.</summary>
     public bool AreEqual(object? one, object? other)
     {
         if (ReferenceEquals(one, other))
@@ -45,10 +42,8 @@ public sealed class JobFields
         return true;
     }
 
-    /// <summary>
-    /// The path of the first of these fields that is not false, zero or empty, such as <c>target.place</c>. Null if
-    /// there is none.
-    /// </summary>
+    /// <summary>The path of the first of these fields that is not false, zero or empty, such as <c>target.place</c>.
+    /// Null if there is none.</summary>
     public string? FindFirstSetField(object? part)
     {
         if (part is null)
@@ -66,9 +61,8 @@ public sealed class JobFields
         return null;
     }
 
-    /// <summary>
-    /// Each text in these fields with its path, such as <c>work.environment.HOME</c>. Lists are left out.
-    /// </summary>
+    /// <summary>Each text in these fields with its path, such as <c>work.environment.HOME</c>. Lists are left
+    /// out.</summary>
     public IEnumerable<(string Path, string Text)> GetTextValues(object part, string prefix = "") =>
         GetProperties(part.GetType())
             .SelectMany(property =>

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// The name of a job: 1 to 128 lower-case letters of any script, digits 0-9, <c>_</c> and <c>-</c>. Unique in the
-/// cluster.
-/// </summary>
+/// <summary>The name of a job: 1 to 128 lower-case letters of any script, digits 0-9, <c>_</c> and <c>-</c>. Unique in
+/// the cluster.</summary>
 public readonly record struct JobId : IComparable<JobId>
 {
     public const int MaxLength = 128;

@@ -3,10 +3,8 @@ using System.Reflection;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// A settable property of a job's records: a field, or a part that has fields of its own, such as the work or the retry
-/// policy.
-/// </summary>
+/// <summary>A settable property of a job's records: a field, or a part that has fields of its own, such as the work or
+/// the retry policy.</summary>
 internal sealed class JobProperty(PropertyInfo property)
 {
     private static readonly JobFieldAttribute UnclassifiedTraits = new(Secrecy.Secret, OnEdit.Rearm);
@@ -29,15 +27,13 @@ internal sealed class JobProperty(PropertyInfo property)
 
     public object? GetValue(object owner) => (accessor ??= CreateAccessor()).GetValue(owner);
 
-    /// <summary>
-    /// Whether the values are equal by their own <c>Equals</c>, which for a collection compares references.
-    /// </summary>
+    /// <summary>Whether the values are equal by their own <c>Equals</c>, which for a collection compares
+    /// references.</summary>
     public bool HasEqualValueIn(object one, object other) =>
         (accessor ??= CreateAccessor()).HasEqualValueIn(one, other);
 
-    /// <summary>
-    /// An unclassified field always counts as set, because it is unknown which of its values are safe.
-    /// </summary>
+    /// <summary>An unclassified field always counts as set, because it is unknown which of its values are
+    /// safe.</summary>
     public bool IsSetIn(object owner) =>
         declaredTraits is null
         || (GetValue(owner) is { } value and not ("" or ICollection { Count: 0 }) && !value.Equals(defaultValue));

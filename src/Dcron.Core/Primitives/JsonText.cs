@@ -1,9 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Decodes untrusted JSON text, and describes JSON in error messages. Invalid UTF-8 and unpaired surrogates are
-/// detected only when a string is decoded, not when the document is parsed.
-/// </summary>
+/// <summary>Decodes untrusted JSON text, and describes JSON in error messages. Invalid UTF-8 and unpaired surrogates
+/// are detected only when a string is decoded, not when the document is parsed.</summary>
 public static class JsonText
 {
     /// <summary>Returns null if the value is not a string, or is not valid Unicode.</summary>
@@ -43,10 +41,8 @@ public static class JsonText
             _ => "null",
         };
 
-    /// <summary>
-    /// Returns null if the member is missing or null, or if the object has a name with invalid Unicode, which its
-    /// reader rejects later.
-    /// </summary>
+    /// <summary>Returns null if the member is missing or null, or if the object has a name with invalid Unicode, which
+    /// its reader rejects later.</summary>
     public static JsonElement? FindMember(JsonElement root, string name)
     {
         try

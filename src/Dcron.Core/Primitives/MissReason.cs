@@ -1,8 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Why a due time does not run. A reason is a problem unless <see cref="MissReasons.IsIntended"/> lists it.
-/// </summary>
+/// <summary>Why a due time does not run. A reason is a problem unless <see cref="MissReasons.IsIntended"/> lists
+/// it.</summary>
 public enum MissReason
 {
     /// <summary>A text or code that this release does not classify.</summary>
@@ -47,9 +46,8 @@ public enum MissReason
     LimitFull,
     Hung,
 
-    /// <summary>
-    /// The job's cursor is far ahead of the clock, and due times before the cursor must not run again.
-    /// </summary>
+    /// <summary>The job's cursor is far ahead of the clock, and due times before the cursor must not run
+    /// again.</summary>
     ClockSetBack,
 }
 
@@ -67,9 +65,8 @@ public static class MissReasons
                 or MissReason.NotRequired
                 or MissReason.Duplicate;
 
-    /// <summary>
-    /// Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones must not change.
-    /// </summary>
+    /// <summary>Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones must not
+    /// change.</summary>
     public static string ToCode(this MissReason reason) =>
         JsonNamingPolicy.KebabCaseLower.ConvertName(reason.ToString());
 

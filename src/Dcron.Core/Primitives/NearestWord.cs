@@ -3,9 +3,8 @@ namespace Dcron.Core.Primitives;
 /// <summary>Suggests corrections for misspelled words.</summary>
 public static class NearestWord
 {
-    /// <summary>
-    /// The candidate with the smallest edit distance, or null if more than a third of the word would have to change.
-    /// </summary>
+    /// <summary>The candidate with the smallest edit distance, or null if more than a third of the word would have to
+    /// change.</summary>
     public static string? Find(string word, IEnumerable<string> candidates)
     {
         string? nearest = null;

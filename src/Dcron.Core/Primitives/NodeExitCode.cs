@@ -1,9 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Process exit codes, from sysexits.h where one fits. Scripts and service managers depend on the numbers, so they must
-/// not change.
-/// </summary>
+/// <summary>Process exit codes, from sysexits.h where one fits. Scripts and service managers depend on the numbers, so
+/// they must not change.</summary>
 public enum NodeExitCode
 {
     /// <summary>Graceful shutdown on request.</summary>
@@ -12,10 +10,8 @@ public enum NodeExitCode
     /// <summary>The command line is invalid. Restarting does not help.</summary>
     UsageError = 64,
 
-    /// <summary>
-    /// For <c>join</c>, the cluster does not respond, and a later retry may succeed. For <c>service</c>, the service is
-    /// not running.
-    /// </summary>
+    /// <summary>For <c>join</c>, the cluster does not respond, and a later retry may succeed. For <c>service</c>, the
+    /// service is not running.</summary>
     Unreachable = 69,
 
     /// <summary>An internal or unrecognized error.</summary>
@@ -30,10 +26,8 @@ public enum NodeExitCode
     /// <summary>The node was downed, or was on the minority side of a split. Restart it.</summary>
     Downed = 76,
 
-    /// <summary>
-    /// For <c>join</c>, the cluster rejects this machine or does not match the token. For <c>service</c>, access is
-    /// denied.
-    /// </summary>
+    /// <summary>For <c>join</c>, the cluster rejects this machine or does not match the token. For <c>service</c>,
+    /// access is denied.</summary>
     Refused = 77,
 
     /// <summary>The configuration is invalid. Restarting does not help.</summary>

@@ -1,14 +1,10 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Derives an execution's outcome from its attempts: the worst of the last attempts of all placements. Skipped
-/// attempts, whose node left before the due time, count only if there are no others.
-/// </summary>
-/// <remarks>
-/// A placement is one of the nodes that the execution was planned for. Attempt n replaces attempt n-1 of the same node.
-/// If that node has none, it replaces attempt n-1 of a node without an attempt n, preferring a lost one. A retry on
-/// another node thus supersedes a lost attempt.
-/// </remarks>
+/// <summary>Derives an execution's outcome from its attempts: the worst of the last attempts of all placements. Skipped
+/// attempts, whose node left before the due time, count only if there are no others.</summary>
+/// <remarks>A placement is one of the nodes that the execution was planned for. Attempt n replaces attempt n-1 of the
+/// same node. If that node has none, it replaces attempt n-1 of a node without an attempt n, preferring a lost one. A
+/// retry on another node thus supersedes a lost attempt.</remarks>
 public static class Outcomes
 {
     private static readonly Outcome[] WorstFirst =
@@ -25,10 +21,8 @@ public static class Outcomes
     public static Outcome FromAttempts(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts) =>
         GetDecidingAttempt(attempts).Outcome;
 
-    /// <summary>
-    /// The attempt that determines the execution's outcome: the worst of the last attempts, with ties broken by node
-    /// name.
-    /// </summary>
+    /// <summary>The attempt that determines the execution's outcome: the worst of the last attempts, with ties broken
+    /// by node name.</summary>
     /// <exception cref="ArgumentException">There is no attempt, or an outcome is unknown.</exception>
     public static (string Node, int Number, Outcome Outcome) GetDecidingAttempt(
         IEnumerable<(string Node, int Number, Outcome Outcome)> attempts

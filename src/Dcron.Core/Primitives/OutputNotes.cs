@@ -1,8 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Lines that Dcron adds to a run's output. The command did not write them, so they are never the cause of its failure.
-/// </summary>
+/// <summary>Lines that Dcron adds to a run's output. The command did not write them, so they are never the cause of its
+/// failure.</summary>
 public static class OutputNotes
 {
     public const string NotMailedPrefix = "[the output was not mailed: ";

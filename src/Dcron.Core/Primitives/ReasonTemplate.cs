@@ -1,9 +1,8 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// One stored reason text and its display text. In the stored text, <c>{name}</c> matches one word, <c>{name*}</c> any
-/// text, and <c>{name!}</c> a nested reason, which is reworded too. The display text refers to each as <c>{name}</c>.
-/// </summary>
+/// <summary>One stored reason text and its display text. In the stored text, <c>{name}</c> matches one word,
+/// <c>{name*}</c> any text, and <c>{name!}</c> a nested reason, which is reworded too. The display text refers to each
+/// as <c>{name}</c>.</summary>
 /// <remarks>Matching never backtracks, so its time is linear in the length of the reason.</remarks>
 internal sealed class ReasonTemplate(string storedText, string displayText)
 {

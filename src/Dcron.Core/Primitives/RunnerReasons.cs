@@ -1,9 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Display texts for the reasons that runners and connectors report, in this release and earlier ones. The first match
-/// wins.
-/// </summary>
+/// <summary>Display texts for the reasons that runners and connectors report, in this release and earlier ones. The
+/// first match wins.</summary>
 internal static class RunnerReasons
 {
     public static readonly ReasonTemplate[] All =

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// Display texts for the reasons that scheduling decisions record, in this release and earlier ones. The first match
-/// wins.
-/// </summary>
+/// <summary>Display texts for the reasons that scheduling decisions record, in this release and earlier ones. The first
+/// match wins.</summary>
 internal static class SchedulerReasons
 {
     public static readonly ReasonTemplate[] All =

@@ -1,9 +1,8 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>
-/// A 64-bit hash that is identical across processes, nodes and releases: FNV-1a over UTF-8, then a finalizer that mixes
-/// the low bits. Partitioning, load spreading and placement depend on it, so its values must never change.
-/// </summary>
+/// <summary>A 64-bit hash that is identical across processes, nodes and releases: FNV-1a over UTF-8, then a finalizer
+/// that mixes the low bits. Partitioning, load spreading and placement depend on it, so its values must never
+/// change.</summary>
 public static class StableHash
 {
     public static ulong Compute(string text) => Compute(text.AsSpan());

@@ -39,9 +39,8 @@ public static class StoredReason
     /// <summary>In order of precedence.</summary>
     internal static readonly ReasonTemplate[] Templates = [.. SchedulerReasons.All, .. RunnerReasons.All];
 
-    /// <summary>
-    /// Rewords a reason for display. Do not use it for JSON fields or piped output. Unknown text is returned unchanged.
-    /// </summary>
+    /// <summary>Rewords a reason for display. Do not use it for JSON fields or piped output. Unknown text is returned
+    /// unchanged.</summary>
     [return: NotNullIfNotNull(nameof(reason))]
     public static string? ToDisplayText(string? reason) =>
         string.IsNullOrEmpty(reason) || HasPrefix(reason, MarkedSucceededPrefix)
@@ -90,10 +89,8 @@ public static class StoredReason
     public static string FormatMarkedSucceeded(string by, string why) =>
         $"{MarkedSucceededPrefix}{(by.Length > 0 ? $" by {by}" : "")}: {why}";
 
-    /// <summary>
-    /// Whether the due time was marked as succeeded. The history records that as skipped, and the job's last outcomes
-    /// as succeeded.
-    /// </summary>
+    /// <summary>Whether the due time was marked as succeeded. The history records that as skipped, and the job's last
+    /// outcomes as succeeded.</summary>
     public static bool IsMarkedSucceeded(Outcome? outcome, string? reason) =>
         outcome is Outcome.Skipped or Outcome.Succeeded && HasPrefix(reason ?? "", MarkedSucceededPrefix);
 
@@ -126,9 +123,8 @@ public static class StoredReason
     internal static JobId? FindUpstreamJob(string reason) =>
         reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryParse(name, out var job) ? job : null;
 
-    /// <summary>
-    /// Only one branch of a workflow was run, so a job that joins several branches was not part of the run.
-    /// </summary>
+    /// <summary>Only one branch of a workflow was run, so a job that joins several branches was not part of the
+    /// run.</summary>
     private static bool IsNotPartOfWorkflowRun(string reason) =>
         IsDependencySkip(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
 
@@ -138,10 +134,8 @@ public static class StoredReason
 
     internal static bool IsCooldown(string reason) => HasPrefix(reason, CooldownPrefix);
 
-    /// <summary>
-    /// Whether a skip without an execution can be omitted from a report. Single overlaps are intended, but still
-    /// reported.
-    /// </summary>
+    /// <summary>Whether a skip without an execution can be omitted from a report. Single overlaps are intended, but
+    /// still reported.</summary>
     internal static bool IsIntendedSkip(string reason) =>
         (Classify(reason) is not MissReason.Overlap and var found && found.IsIntended())
         || HasPrefix(reason, DependencyPrefix + "'");

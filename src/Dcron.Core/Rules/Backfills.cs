@@ -55,9 +55,8 @@ public static class Backfills
         return decision.WithReply(new JobReply.Accepted(change, job.Revision, []));
     }
 
-    /// <summary>
-    /// Starts executions up to the backfill's parallelism limit. If the job forbids overlap, they run one at a time.
-    /// </summary>
+    /// <summary>Starts executions up to the backfill's parallelism limit. If the job forbids overlap, they run one at a
+    /// time.</summary>
     internal static void PlanNextExecutions(Decision decision)
     {
         while (decision.Job is var job && CanStartNextExecution(job, decision.Context))

@@ -3,18 +3,15 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// A client's command for one calendar. The <see cref="CalendarReply"/> follows once every partition has recorded the
-/// change and revoked the attempts that it excludes.
-/// </summary>
+/// <summary>A client's command for one calendar. The <see cref="CalendarReply"/> follows once every partition has
+/// recorded the change and revoked the attempts that it excludes.</summary>
 public abstract record CalendarCommand(CalendarId Calendar)
 {
     /// <summary>Create or replace. An identical definition changes nothing.</summary>
     public sealed record Put(CalendarDefinition Definition) : CalendarCommand(Definition.Name);
 
-    /// <summary>
-    /// Replaces the calendar's non-recurring dates and keeps the rest. Creates the calendar if it does not exist.
-    /// </summary>
+    /// <summary>Replaces the calendar's non-recurring dates and keeps the rest. Creates the calendar if it does not
+    /// exist.</summary>
     public sealed record Import(CalendarId Calendar, ImmutableSortedSet<DateOnly> Dates) : CalendarCommand(Calendar);
 
     /// <summary>Refused while a job uses the calendar.</summary>

@@ -2,11 +2,9 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// A job's cursor never moves back, so after the clock was far ahead, the job waits until real time catches up. A reset
-/// ends that wait. Only an operator may request it, because the due times that ran under the wrong clock will run
-/// again.
-/// </summary>
+/// <summary>A job's cursor never moves back, so after the clock was far ahead, the job waits until real time catches
+/// up. A reset ends that wait. Only an operator may request it, because the due times that ran under the wrong clock
+/// will run again.</summary>
 public static class ClockResets
 {
     /// <summary>A cursor that is ahead by less recovers before an operator could react.</summary>
@@ -24,9 +22,8 @@ public static class ClockResets
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
-    /// <summary>
-    /// Moves the job's timestamps back. It stores the whole state as a restore does, so it needs no new storage format.
-    /// </summary>
+    /// <summary>Moves the job's timestamps back. It stores the whole state as a restore does, so it needs no new
+    /// storage format.</summary>
     public static void RewindTimestamps(Decision decision, DateTimeOffset now)
     {
         if (decision.State is not { Deleted: false } job)

@@ -70,10 +70,8 @@ public sealed record PlanningContext(
     /// <summary>All calendars of the cluster.</summary>
     public CalendarCatalogue Calendars { get; init; } = CalendarCatalogue.Empty;
 
-    /// <summary>
-    /// When this scheduler took over the job. The grace period for a missing node starts no earlier, because executors
-    /// need time to report.
-    /// </summary>
+    /// <summary>When this scheduler took over the job. The grace period for a missing node starts no earlier, because
+    /// executors need time to report.</summary>
     public DateTimeOffset ActiveSince { get; init; } = DateTimeOffset.MinValue;
 
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>

@@ -2,10 +2,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The job dependencies of the whole cluster. It includes pending saves, so that two concurrent saves cannot create a
-/// dependency cycle, and no upstream result is missed.
-/// </summary>
+/// <summary>The job dependencies of the whole cluster. It includes pending saves, so that two concurrent saves cannot
+/// create a dependency cycle, and no upstream result is missed.</summary>
 public sealed class DependencyGraph
 {
     private readonly Dictionary<JobId, Edges> edgesByJob = [];

@@ -8,9 +8,8 @@ namespace Dcron.Core.Rules;
 /// failure, however late the scheduler learns of that failure.</summary>
 internal static class FailureGuard
 {
-    /// <summary>
-    /// Call it in the decision that ends the execution, so that the failure and the pause are one journal write.
-    /// </summary>
+    /// <summary>Call it in the decision that ends the execution, so that the failure and the pause are one journal
+    /// write.</summary>
     public static void PauseIfFailureLimitReached(Decision decision, ExecutionId ended, Outcome outcome)
     {
         if (

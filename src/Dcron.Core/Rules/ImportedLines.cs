@@ -12,9 +12,8 @@ namespace Dcron.Core.Rules;
 public static class ImportedLines
 {
     /// <summary>The key that a line shares with its imported job. Null if the job is not a shell command.</summary>
-    /// <remarks>
-    /// Backslashes are removed, because cron collapses a doubled backslash while an import keeps both.
-    /// </remarks>
+    /// <remarks>Backslashes are removed, because cron collapses a doubled backslash while an import keeps
+    /// both.</remarks>
     public static (string Schedule, string Command)? GetMatchKey(JobDefinition job) =>
         job.Work is ShellWork { Command: { } command }
             ? (job.Schedule.Text, command.Replace("\\", "", StringComparison.Ordinal))
@@ -87,9 +86,7 @@ public enum Duplication
     /// <summary>The job does not record which account its line belonged to.</summary>
     UnknownAccount,
 
-    /// <summary>
-    /// An imported <c>@reboot</c> job runs when the cluster starts, so it cannot replace the line at a boot of its
-    /// machine.
-    /// </summary>
+    /// <summary>An imported <c>@reboot</c> job runs when the cluster starts, so it cannot replace the line at a boot of
+    /// its machine.</summary>
     DifferentRebootTrigger,
 }

@@ -6,14 +6,11 @@ public enum InDoubtPolicy
     /// <summary>The wait for the node has timed out.</summary>
     KeepNoneOpen,
 
-    /// <summary>
-    /// The commands died with the process. An attempt without a reported start stays open if it may run at most once.
-    /// </summary>
+    /// <summary>The commands died with the process. An attempt without a reported start stays open if it may run at
+    /// most once.</summary>
     KeepUnconfirmedOpen,
 
-    /// <summary>
-    /// The commands outlive the process, so all may still be running. This applies to every job type, because an edit
-    /// may have changed the type.
-    /// </summary>
+    /// <summary>The commands outlive the process, so all may still be running. This applies to every job type, because
+    /// an edit may have changed the type.</summary>
     KeepAllOpen,
 }

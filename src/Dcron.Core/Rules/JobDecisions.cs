@@ -5,10 +5,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules for client commands on a job. They are deterministic: the same state, command and context give the same
-/// decision.
-/// </summary>
+/// <summary>The rules for client commands on a job. They are deterministic: the same state, command and context give
+/// the same decision.</summary>
 public static class JobDecisions
 {
     private const string CalendarChangedReason = "a calendar of the job was changed";

@@ -6,10 +6,9 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Warnings about a valid job that may not run as intended, shared by the API, web UI, CLI and doctor. Each begins with
-/// the field that it concerns, such as <c>target:</c> or <c>schedule:</c>, which clients use to classify it.
-/// </summary>
+/// <summary>Warnings about a valid job that may not run as intended, shared by the API, web UI, CLI and doctor. Each
+/// begins with the field that it concerns, such as <c>target:</c> or <c>schedule:</c>, which clients use to classify
+/// it.</summary>
 public static class JobWarnings
 {
     /// <param name="nodes">All known nodes. Empty if they are not known.</param>
@@ -28,9 +27,8 @@ public static class JobWarnings
             : warnings;
     }
 
-    /// <summary>
-    /// The warnings of a stored job of a watched crontab. <c>crontab:</c> marks runs that are <see cref="Unreported"/>.
-    /// </summary>
+    /// <summary>The warnings of a stored job of a watched crontab. <c>crontab:</c> marks runs that are
+    /// <see cref="Unreported"/>.</summary>
     public static ImmutableArray<string> ForWatchedJob(JobView job, NodeAvailability nodes) =>
         nodes.FindProblem(job) is { } problem
             ? [$"{(problem.Reason == MissReason.Unreported ? "crontab" : "target")}: {problem.Cause}"]

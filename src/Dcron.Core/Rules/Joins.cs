@@ -10,9 +10,8 @@ namespace Dcron.Core.Rules;
 /// because each execution inherits the due time and suffix of the execution that began the chain.</summary>
 public static class Joins
 {
-    /// <summary>
-    /// Applies a parent's results. Duplicates, and results from a job that is not a parent, are ignored.
-    /// </summary>
+    /// <summary>Applies a parent's results. Duplicates, and results from a job that is not a parent, are
+    /// ignored.</summary>
     public static void ApplyParentResults(
         Decision decision,
         JobId parent,
@@ -37,9 +36,8 @@ public static class Joins
         }
     }
 
-    /// <summary>
-    /// Records that a parent will never deliver a result for a due time. See <see cref="UpstreamProbe"/>.
-    /// </summary>
+    /// <summary>Records that a parent will never deliver a result for a due time. See
+    /// <see cref="UpstreamProbe"/>.</summary>
     public static void ApplyMissingParentResult(
         Decision decision,
         JobId parent,

@@ -3,10 +3,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rule for killing an execution. The kill is journaled first, so that it is resent after a failover and no retry
-/// follows.
-/// </summary>
+/// <summary>The rule for killing an execution. The kill is journaled first, so that it is resent after a failover and
+/// no retry follows.</summary>
 internal static class Kills
 {
     public static Decision HandleCommand(Decision decision, JobCommand.Kill kill)

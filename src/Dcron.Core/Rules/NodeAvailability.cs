@@ -13,9 +13,8 @@ public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTi
 
     private ILookup<string, NodeView> NodesByName => field ??= nodes.ToLookup(node => node.Name);
 
-    /// <summary>
-    /// Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null if neither applies.
-    /// </summary>
+    /// <summary>Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null if neither
+    /// applies.</summary>
     public JobProblem? FindProblem(JobView job)
     {
         if (nodes.Count == 0)

@@ -2,11 +2,9 @@ using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Chooses the definition of a <c># dcron: once</c> line while its nodes disagree, as in a rolling deploy. The variant
-/// on the most working nodes wins, and a tie keeps the current one. Choosing the newest would let one stale machine
-/// decide.
-/// </summary>
+/// <summary>Chooses the definition of a <c># dcron: once</c> line while its nodes disagree, as in a rolling deploy. The
+/// variant on the most working nodes wins, and a tie keeps the current one. Choosing the newest would let one stale
+/// machine decide.</summary>
 public static class OnceLines
 {
     /// <param name="current">Null if the job does not exist yet.</param>

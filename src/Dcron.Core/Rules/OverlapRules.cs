@@ -4,28 +4,22 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules for jobs that forbid overlap. If one executor holds all open attempts of a single-node job, that executor
-/// decides at each start time. Otherwise the scheduler decides at the due time, and queues the executions that must
-/// wait.
-/// </summary>
+/// <summary>The rules for jobs that forbid overlap. If one executor holds all open attempts of a single-node job, that
+/// executor decides at each start time. Otherwise the scheduler decides at the due time, and queues the executions that
+/// must wait.</summary>
 public static class OverlapRules
 {
     /// <summary>With overlap <c>queue</c>, a due time is skipped if this many executions are open.</summary>
     public const int MaxQueuedExecutions = 100;
 
-    /// <summary>
-    /// With overlap <c>allow</c>, a due time is skipped if this many executions are waiting for a slot or a node.
-    /// </summary>
+    /// <summary>With overlap <c>allow</c>, a due time is skipped if this many executions are waiting for a slot or a
+    /// node.</summary>
     public const int MaxUnplacedExecutions = 1000;
 
-    /// <summary>
-    /// Whether the executor enforces this job's overlap policy. It cannot if a retry goes to another node.
-    /// </summary>
-    /// <remarks>
-    /// The failure guard also rules it out: an executor would start the next execution right after the failure that
-    /// pauses the job.
-    /// </remarks>
+    /// <summary>Whether the executor enforces this job's overlap policy. It cannot if a retry goes to another
+    /// node.</summary>
+    /// <remarks>The failure guard also rules it out: an executor would start the next execution right after the failure
+    /// that pauses the job.</remarks>
     public static bool IsEnforcedByExecutor(JobDefinition job) =>
         job
             is { Overlap: not OverlapPolicy.Allow, Target.Nodes: 1, PauseAfterFailures: 0 }
@@ -82,9 +76,8 @@ public static class OverlapRules
             _ => false,
         };
 
-    /// <summary>
-    /// Chooses up to the target's number of nodes for a new execution. Null if it must wait for an earlier execution.
-    /// </summary>
+    /// <summary>Chooses up to the target's number of nodes for a new execution. Null if it must wait for an earlier
+    /// execution.</summary>
     internal static IReadOnlyList<NodeInfo>? ChooseNodes(
         JobState job,
         PlanningContext context,

@@ -4,10 +4,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules for a job's own pause and for pause rules, which cover a label or all jobs. A job has one pause at a time,
-/// and its own takes precedence. When a pause ends, the job resumes only if no other applies.
-/// </summary>
+/// <summary>The rules for a job's own pause and for pause rules, which cover a label or all jobs. A job has one pause
+/// at a time, and its own takes precedence. When a pause ends, the job resumes only if no other applies.</summary>
 public static class Pauses
 {
     internal static Decision Pause(Decision decision, JobCommand.Pause command)

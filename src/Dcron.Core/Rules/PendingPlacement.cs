@@ -5,10 +5,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The rules for unplaced attempts. They wait for earlier executions, then for a concurrency slot, then for an eligible
-/// node.
-/// </summary>
+/// <summary>The rules for unplaced attempts. They wait for earlier executions, then for a concurrency slot, then for an
+/// eligible node.</summary>
 public static class PendingPlacement
 {
     /// <summary>The placeholder node of an execution that has not been placed yet.</summary>
@@ -188,9 +186,8 @@ public static class PendingPlacement
         return turn > startAt ? turn : null;
     }
 
-    /// <summary>
-    /// Whether an unplaced attempt must first wait for a slot. Its grace period for a node does not elapse meanwhile.
-    /// </summary>
+    /// <summary>Whether an unplaced attempt must first wait for a slot. Its grace period for a node does not elapse
+    /// meanwhile.</summary>
     private static bool WaitsForSlot(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
         context.Slots.HasConcurrencyLimit(job.Definition)
         && !context.Slots.IsGranted(attempt.Id)
@@ -227,10 +224,8 @@ public static class PendingPlacement
     internal static TimeSpan GetNodeWaitTimeout(JobState job, PlanningContext context) =>
         job.Definition.Target.Wait ?? context.NoNodeGrace;
 
-    /// <summary>
-    /// Assigns a node to an unplaced attempt. The first placement of a multi-node execution adds an attempt per node.
-    /// Returns false if no node is eligible.
-    /// </summary>
+    /// <summary>Assigns a node to an unplaced attempt. The first placement of a multi-node execution adds an attempt
+    /// per node. Returns false if no node is eligible.</summary>
     private static bool TryPlace(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;

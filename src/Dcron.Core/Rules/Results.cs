@@ -49,9 +49,8 @@ public static class Results
             decision.Emit(new JobEvent.RevocationRefused(id.Execution.Job, decision.Now, id));
     }
 
-    /// <summary>
-    /// Revokes the unstarted attempts of a drained or stopping executor. They move to other nodes once it confirms.
-    /// </summary>
+    /// <summary>Revokes the unstarted attempts of a drained or stopping executor. They move to other nodes once it
+    /// confirms.</summary>
     public static void HandleNodeLeaving(Decision decision, Incarnation on) =>
         RevokeUnstartedAttempts(decision, on, "its node is drained");
 
@@ -125,10 +124,8 @@ public static class Results
         }
     }
 
-    /// <summary>
-    /// Handles an armed attempt that never reached its live executor. Returns true if the caller should arm it again.
-    /// Otherwise it ends the attempt, for example as skipped if it is too late for the misfire policy.
-    /// </summary>
+    /// <summary>Handles an armed attempt that never reached its live executor. Returns true if the caller should arm it
+    /// again. Otherwise it ends the attempt, for example as skipped if it is too late for the misfire policy.</summary>
     public static bool TryPrepareRearm(Decision decision, OpenAttempt attempt)
     {
         if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
@@ -334,10 +331,8 @@ public static class Results
         return !isPaused && !job.IsOrphan(open);
     }
 
-    /// <summary>
-    /// Whether the execution may have started on a lost node, and a calendar has since excluded its due time. Such an
-    /// execution is not rerun.
-    /// </summary>
+    /// <summary>Whether the execution may have started on a lost node, and a calendar has since excluded its due time.
+    /// Such an execution is not rerun.</summary>
     internal static bool IsLostAndExcludedByCalendar(JobState job, OpenExecution open) =>
         open.IsScheduled
         && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
@@ -374,11 +369,9 @@ public static class Results
     private static NodeInfo? FindAssignedNode(PlanningContext context, AttemptId id) =>
         Targeting.FindNode(context.Nodes, id.Node);
 
-    /// <summary>
-    /// Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even an
-    /// unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy
-    /// forbids it.
-    /// </summary>
+    /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even
+    /// an unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy
+    /// forbids it.</summary>
     internal static IReadOnlyCollection<string> GetExcludedNodes(OpenExecution open, AttemptId moving) =>
         [
             .. from a in open.Attempts

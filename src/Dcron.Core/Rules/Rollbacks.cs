@@ -4,11 +4,9 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Keeps at-most-once jobs from repeating work after a <see cref="StoreRollback"/>. Jobs with <c>onLost: rerun</c>
-/// follow their misfire policy. The rules compare timestamps only, so every later term applies them too: a paused job
-/// needs them when it is resumed.
-/// </summary>
+/// <summary>Keeps at-most-once jobs from repeating work after a <see cref="StoreRollback"/>. Jobs with <c>onLost:
+/// rerun</c> follow their misfire policy. The rules compare timestamps only, so every later term applies them too: a
+/// paused job needs them when it is resumed.</summary>
 public static class Rollbacks
 {
     public const string MayHaveRunReason =
@@ -52,10 +50,8 @@ public static class Rollbacks
             TryEndPossiblyStartedAttempt(decision, attempt);
     }
 
-    /// <summary>
-    /// Handles an attempt that its executor does not know. Normally it never started, but after a rollback it may have
-    /// finished and been acknowledged.
-    /// </summary>
+    /// <summary>Handles an attempt that its executor does not know. Normally it never started, but after a rollback it
+    /// may have finished and been acknowledged.</summary>
     /// <returns>True if the attempt was ended as lost and must not be armed again.</returns>
     internal static bool TryEndPossiblyStartedAttempt(Decision decision, OpenAttempt attempt)
     {

@@ -3,10 +3,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Pauses a job that runs far more often than its schedule allows, whatever the cause. Catch-ups are already bounded
-/// and do not count, nor do backfills, forced runs or retries.
-/// </summary>
+/// <summary>Pauses a job that runs far more often than its schedule allows, whatever the cause. Catch-ups are already
+/// bounded and do not count, nor do backfills, forced runs or retries.</summary>
 public static class RunawayGuard
 {
     public const string PauseAuthor = Definitions.Pause.RunawayGuardAuthor;

@@ -9,10 +9,8 @@ public static class SavedJobs
     public const string SkipReason =
         "the job was restored from a backup that is older than this due time; it may have run before the restore";
 
-    /// <summary>
-    /// Executions that may have started, including those of dependent jobs with an undelivered result. A restore never
-    /// starts them again.
-    /// </summary>
+    /// <summary>Executions that may have started, including those of dependent jobs with an undelivered result. A
+    /// restore never starts them again.</summary>
     public static IEnumerable<ExecutionId> GetPossiblyStartedExecutions(JobState job, DateTimeOffset now) =>
         job
             .Open.Where(open => open.Due <= now)
@@ -55,10 +53,8 @@ public static class SavedJobs
         };
     }
 
-    /// <summary>
-    /// The state of a job in the trash, with its deletion as the update time. Null if its document is unreadable, so it
-    /// cannot be restored.
-    /// </summary>
+    /// <summary>The state of a job in the trash, with its deletion as the update time. Null if its document is
+    /// unreadable, so it cannot be restored.</summary>
     public static JobState? CreateBackupStateOfDeletedJob(DeletedJob job)
     {
         using var document = JsonDocument.Parse(job.Definitions[0].Document.AsMemory());

@@ -1,9 +1,8 @@
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Grants concurrency slots by priority, then start time, then name. It has no durable state: each new scheduler
-/// rebuilds it from the partitions' reports, and grants nothing until all of them have reported their running attempts.
-/// </summary>
+/// <summary>Grants concurrency slots by priority, then start time, then name. It has no durable state: each new
+/// scheduler rebuilds it from the partitions' reports, and grants nothing until all of them have reported their running
+/// attempts.</summary>
 public sealed class SlotQueue(SlotLimits limits, int partitionCount)
 {
     // Bounds how long free slots are held for a multi-slot request, since running attempts may hang.

@@ -3,10 +3,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// A partition's view of concurrency slots. It need not be durable: placed attempts imply used slots, and waiting
-/// attempts request theirs again.
-/// </summary>
+/// <summary>A partition's view of concurrency slots. It need not be durable: placed attempts imply used slots, and
+/// waiting attempts request theirs again.</summary>
 public sealed class SlotState(SlotLimits limits)
 {
     private readonly HashSet<AttemptId> grantedAttempts = [];
@@ -30,9 +28,8 @@ public sealed class SlotState(SlotLimits limits)
 
     public bool IsGranted(AttemptId attempt) => grantedAttempts.Contains(attempt);
 
-    /// <summary>
-    /// When the attempt last had an eligible node and waited only for a slot, or null if it never did.
-    /// </summary>
+    /// <summary>When the attempt last had an eligible node and waited only for a slot, or null if it never
+    /// did.</summary>
     public DateTimeOffset? GetLastRequestTime(AttemptId attempt) =>
         lastRequestTimes.TryGetValue(attempt, out var at) ? at : null;
 

@@ -45,10 +45,8 @@ public sealed class SteadyJob
             armedExecutions.Enqueue(SteadyFire.FromAttempt(open.Attempts[0]));
     }
 
-    /// <summary>
-    /// The job's state on entering the fast path, without its executions. Its definition and revision are still
-    /// current.
-    /// </summary>
+    /// <summary>The job's state on entering the fast path, without its executions. Its definition and revision are
+    /// still current.</summary>
     public JobState InitialState { get; }
 
     public DateTimeOffset? NextDue { get; private set; }
@@ -108,9 +106,8 @@ public sealed class SteadyJob
         return JobFields.UnsupportedByFastPath.FindFirstSetField(definition) is null ? new SteadyJob(job) : null;
     }
 
-    /// <summary>
-    /// Plans <see cref="NextDue"/>. Returns null if it is beyond the horizon or needs the full rules.
-    /// </summary>
+    /// <summary>Plans <see cref="NextDue"/>. Returns null if it is beyond the horizon or needs the full
+    /// rules.</summary>
     public JobEvent.ExecutionPlanned? TryPlanNextExecution(PlanningContext context)
     {
         if (NextDue is not { } due || due > context.PlanningHorizon || due <= context.Rollback?.Through)
@@ -143,10 +140,8 @@ public sealed class SteadyJob
         return new JobEvent.ExecutionPlanned(id.Job, context.Now, id, Trigger.Schedule, [attempt]);
     }
 
-    /// <summary>
-    /// Ends the oldest execution as succeeded. Returns null if the result needs the full rules, because it is for
-    /// another execution or is not a plain success.
-    /// </summary>
+    /// <summary>Ends the oldest execution as succeeded. Returns null if the result needs the full rules, because it is
+    /// for another execution or is not a plain success.</summary>
     public SteadyEnd? TryRecordSuccess(Incarnation on, AttemptId id, AttemptResult result, PlanningContext context)
     {
         var job = id.Execution.Job;

@@ -3,10 +3,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Past due times of a per-node crontab line that its node has not reported. The node runs them without the scheduler,
-/// so only it knows whether they ran. These texts are never stored.
-/// </summary>
+/// <summary>Past due times of a per-node crontab line that its node has not reported. The node runs them without the
+/// scheduler, so only it knows whether they ran. These texts are never stored.</summary>
 public static class Unreported
 {
     /// <summary>A shorter reporting gap is normal during a restart or a failover.</summary>
@@ -19,9 +17,8 @@ public static class Unreported
 
     internal static string FormatReason(JobDefinition mirror) => ReasonPrefix + mirror.Crontab!.Nodes[0];
 
-    /// <summary>
-    /// The first unreported due time, which may be in the future. Null if there is none, or the job is not a mirror.
-    /// </summary>
+    /// <summary>The first unreported due time, which may be in the future. Null if there is none, or the job is not a
+    /// mirror.</summary>
     public static DateTimeOffset? GetFirstUnreportedDueTime(
         JobDefinition job,
         DateTimeOffset cursor,

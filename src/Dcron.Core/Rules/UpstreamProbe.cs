@@ -3,15 +3,11 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Determines whether a parent can still deliver a result for a due time that a dependent job waits for. It visits the
-/// parent and all its upstream jobs, each in its own partition. It stops at the first that may still produce a result,
-/// which will then arrive normally. If there is none, the dependent job would wait forever.
-/// </summary>
-/// <remarks>
-/// Upstream jobs are checked before their dependents. A result in transit is therefore either found further down the
-/// chain, or has reached the dependent job.
-/// </remarks>
+/// <summary>Determines whether a parent can still deliver a result for a due time that a dependent job waits for. It
+/// visits the parent and all its upstream jobs, each in its own partition. It stops at the first that may still produce
+/// a result, which will then arrive normally. If there is none, the dependent job would wait forever.</summary>
+/// <remarks>Upstream jobs are checked before their dependents. A result in transit is therefore either found further
+/// down the chain, or has reached the dependent job.</remarks>
 public sealed record UpstreamProbe
 {
     public UpstreamProbe(JobId dependent, JobId parent, DateTimeOffset due, string suffix)

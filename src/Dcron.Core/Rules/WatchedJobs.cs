@@ -9,9 +9,8 @@ namespace Dcron.Core.Rules;
 /// <summary>Restricts changes to the job of a watched crontab line.</summary>
 public static class WatchedJobs
 {
-    /// <summary>
-    /// Copies only the fields that a node may declare. Returns null if the job is not a valid line of this node.
-    /// </summary>
+    /// <summary>Copies only the fields that a node may declare. Returns null if the job is not a valid line of this
+    /// node.</summary>
     public static JobDefinition? SanitizeDeclaration(JobDefinition job, string node) =>
         job is not { Crontab.Nodes: [var holder], Work: ShellWork work, Schedule: not AfterSchedule }
         || holder != node

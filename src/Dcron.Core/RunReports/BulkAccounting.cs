@@ -30,9 +30,8 @@ public sealed class BulkAccounting(
             ? new(job, all, GetDueTimesAfter(all, job.CreatedAt).Length)
             : new(job, null, EstimatedRecordCount: 1_000);
 
-    /// <summary>
-    /// Counts a job without reading its history, if its recent outcomes include a success for every due time.
-    /// </summary>
+    /// <summary>Counts a job without reading its history, if its recent outcomes include a success for every due
+    /// time.</summary>
     public bool TryCountFromRecentOutcomes(ScheduledJob asked)
     {
         var (job, all, records) = asked;

@@ -46,9 +46,8 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     /// <summary>Whether an upstream job prevented it from running.</summary>
     public bool IsBlockedByUpstream => Fate == Fate.NeverRan && StoredReason.IsDependencySkip(Entry.Reason);
 
-    /// <summary>
-    /// Excludes blocked due times, which would run without their dependencies, and unknown ones, which may have run.
-    /// </summary>
+    /// <summary>Excludes blocked due times, which would run without their dependencies, and unknown ones, which may
+    /// have run.</summary>
     public bool CanRunAgain => IsFailure && !IsBlockedByUpstream && !IsLocal;
 
     /// <summary>True if the due time failed or its skip is final.</summary>
@@ -61,10 +60,8 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     /// <summary>The upstream job that the reason names, in the format of <see cref="Cause.Text"/>.</summary>
     public JobId? BlockingJob => IsBlockedByUpstream ? StoredReason.FindUpstreamJob(Entry.Reason) : null;
 
-    /// <summary>
-    /// One outcome per due time. Runs triggered by a manual run are ignored; runs triggered by a backfill replace the
-    /// skip.
-    /// </summary>
+    /// <summary>One outcome per due time. Runs triggered by a manual run are ignored; runs triggered by a backfill
+    /// replace the skip.</summary>
     public static IEnumerable<DueFate> FromEntries(
         JobView job,
         IEnumerable<AccountingEntry> entries,

@@ -34,9 +34,8 @@ public sealed class JobChains(Func<JobId, JobView?> findJob)
             .ToList();
     }
 
-    /// <summary>
-    /// The latest due time that the job or an upstream job has reached, or null if there is none yet.
-    /// </summary>
+    /// <summary>The latest due time that the job or an upstream job has reached, or null if there is none
+    /// yet.</summary>
     public DateTimeOffset? GetLatestDueTime(JobId job, DateTimeOffset now) =>
         GetAncestors([job])
             .Append(job)

@@ -4,10 +4,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.RunReports;
 
-/// <summary>
-/// Decides when a workflow is ready for the rerun of its next due time. It uses only the jobs' state, so it also sees
-/// another node's reruns.
-/// </summary>
+/// <summary>Decides when a workflow is ready for the rerun of its next due time. It uses only the jobs' state, so it
+/// also sees another node's reruns.</summary>
 public static class RerunOrder
 {
     /// <summary>How long to wait for a dependent job. It never starts if it no longer tracks the due time.</summary>

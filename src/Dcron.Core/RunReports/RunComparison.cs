@@ -28,9 +28,8 @@ public sealed record RunComparison(
     /// <summary>Empty if the audit log does not have them.</summary>
     public ImmutableArray<string> EditAuthors { get; init; } = [];
 
-    /// <summary>
-    /// When the failed run's revision was saved. Null if unknown, or if both runs have the same revision.
-    /// </summary>
+    /// <summary>When the failed run's revision was saved. Null if unknown, or if both runs have the same
+    /// revision.</summary>
     public DateTimeOffset? EditedAt { get; init; }
 
     public string Title =>

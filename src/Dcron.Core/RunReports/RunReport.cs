@@ -18,15 +18,12 @@ public sealed record RunReport(
 {
     public const int MaxGroups = 50;
 
-    /// <summary>
-    /// The number of problems: groups that need attention plus other alerts, including unlisted ones.
-    /// </summary>
+    /// <summary>The number of problems: groups that need attention plus other alerts, including unlisted
+    /// ones.</summary>
     public int ProblemCount { get; init; }
 
-    /// <summary>
-    /// How many of <see cref="ProblemCount"/> have since recovered, because their jobs succeeded or their alerts
-    /// resolved.
-    /// </summary>
+    /// <summary>How many of <see cref="ProblemCount"/> have since recovered, because their jobs succeeded or their
+    /// alerts resolved.</summary>
     public int RecoveredProblemCount { get; init; }
 
     /// <summary>At most <see cref="MaxGroups"/>.</summary>

@@ -2,9 +2,8 @@ using Stretch = (System.DateTimeOffset From, System.DateTimeOffset To);
 
 namespace Dcron.Core.RunReports;
 
-/// <summary>
-/// Parses a natural-language past time range, given in lower case with single spaces. An instant is an empty range.
-/// </summary>
+/// <summary>Parses a natural-language past time range, given in lower case with single spaces. An instant is an empty
+/// range.</summary>
 internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
 {
     private static readonly TimeOnly EveningStart = new(18, 0);

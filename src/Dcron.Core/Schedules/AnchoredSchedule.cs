@@ -1,10 +1,8 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// <c>@every 2w from 2027-01-08T06:00</c>: due at the start and after each further period. Whole days are calendar days
-/// in the schedule's time zone, with the daylight-saving rules of a fixed time in a <see cref="CronSchedule"/>. Any
-/// other period is elapsed time.
-/// </summary>
+/// <summary><c>@every 2w from 2027-01-08T06:00</c>: due at the start and after each further period. Whole days are
+/// calendar days in the schedule's time zone, with the daylight-saving rules of a fixed time in a
+/// <see cref="CronSchedule"/>. Any other period is elapsed time.</summary>
 public sealed partial class AnchoredSchedule : Schedule
 {
     internal const string Example = "@every 2w from 2027-01-08T06:00";

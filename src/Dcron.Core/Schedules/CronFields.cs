@@ -23,10 +23,8 @@ internal sealed class CronFields
 
     public bool HasHashedField => fields.Any(each => each[0] == 'H');
 
-    /// <summary>
-    /// Whether the expression repeats within a day (a star, range or step in the hour, minute or second), rather than
-    /// naming fixed times. The two behave differently when clocks are set back.
-    /// </summary>
+    /// <summary>Whether the expression repeats within a day (a star, range or step in the hour, minute or second),
+    /// rather than naming fixed times. The two behave differently when clocks are set back.</summary>
     public bool RepeatsWithinDay => fields.SkipLast(3).Any(each => each.AsSpan().IndexOfAny("*?-/") >= 0);
 
     public override string ToString() => string.Join(' ', fields);

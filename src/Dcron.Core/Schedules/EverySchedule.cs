@@ -1,9 +1,7 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// <c>@every 1h30m</c>: due at each multiple of the period since 1970-01-01T00:00:00Z. Edits, restarts, failovers and
-/// time zones therefore do not shift its due times.
-/// </summary>
+/// <summary><c>@every 1h30m</c>: due at each multiple of the period since 1970-01-01T00:00:00Z. Edits, restarts,
+/// failovers and time zones therefore do not shift its due times.</summary>
 public sealed class EverySchedule : Schedule
 {
     public const string Keyword = "@every";

@@ -9,9 +9,8 @@ internal static partial class ForeignSchedules
     private const string SystemdDescription = "a systemd OnCalendar expression";
     private const string OnCalendarPrefix = "OnCalendar=";
 
-    /// <summary>
-    /// A message that names the dialect and gives the Dcron equivalent, or null if no dialect is recognized.
-    /// </summary>
+    /// <summary>A message that names the dialect and gives the Dcron equivalent, or null if no dialect is
+    /// recognized.</summary>
     public static string? ExplainForeignSyntax(string text, ScheduleParser.Context context)
     {
         if (DetectDialectAndTranslate(text, context.Zone) is not var (dialect, translation))

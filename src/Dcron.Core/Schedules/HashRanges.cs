@@ -1,8 +1,7 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Jenkins' <c>H(0-7)</c> and <c>H(0-29)/10</c>. Cronos reads only a plain <c>H</c>, so these become numbers first.
-/// </summary>
+/// <summary>Jenkins' <c>H(0-7)</c> and <c>H(0-29)/10</c>. Cronos reads only a plain <c>H</c>, so these become numbers
+/// first.</summary>
 internal static partial class HashRanges
 {
     public static bool ContainsHashRange(string field) => field.Contains("H(", StringComparison.OrdinalIgnoreCase);

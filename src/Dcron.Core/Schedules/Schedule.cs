@@ -1,9 +1,7 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// A pure rule that yields due times. Two schedules are equal when their text and zone are; the text is kept as the
-/// user wrote it.
-/// </summary>
+/// <summary>A pure rule that yields due times. Two schedules are equal when their text and zone are; the text is kept
+/// as the user wrote it.</summary>
 public abstract class Schedule : IEquatable<Schedule>
 {
     private protected Schedule(string text, string? timeZone)
@@ -27,10 +25,8 @@ public abstract class Schedule : IEquatable<Schedule>
     /// after the skipped times, and in the first pass only.</summary>
     public virtual Schedule WithCronDaylightSaving() => this;
 
-    /// <summary>
-    /// Equal schedules can differ in their times: <c>H</c> depends on the job's name, and a crontab line has its own
-    /// daylight-saving rules.
-    /// </summary>
+    /// <summary>Equal schedules can differ in their times: <c>H</c> depends on the job's name, and a crontab line has
+    /// its own daylight-saving rules.</summary>
     internal virtual bool HasSameDueTimesAs(Schedule other) => Equals(other);
 
     /// <summary>A hash code consistent with <see cref="HasSameDueTimesAs"/>.</summary>

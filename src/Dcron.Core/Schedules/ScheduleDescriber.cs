@@ -1,9 +1,7 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Describes schedules in English, such as <c>on weekdays at 08:30</c>. A schedule without an accurate short form is
-/// described field by field.
-/// </summary>
+/// <summary>Describes schedules in English, such as <c>on weekdays at 08:30</c>. A schedule without an accurate short
+/// form is described field by field.</summary>
 public static class ScheduleDescriber
 {
     /// <summary>The description begins in lower case and omits the time zone.</summary>
@@ -25,9 +23,8 @@ public static class ScheduleDescriber
             _ => schedule.Text,
         };
 
-    /// <summary>
-    /// The time zone of the times in the description. Null if it has no times or names the zone itself.
-    /// </summary>
+    /// <summary>The time zone of the times in the description. Null if it has no times or names the zone
+    /// itself.</summary>
     public static string? GetDisplayedTimeZone(Schedule schedule) =>
         schedule is CronSchedule or UnionSchedule or AnchoredSchedule ? schedule.TimeZone ?? "UTC" : null;
 

@@ -1,16 +1,13 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Warns of valid schedules that mean something else in the scheduler they were probably copied from. Dcron's
-/// interpretation cannot change, because stored jobs rely on it.
-/// </summary>
+/// <summary>Warns of valid schedules that mean something else in the scheduler they were probably copied from. Dcron's
+/// interpretation cannot change, because stored jobs rely on it.</summary>
 public static class ScheduleWarnings
 {
     private static readonly JobId PlaceholderJobId = JobId.Parse("job");
 
-    /// <summary>
-    /// At most one warning per part of the schedule, giving its meaning in Dcron and the syntax for the other meaning.
-    /// </summary>
+    /// <summary>At most one warning per part of the schedule, giving its meaning in Dcron and the syntax for the other
+    /// meaning.</summary>
     public static ImmutableArray<string> Collect(Schedule schedule) =>
         schedule switch
         {

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// The calendar events of systemd timers: <c>[weekdays] [[year-]month-day] [hour:minute[:second]] [zone]</c>. All parts
-/// must match.
-/// </summary>
+/// <summary>The calendar events of systemd timers: <c>[weekdays] [[year-]month-day] [hour:minute[:second]] [zone]</c>.
+/// All parts must match.</summary>
 internal static partial class SystemdCalendar
 {
     private static readonly Dictionary<string, string> Shorthands = new(StringComparer.OrdinalIgnoreCase)

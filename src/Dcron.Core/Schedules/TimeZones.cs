@@ -4,10 +4,8 @@ using NodaTime.TimeZones;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// IANA time zones. The rules come from the operating system, except on Windows, whose names and rules differ. There
-/// Dcron uses a bundled database, so that due times are the same on every node.
-/// </summary>
+/// <summary>IANA time zones. The rules come from the operating system, except on Windows, whose names and rules differ.
+/// There Dcron uses a bundled database, so that due times are the same on every node.</summary>
 public static class TimeZones
 {
     // Loaded lazily, so that the CLI starts fast.
@@ -37,9 +35,8 @@ public static class TimeZones
     public static string? WindowsToIana(string id) =>
         TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id);
 
-    /// <summary>
-    /// A function from an instant to the zone's UTC offset, both in ticks. Null if no zone has exactly that name.
-    /// </summary>
+    /// <summary>A function from an instant to the zone's UTC offset, both in ticks. Null if no zone has exactly that
+    /// name.</summary>
     internal static Func<long, long>? GetOffsetLookup(string id) =>
         OperatingSystem.IsWindows() ? GetBundledOffsetLookup(id) : GetSystemOffsetLookup(id);
 

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Schedules joined by <c>|</c>, as in <c>0 4 13 * * | 0 4 * * 5</c>: due whenever any part is, and only once if
-/// several are. It expresses a crontab line that restricts both the day of month and the day of week.
-/// </summary>
+/// <summary>Schedules joined by <c>|</c>, as in <c>0 4 13 * * | 0 4 * * 5</c>: due whenever any part is, and only once
+/// if several are. It expresses a crontab line that restricts both the day of month and the day of week.</summary>
 public sealed class UnionSchedule : Schedule
 {
     public const char Separator = '|';

@@ -2,11 +2,9 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// A time zone as a series of periods with a constant offset. It queries the zone only for offsets at UTC instants,
-/// which are correct in every zone, unlike the base offset and the invalid and ambiguous times of
-/// <see cref="TimeZoneInfo"/>.
-/// </summary>
+/// <summary>A time zone as a series of periods with a constant offset. It queries the zone only for offsets at UTC
+/// instants, which are correct in every zone, unlike the base offset and the invalid and ambiguous times of
+/// <see cref="TimeZoneInfo"/>.</summary>
 internal sealed class ZoneClock
 {
     /// <summary>Two days before the maximum date, so that adding an offset cannot overflow.</summary>
@@ -57,9 +55,8 @@ internal sealed class ZoneClock
         return found;
     }
 
-    /// <summary>
-    /// The first UTC instant with this local time. If a clock change skips that time, the instant after the gap.
-    /// </summary>
+    /// <summary>The first UTC instant with this local time. If a clock change skips that time, the instant after the
+    /// gap.</summary>
     public long ToUtcTicks(long localTicks)
     {
         // Start two days earlier, which exceeds every zone's UTC offset.

@@ -5,10 +5,8 @@ internal static partial class ZoneNames
 {
     private const string Example = "Europe/Berlin";
 
-    /// <summary>
-    /// Whether the ID has IANA syntax and means the same on every node. This excludes "localtime", which differs
-    /// between nodes, and "right/...", which counts leap seconds.
-    /// </summary>
+    /// <summary>Whether the ID has IANA syntax and means the same on every node. This excludes "localtime", which
+    /// differs between nodes, and "right/...", which counts leap seconds.</summary>
     public static bool IsIana(string id) =>
         IanaIdRegex().IsMatch(id)
         && !id.StartsWith("posix/", StringComparison.OrdinalIgnoreCase)

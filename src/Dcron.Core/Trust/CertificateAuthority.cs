@@ -34,10 +34,8 @@ public sealed class CertificateAuthority
 
     public static ECDsa NewKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-    /// <summary>
-    /// Whether an issued certificate has less than a third of its lifetime left, or was issued by a clock that was
-    /// ahead.
-    /// </summary>
+    /// <summary>Whether an issued certificate has less than a third of its lifetime left, or was issued by a clock that
+    /// was ahead.</summary>
     public static bool NeedsRenewal(X509Certificate2 issued, DateTimeOffset now) =>
         now < CertificateChains.ValidFrom(issued)
         || CertificateChains.ValidUntil(issued) - now
@@ -75,9 +73,8 @@ public sealed class CertificateAuthority
     /// <summary>Exports the certificates and the private key.</summary>
     public string ToPem() => $"{Pem.Export(crossSignedChain)}{privateKeyPem}\n";
 
-    /// <summary>
-    /// Creates a new CA cross-signed by this one, so that tokens with this CA's fingerprint keep working.
-    /// </summary>
+    /// <summary>Creates a new CA cross-signed by this one, so that tokens with this CA's fingerprint keep
+    /// working.</summary>
     public CertificateAuthority CreateSuccessor(string name, DateTimeOffset now)
     {
         var next = Create(name, now);
@@ -136,9 +133,8 @@ public sealed class CertificateAuthority
         return Sign(request, now, now + lifetime);
     }
 
-    /// <summary>
-    /// Issues a certificate for a new key, and returns both in the format of <see cref="Pem.ReadCertificateWithKey"/>.
-    /// </summary>
+    /// <summary>Issues a certificate for a new key, and returns both in the format of
+    /// <see cref="Pem.ReadCertificateWithKey"/>.</summary>
     public string IssuePem(NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {
         using var own = NewKey();

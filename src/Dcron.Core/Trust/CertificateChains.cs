@@ -43,9 +43,8 @@ public static class CertificateChains
         }
     }
 
-    /// <summary>
-    /// Validates a node's certificate and roles for a client that knows only the CA fingerprint from a token.
-    /// </summary>
+    /// <summary>Validates a node's certificate and roles for a client that knows only the CA fingerprint from a
+    /// token.</summary>
     public static string? ValidateByFingerprint(
         X509Certificate2 certificate,
         string fingerprint,
@@ -81,9 +80,8 @@ public static class CertificateChains
     public static DateTimeOffset ValidUntil(X509Certificate2 certificate) =>
         new(certificate.NotAfter.ToUniversalTime());
 
-    /// <summary>
-    /// Returns why the certificate is expired or not yet valid, as a clause, or null if it is current.
-    /// </summary>
+    /// <summary>Returns why the certificate is expired or not yet valid, as a clause, or null if it is
+    /// current.</summary>
     public static string? CheckValidityPeriod(X509Certificate2 certificate, DateTimeOffset now)
     {
         var start = ValidFrom(certificate);

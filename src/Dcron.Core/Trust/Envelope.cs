@@ -1,8 +1,7 @@
 namespace Dcron.Core.Trust;
 
-/// <summary>
-/// Authenticated encryption with a shared key: AES-256-GCM with a random nonce, under a subkey for each purpose.
-/// </summary>
+/// <summary>Authenticated encryption with a shared key: AES-256-GCM with a random nonce, under a subkey for each
+/// purpose.</summary>
 public static class Envelope
 {
     private const int NonceSize = 12;

@@ -16,9 +16,8 @@ public sealed record NodeCredentials(
     /// <summary>Intermediate CAs between node certificates and the roots.</summary>
     public ImmutableArray<X509Certificate2> Intermediates { get; init; } = [];
 
-    /// <summary>
-    /// For external certificates, the roles by common name pattern. Null if certificates carry their own roles.
-    /// </summary>
+    /// <summary>For external certificates, the roles by common name pattern. Null if certificates carry their own
+    /// roles.</summary>
     public ImmutableSortedDictionary<string, ImmutableArray<string>>? RolesByName { get; init; }
 
     /// <summary>The credentials of a node in a cluster with a built-in CA.</summary>
@@ -66,10 +65,8 @@ public sealed record NodeCredentials(
             : CreateRefusal($"the certificate of {identity.Name} is not valid for {host}");
     }
 
-    /// <summary>
-    /// Whether an established connection may stay open. It keeps its original certificate after a renewal or a CA
-    /// rotation.
-    /// </summary>
+    /// <summary>Whether an established connection may stay open. It keeps its original certificate after a renewal or a
+    /// CA rotation.</summary>
     public bool MayKeepConnection(X509Certificate2 peer) =>
         RolesByName is not null
             ? GetRevocationTime(peer) is null

@@ -17,23 +17,18 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
 
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
-    /// <summary>
-    /// Maps a node name to its roles. Null for certificates of the built-in CA, which are never shared.
-    /// </summary>
+    /// <summary>Maps a node name to its roles. Null for certificates of the built-in CA, which are never
+    /// shared.</summary>
     internal Func<string, ImmutableArray<string>>? RoleLookup { get; init; }
 
     public bool HasRole(string role) => Roles.Contains(role);
 
-    /// <summary>
-    /// The node name prefix of a shared certificate, such as one named <c>worker-*</c>. Null if it belongs to a single
-    /// node.
-    /// </summary>
+    /// <summary>The node name prefix of a shared certificate, such as one named <c>worker-*</c>. Null if it belongs to
+    /// a single node.</summary>
     public string? GetSharedNamePrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
 
-    /// <summary>
-    /// Whether a linked executor may use this name. A shared certificate allows only the executor role, and no name
-    /// that has further roles.
-    /// </summary>
+    /// <summary>Whether a linked executor may use this name. A shared certificate allows only the executor role, and no
+    /// name that has further roles.</summary>
     public bool AllowsNodeName(string node)
     {
         if (node == Name)
@@ -43,9 +38,8 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
         return node.StartsWith(prefix, StringComparison.Ordinal) && RoleLookup?.Invoke(node) is [NodeRoles.Executor];
     }
 
-    /// <summary>
-    /// Reads the identity without validating the signature. Returns null if it is not a node certificate.
-    /// </summary>
+    /// <summary>Reads the identity without validating the signature. Returns null if it is not a node
+    /// certificate.</summary>
     public static NodeIdentity? FromCertificate(X509Certificate2 certificate)
     {
         if (certificate.Extensions[SubjectAltNameOid] is not { } extension)

@@ -1,8 +1,7 @@
 namespace Dcron.Core.Trust;
 
-/// <summary>
-/// Signing and encryption with a node's key, outside TLS. Public keys, signatures and ciphertexts are in base64.
-/// </summary>
+/// <summary>Signing and encryption with a node's key, outside TLS. Public keys, signatures and ciphertexts are in
+/// base64.</summary>
 public static class NodeKeys
 {
     private const int TagSize = 16;
@@ -19,10 +18,8 @@ public static class NodeKeys
     public static PublicKey ImportPublicKey(string key) =>
         PublicKey.CreateFromSubjectPublicKeyInfo(Convert.FromBase64String(key), out _);
 
-    /// <summary>
-    /// Whether the key is a P-256 key in canonical encoding. Another encoding of the same key would evade its
-    /// revocation.
-    /// </summary>
+    /// <summary>Whether the key is a P-256 key in canonical encoding. Another encoding of the same key would evade its
+    /// revocation.</summary>
     public static bool IsValidPublicKey(string key) =>
         FalseIfMalformed(() =>
         {

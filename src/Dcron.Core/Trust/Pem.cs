@@ -1,8 +1,7 @@
 namespace Dcron.Core.Trust;
 
-/// <summary>
-/// Reads and writes certificates and keys as PEM. Invalid input causes a <see cref="CryptographicException"/>.
-/// </summary>
+/// <summary>Reads and writes certificates and keys as PEM. Invalid input causes a
+/// <see cref="CryptographicException"/>.</summary>
 public static class Pem
 {
     /// <summary>All certificates in the text, in order.</summary>

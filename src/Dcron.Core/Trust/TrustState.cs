@@ -1,8 +1,7 @@
 namespace Dcron.Core.Trust;
 
-/// <summary>
-/// The trust keeper's complete state: the data that every node receives, and the data that only the keeper needs.
-/// </summary>
+/// <summary>The trust keeper's complete state: the data that every node receives, and the data that only the keeper
+/// needs.</summary>
 public sealed record TrustState(
     ClusterTrust Cluster,
     ImmutableArray<Invitation> Invitations,

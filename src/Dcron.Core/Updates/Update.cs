@@ -2,9 +2,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Updates;
 
-/// <summary>
-/// A notification on the event stream. It is delivered at most once and may be lost, so no state may depend on it.
-/// </summary>
+/// <summary>A notification on the event stream. It is delivered at most once and may be lost, so no state may depend on
+/// it.</summary>
 public abstract record Update(DateTimeOffset At)
 {
     public sealed record JobChanged(DateTimeOffset At, JobId Job, long Revision, JobChange Change) : Update(At);

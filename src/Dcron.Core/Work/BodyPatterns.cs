@@ -1,17 +1,14 @@
 namespace Dcron.Core.Work;
 
-/// <summary>
-/// Compiles the regular expressions of HTTP jobs at a bounded cost. The non-backtracking engine matches in linear time,
-/// but building it takes seconds and hundreds of megabytes for a few hundred distinct characters or classes. Such
-/// patterns use the backtracking engine instead.
-/// </summary>
+/// <summary>Compiles the regular expressions of HTTP jobs at a bounded cost. The non-backtracking engine matches in
+/// linear time, but building it takes seconds and hundreds of megabytes for a few hundred distinct characters or
+/// classes. Such patterns use the backtracking engine instead.</summary>
 internal static partial class BodyPatterns
 {
     public static readonly TimeSpan MatchTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The maximum total length of a pattern's distinct character sets for the non-backtracking engine.
-    /// </summary>
+    /// <summary>The maximum total length of a pattern's distinct character sets for the non-backtracking
+    /// engine.</summary>
     private const int MaxCharacterSetsLength = 64;
 
     private const RegexOptions NonBacktrackingOptions = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;

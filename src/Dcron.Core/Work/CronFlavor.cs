@@ -71,9 +71,8 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     /// <summary>Exists once the <c>@reboot</c> lines have run. Relative to the root directory.</summary>
     public string RebootMarkerFile { get; private init; } = "run/crond.reboot";
 
-    /// <summary>
-    /// Whether the daemon reads all files in <c>/etc/cron.d</c> except hidden files and editor or RPM backups.
-    /// </summary>
+    /// <summary>Whether the daemon reads all files in <c>/etc/cron.d</c> except hidden files and editor or RPM
+    /// backups.</summary>
     public bool ReadsAnyFileName { get; private init; }
 
     public bool IgnoresWholeFileOnSyntaxError { get; private init; } = true;

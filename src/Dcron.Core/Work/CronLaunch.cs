@@ -1,9 +1,7 @@
 namespace Dcron.Core.Work;
 
-/// <summary>
-/// How a node starts a line of its own watched crontab, with cron's environment and mail. It is never sent to other
-/// nodes.
-/// </summary>
+/// <summary>How a node starts a line of its own watched crontab, with cron's environment and mail. It is never sent to
+/// other nodes.</summary>
 public sealed record CronLaunch
 {
     public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
@@ -17,9 +15,8 @@ public sealed record CronLaunch
     /// <summary>cronie's flag <c>-n</c>.</summary>
     public bool MailsOnlyFailures { get; init; }
 
-    /// <summary>
-    /// If false, <c>${secret:NAME}</c> is plain text, as in cron. Only root's files may refer to secrets.
-    /// </summary>
+    /// <summary>If false, <c>${secret:NAME}</c> is plain text, as in cron. Only root's files may refer to
+    /// secrets.</summary>
     public bool MayUseSecrets { get; init; }
 
     /// <summary>For <c>dcrond --crontab</c>: the command gets the node's environment instead of cron's.</summary>

@@ -1,8 +1,7 @@
 namespace Dcron.Core.Work;
 
-/// <summary>
-/// The output format of an HTTP job: an optional remark, the status line, an empty line and the response body.
-/// </summary>
+/// <summary>The output format of an HTTP job: an optional remark, the status line, an empty line and the response
+/// body.</summary>
 public static class HttpOutput
 {
     /// <summary>

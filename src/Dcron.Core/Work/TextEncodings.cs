@@ -1,8 +1,7 @@
 namespace Dcron.Core.Work;
 
-/// <summary>
-/// Looks up the text encodings of HTTP responses and programs, including Windows and East Asian code pages.
-/// </summary>
+/// <summary>Looks up the text encodings of HTTP responses and programs, including Windows and East Asian code
+/// pages.</summary>
 public static class TextEncodings
 {
     /// <summary>Returns null if the name is unknown.</summary>

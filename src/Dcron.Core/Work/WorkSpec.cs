@@ -4,17 +4,14 @@ namespace Dcron.Core.Work;
 [JobPart]
 public abstract record WorkSpec
 {
-    /// <summary>
-    /// The job type's name in documents and on the wire: <c>shell</c>, <c>http</c>, <c>noop</c> or <c>foreign</c>.
-    /// </summary>
+    /// <summary>The job type's name in documents and on the wire: <c>shell</c>, <c>http</c>, <c>noop</c> or
+    /// <c>foreign</c>.</summary>
     public abstract string Kind { get; }
 }
 
-/// <summary>
-/// A process: either <see cref="Command"/>, passed to <see cref="Shell"/> with <c>-c</c>, or <see cref="Arguments"/>,
-/// executed directly with the first as the program. A job has exactly one of the two. A manual run may add arguments to
-/// a command, which become its positional parameters.
-/// </summary>
+/// <summary>A process: either <see cref="Command"/>, passed to <see cref="Shell"/> with <c>-c</c>, or
+/// <see cref="Arguments"/>, executed directly with the first as the program. A job has exactly one of the two. A manual
+/// run may add arguments to a command, which become its positional parameters.</summary>
 public sealed record ShellWork : WorkSpec
 {
     public const string KindName = "shell";
@@ -30,15 +27,13 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public ImmutableArray<string> Arguments { get; init; } = [];
 
-    /// <summary>
-    /// The shell for <see cref="Command"/>. The default is <c>/bin/sh</c>, or <c>cmd.exe</c> on Windows.
-    /// </summary>
+    /// <summary>The shell for <see cref="Command"/>. The default is <c>/bin/sh</c>, or <c>cmd.exe</c> on
+    /// Windows.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public string? Shell { get; init; }
 
-    /// <summary>
-    /// The default is the home directory of <see cref="User"/> if that is set, or else the node's working directory.
-    /// </summary>
+    /// <summary>The default is the home directory of <see cref="User"/> if that is set, or else the node's working
+    /// directory.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public string? WorkingDirectory { get; init; }
 
@@ -54,10 +49,8 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Secret, OnEdit.Rearm, SupportsFastPath = true)]
     public string? Stdin { get; init; }
 
-    /// <summary>
-    /// The memory limit in bytes for the process and its descendants, which are killed if they exceed it. Null for no
-    /// limit. Requires Linux.
-    /// </summary>
+    /// <summary>The memory limit in bytes for the process and its descendants, which are killed if they exceed it. Null
+    /// for no limit. Requires Linux.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public long? MemoryLimit { get; init; }
 
@@ -68,10 +61,8 @@ public sealed record ShellWork : WorkSpec
     /// <summary>The prefix of each line of standard error if <see cref="MarkStderr"/> is set.</summary>
     public const string StderrLinePrefix = "stderr: ";
 
-    /// <summary>
-    /// Whether standard error has its own pipe and its lines are marked. Their exact order relative to standard output
-    /// is then lost.
-    /// </summary>
+    /// <summary>Whether standard error has its own pipe and its lines are marked. Their exact order relative to
+    /// standard output is then lost.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public bool MarkStderr { get; init; }
 
@@ -128,9 +119,8 @@ public sealed record HttpWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public bool Verbose { get; init; }
 
-    /// <summary>
-    /// An optional first line for each run's output, such as a note about parts of the job that could not be sent.
-    /// </summary>
+    /// <summary>An optional first line for each run's output, such as a note about parts of the job that could not be
+    /// sent.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public string? Remark { get; init; }
 
@@ -140,10 +130,8 @@ public sealed record HttpWork : WorkSpec
 
     public HttpTls Tls { get; init; } = HttpTls.Default;
 
-    /// <summary>
-    /// Compiles an <see cref="ExpectedBody"/> pattern, identically on every node. Compiling is cheap, and matching has
-    /// a timeout.
-    /// </summary>
+    /// <summary>Compiles an <see cref="ExpectedBody"/> pattern, identically on every node. Compiling is cheap, and
+    /// matching has a timeout.</summary>
     /// <exception cref="ArgumentException">The pattern is not a valid regular expression.</exception>
     /// <exception cref="NotSupportedException">The pattern cannot be matched in linear time, because it uses
     /// look-around, back-references or very large repeats.</exception>
@@ -179,10 +167,8 @@ public sealed record NoopWork : WorkSpec
     public override string Kind => KindName;
 }
 
-/// <summary>
-/// Work submitted through another scheduler's API that no Dcron runner supports. It is stored as written, and each
-/// attempt fails with the reason.
-/// </summary>
+/// <summary>Work submitted through another scheduler's API that no Dcron runner supports. It is stored as written, and
+/// each attempt fails with the reason.</summary>
 public sealed record ForeignWork : WorkSpec
 {
     public const string KindName = "foreign";

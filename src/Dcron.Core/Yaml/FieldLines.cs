@@ -2,10 +2,8 @@ using YamlDotNet.Core.Events;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>
-/// The line number of each field in a valid JSON or YAML file of documents. Each item of a top-level list is a
-/// document.
-/// </summary>
+/// <summary>The line number of each field in a valid JSON or YAML file of documents. Each item of a top-level list is a
+/// document.</summary>
 public sealed class FieldLines
 {
     private readonly List<Dictionary<string, int>> fieldLinesByDocument = [];

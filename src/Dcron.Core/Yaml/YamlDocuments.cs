@@ -1,9 +1,7 @@
 namespace Dcron.Core.Yaml;
 
-/// <summary>
-/// Converts YAML to JSON by the YAML 1.2 core schema, so <c>on</c>, <c>yes</c> and dates are strings. Anchors and
-/// aliases are resolved. Anything that JSON cannot represent is an error with a line number.
-/// </summary>
+/// <summary>Converts YAML to JSON by the YAML 1.2 core schema, so <c>on</c>, <c>yes</c> and dates are strings. Anchors
+/// and aliases are resolved. Anything that JSON cannot represent is an error with a line number.</summary>
 public static class YamlDocuments
 {
     /// <summary>The default limit on bytes added by alias expansion, for a file with many documents.</summary>

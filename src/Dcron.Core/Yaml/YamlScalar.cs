@@ -3,9 +3,8 @@ using ScalarEvent = YamlDotNet.Core.Events.Scalar;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>
-/// Converts a YAML scalar to JSON. A quoted scalar is a string, and a plain one is typed by the YAML 1.2 core schema.
-/// </summary>
+/// <summary>Converts a YAML scalar to JSON. A quoted scalar is a string, and a plain one is typed by the YAML 1.2 core
+/// schema.</summary>
 internal static partial class YamlScalar
 {
     private const string StringTag = "tag:yaml.org,2002:str";

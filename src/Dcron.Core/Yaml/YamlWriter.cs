@@ -2,10 +2,8 @@ using YamlDotNet.Core.Events;
 
 namespace Dcron.Core.Yaml;
 
-/// <summary>
-/// Writes JSON as readable YAML, with quotes only where a parser needs them, and multi-line strings as literal blocks.
-/// <see cref="YamlDocuments"/> reads it back unchanged.
-/// </summary>
+/// <summary>Writes JSON as readable YAML, with quotes only where a parser needs them, and multi-line strings as literal
+/// blocks. <see cref="YamlDocuments"/> reads it back unchanged.</summary>
 public static class YamlWriter
 {
     private static readonly EmitterSettings Settings = new(

@@ -13,9 +13,8 @@ internal sealed record CertificateFiles(string CertificatePath, string KeyPath)
                 : throw new CryptographicException("it contains no PEM certificate")
         );
 
-    /// <summary>
-    /// A value that changes when the certificate file does. A new key always comes with a new certificate.
-    /// </summary>
+    /// <summary>A value that changes when the certificate file does. A new key always comes with a new
+    /// certificate.</summary>
     public string ReadChangeStamp() => TrustException.ReadFile(CertificatePath, text => text);
 
     /// <exception cref="TrustException">The files cannot be used.</exception>

@@ -4,9 +4,8 @@ namespace Dcron.Node.Certificates;
 /// after its certificate expires. Fields may only be added, with defaults.</summary>
 internal static class JoinProtocol
 {
-    /// <summary>
-    /// A client that requests this TLS server name gets the node's cluster certificate, even if browsers get another.
-    /// </summary>
+    /// <summary>A client that requests this TLS server name gets the node's cluster certificate, even if browsers get
+    /// another.</summary>
     public const string TlsServerName = "join.dcron";
 
     public const string OfferPath = "/trust/offer";
@@ -49,9 +48,8 @@ internal sealed record JoinRequest(
 /// <param name="StoreGrant">Null if the node should not run etcd.</param>
 internal sealed record JoinAnswer(IssuedCertificate Issued, string Settings, string? StoreGrant);
 
-/// <summary>
-/// A replayed request is harmless: it yields a certificate for a key that the attacker does not have.
-/// </summary>
+/// <summary>A replayed request is harmless: it yields a certificate for a key that the attacker does not
+/// have.</summary>
 internal sealed record RenewRequest(string Key, ImmutableArray<string> Hosts, string Signature)
 {
     public static RenewRequest Create(ECDsa key, ImmutableArray<string> hosts) =>

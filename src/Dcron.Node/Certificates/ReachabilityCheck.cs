@@ -1,9 +1,7 @@
 namespace Dcron.Node.Certificates;
 
-/// <summary>
-/// Detects an unreachable remoting address during the join, rather than at the first start. The joining machine briefly
-/// listens on that address, and the node that handles the join connects to it.
-/// </summary>
+/// <summary>Detects an unreachable remoting address during the join, rather than at the first start. The joining
+/// machine briefly listens on that address, and the node that handles the join connects to it.</summary>
 internal sealed class ReachabilityCheck : IDisposable
 {
     private const int NonceLength = 32;

@@ -33,9 +33,8 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
         }
     }
 
-    /// <summary>
-    /// Saves a revocation that was read from the store, so that the next start is refused before it opens the store.
-    /// </summary>
+    /// <summary>Saves a revocation that was read from the store, so that the next start is refused before it opens the
+    /// store.</summary>
     public void SaveRevocation()
     {
         try

@@ -117,9 +117,8 @@ internal sealed class TrustFolder(
         }
     }
 
-    /// <summary>
-    /// Creates the new CA that the cluster has requested. Null if none is requested or this node cannot sign.
-    /// </summary>
+    /// <summary>Creates the new CA that the cluster has requested. Null if none is requested or this node cannot
+    /// sign.</summary>
     public TrustCommand.Propose? CreateNextAuthorityProposal()
     {
         lock (UpdateLock)

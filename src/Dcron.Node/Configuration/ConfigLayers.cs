@@ -37,9 +37,8 @@ internal static class ConfigLayers
             !setting.IsEmptySection && DefaultSettings.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon()
         );
 
-    /// <summary>
-    /// The absolute path of the data directory, from the last setting that names it or else the default.
-    /// </summary>
+    /// <summary>The absolute path of the data directory, from the last setting that names it or else the
+    /// default.</summary>
     /// <exception cref="ConfigException">The value is not a valid path.</exception>
     public static string ResolveDataDir(IEnumerable<Setting> given) =>
         Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
@@ -57,10 +56,8 @@ internal static class ConfigLayers
             .. HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.reference.conf"),
         ];
 
-    /// <summary>
-    /// Dcron's Akka settings: an embedded copy of hocon/dcron.conf, so that a configuration that does not include it is
-    /// still safe.
-    /// </summary>
+    /// <summary>Dcron's Akka settings: an embedded copy of hocon/dcron.conf, so that a configuration that does not
+    /// include it is still safe.</summary>
     public static IReadOnlyList<Setting> LoadAkkaDefaults() =>
         HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf");
 }

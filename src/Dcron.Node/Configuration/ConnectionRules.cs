@@ -7,10 +7,8 @@ internal static class ConnectionRules
 {
     public const string ConnectionSettingKey = "dcron.node.connection";
 
-    /// <summary>
-    /// Whether Dcron's own transport may be used. Without Dcron certificates, a customized Akka transport is kept,
-    /// because it may be what secures the node.
-    /// </summary>
+    /// <summary>Whether Dcron's own transport may be used. Without Dcron certificates, a customized Akka transport is
+    /// kept, because it may be what secures the node.</summary>
     public static bool CanUseDcronTransport(Settings settings) =>
         TrustSettings.IsCertificateConfigured(settings)
         || !settings.All.Any(setting =>

@@ -71,9 +71,8 @@ internal static class CrontabKeys
             path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.ExpandToAbsolutePath(path));
     }
 
-    /// <summary>
-    /// Adds a temporary data directory if <c>dcrond --crontab</c> was given none and cannot write the default one.
-    /// </summary>
+    /// <summary>Adds a temporary data directory if <c>dcrond --crontab</c> was given none and cannot write the default
+    /// one.</summary>
     public static List<Setting> WithWritableDataDir(List<Setting> given, List<string> warnings)
     {
         if (OperatingSystem.IsWindows() || given.Exists(setting => setting.Path == ConfigLayers.DataDirKey))

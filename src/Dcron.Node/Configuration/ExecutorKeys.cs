@@ -5,10 +5,8 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Validates an executor's policy settings. An entry that matches nothing would unintentionally forbid work, or allow
-/// it if negated with <c>!</c>.
-/// </summary>
+/// <summary>Validates an executor's policy settings. An entry that matches nothing would unintentionally forbid work,
+/// or allow it if negated with <c>!</c>.</summary>
 internal static class ExecutorKeys
 {
     public const string SecretsSection = "dcron.executor.secrets";

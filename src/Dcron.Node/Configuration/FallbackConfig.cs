@@ -4,11 +4,9 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Builds the settings with which a node runs its crontabs and reports the error while its configuration is invalid.
-/// The node never joins its cluster with them. Each section comes from the current configuration if it is valid there,
-/// and otherwise from the <see cref="LastValidSettings"/>.
-/// </summary>
+/// <summary>Builds the settings with which a node runs its crontabs and reports the error while its configuration is
+/// invalid. The node never joins its cluster with them. Each section comes from the current configuration if it is
+/// valid there, and otherwise from the <see cref="LastValidSettings"/>.</summary>
 internal sealed class FallbackConfig
 {
     public const string ConnectorsKey = "dcron.executor.connectors";
@@ -104,10 +102,8 @@ internal sealed class FallbackConfig
             LastValidSettings.Read(folder)?.Fingerprint == LastValidSettings.ComputeFingerprint(files, folder);
     }
 
-    /// <summary>
-    /// Returns null if the node has not watched crontabs before, watches none now, or the error may concern its
-    /// crontabs.
-    /// </summary>
+    /// <summary>Returns null if the node has not watched crontabs before, watches none now, or the error may concern
+    /// its crontabs.</summary>
     public static NodeConfig? TryCreate(
         ConfigException error,
         IReadOnlyCollection<string> files,

@@ -4,10 +4,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// The valid configuration keys, from the reference.conf files. An empty section there, such as <c>dcron.node.tags</c>,
-/// accepts any key.
-/// </summary>
+/// <summary>The valid configuration keys, from the reference.conf files. An empty section there, such as
+/// <c>dcron.node.tags</c>, accepts any key.</summary>
 internal sealed class KnownKeys
 {
     // Constraints that the default value does not imply. Plain booleans, durations, integers and lists need no entry.

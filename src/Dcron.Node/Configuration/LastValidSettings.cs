@@ -67,10 +67,8 @@ internal sealed record LastValidSettings(string NodeName, string Fingerprint, Im
         PrivateFile.Write(path, text);
     }
 
-    /// <summary>
-    /// A hash of the file names and of the lines that decide what runs and with which restrictions. It needs no parser,
-    /// so it shows whether an edit that broke the syntax also changed those lines.
-    /// </summary>
+    /// <summary>A hash of the file names and of the lines that decide what runs and with which restrictions. It needs
+    /// no parser, so it shows whether an edit that broke the syntax also changed those lines.</summary>
     public static string ComputeFingerprint(IEnumerable<string> files, string dataDir)
     {
         var text = files

@@ -6,10 +6,8 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Reads a managed channel as if it were the only channel in the node's files, so that both kinds have the same rules
-/// and defaults.
-/// </summary>
+/// <summary>Reads a managed channel as if it were the only channel in the node's files, so that both kinds have the
+/// same rules and defaults.</summary>
 internal sealed class ManagedChannelReader(Settings nodeSettings, SmtpSettings? defaultSmtp)
 {
     private const string ManagedChannelOrigin = "managed channel",

@@ -7,9 +7,8 @@ internal static class ManagedEtcdReader
 {
     private const string DerivedOrigin = "derived";
 
-    /// <summary>
-    /// Reads the section, and derives the etcd plugin's settings from it. Returns null if this node runs no etcd.
-    /// </summary>
+    /// <summary>Reads the section, and derives the etcd plugin's settings from it. Returns null if this node runs no
+    /// etcd.</summary>
     public static ManagedEtcdSettings? Read(SettingsReader keys, string dataDir)
     {
         var settings = keys.Settings;

@@ -9,9 +9,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// A node's complete, validated configuration. The actor system's configuration is in <see cref="Hocon"/>.
-/// </summary>
+/// <summary>A node's complete, validated configuration. The actor system's configuration is in
+/// <see cref="Hocon"/>.</summary>
 internal sealed record NodeConfig
 {
     private static readonly Lazy<KnownKeys> DcronKeys = new(() =>
@@ -49,9 +48,8 @@ internal sealed record NodeConfig
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeProfile.ReloadProblem"/>
     public string? ReloadProblem { get; init; }
 
-    /// <summary>
-    /// Whether this is a <see cref="FallbackConfig"/>, with which the node must not join its cluster.
-    /// </summary>
+    /// <summary>Whether this is a <see cref="FallbackConfig"/>, with which the node must not join its
+    /// cluster.</summary>
     public bool IsFallback { get; init; }
 
     /// <summary>Fallback only: TLS is configured without a usable certificate, so HTTP stays closed.</summary>
@@ -102,9 +100,8 @@ internal sealed record NodeConfig
 
     public required AlertSettings Alerts { get; init; }
 
-    /// <summary>
-    /// Whether non-loopback addresses are allowed, both for binding and as the host of HTTP requests.
-    /// </summary>
+    /// <summary>Whether non-loopback addresses are allowed, both for binding and as the host of HTTP
+    /// requests.</summary>
     public required bool AllowInsecure { get; init; }
 
     /// <summary>The node's certificate and trusted CAs. Null in a cluster without certificates.</summary>
@@ -224,10 +221,8 @@ internal sealed record NodeConfig
         };
     }
 
-    /// <summary>
-    /// Like <see cref="Load"/>, but a starting node gets a <see cref="FallbackConfig"/> if its configuration is invalid
-    /// and one is available.
-    /// </summary>
+    /// <summary>Like <see cref="Load"/>, but a starting node gets a <see cref="FallbackConfig"/> if its configuration
+    /// is invalid and one is available.</summary>
     /// <exception cref="ConfigException">Lists all problems.</exception>
     public static NodeConfig LoadOrFallBack(
         IReadOnlyCollection<string> files,

@@ -2,17 +2,14 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// The <c>node.conf</c> file in the data directory. <c>init</c> and <c>join</c> write it last, so its presence means
-/// that the node is set up.
-/// </summary>
+/// <summary>The <c>node.conf</c> file in the data directory. <c>init</c> and <c>join</c> write it last, so its presence
+/// means that the node is set up.</summary>
 internal static class NodeFile
 {
     public static string GetPath(string dataDir) => Path.Combine(dataDir, "node.conf");
 
-    /// <summary>
-    /// Returns null if the file is missing, or was written by a user rather than by <c>init</c> or <c>join</c>.
-    /// </summary>
+    /// <summary>Returns null if the file is missing, or was written by a user rather than by <c>init</c> or
+    /// <c>join</c>.</summary>
     public static List<Setting>? Read(string dataDir, IEnumerable<Setting>? earlier = null) =>
         File.Exists(GetPath(dataDir))
         && ConfigLayers.Load([GetPath(dataDir)], earlier) is var settings

@@ -2,10 +2,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Masks secrets for logs and terminals: values of keys with secret names, and passwords in connection strings and
-/// URLs.
-/// </summary>
+/// <summary>Masks secrets for logs and terminals: values of keys with secret names, and passwords in connection strings
+/// and URLs.</summary>
 internal static class Secrets
 {
     private const string Mask = SecretNames.Mask;

@@ -41,9 +41,8 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
             )
             .Distinct();
 
-    /// <summary>
-    /// The values in a section whose keys the user chooses. A name may contain dots, with or without quotes.
-    /// </summary>
+    /// <summary>The values in a section whose keys the user chooses. A name may contain dots, with or without
+    /// quotes.</summary>
     public IEnumerable<(string Name, Setting Value)> ReadEntries(string key) =>
         settings
             .GetDescendants(GetFullKeyPath(key))

@@ -2,10 +2,9 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
-/// <summary>
-/// Derives the locations of the journal, snapshots and history from <c>dcron.data-dir</c> or
-/// <c>dcron.postgresql.connection-string</c>, so that the operator configures the directory or server only once.
-/// </summary>
+/// <summary>Derives the locations of the journal, snapshots and history from <c>dcron.data-dir</c> or
+/// <c>dcron.postgresql.connection-string</c>, so that the operator configures the directory or server only
+/// once.</summary>
 internal sealed class StoreSettings(SettingsReader reader, string dataDir, ImmutableArray<string> roles)
 {
     private const string JournalSection = "akka.persistence.journal.sql";

@@ -8,9 +8,8 @@ namespace Dcron.Node.Configuration;
 /// ones.</param>
 internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, ImmutableDictionary<string, string?> Variables);
 
-/// <summary>
-/// OTLP export settings. <c>dcron.telemetry</c> overrides the standard OTEL_ variables. A null signal is not exported.
-/// </summary>
+/// <summary>OTLP export settings. <c>dcron.telemetry</c> overrides the standard OTEL_ variables. A null signal is not
+/// exported.</summary>
 internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics, OtlpTarget? Logs, double SampleRatio)
 {
     public const string HeadersKey = "dcron.telemetry.headers";
@@ -46,10 +45,8 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
         )
     );
 
-    /// <summary>
-    /// Returns null if nothing is exported. An invalid variable only causes a warning, because it may be meant for jobs
-    /// or other programs.
-    /// </summary>
+    /// <summary>Returns null if nothing is exported. An invalid variable only causes a warning, because it may be meant
+    /// for jobs or other programs.</summary>
     public static TelemetrySettings? Read(SettingsReader keys, IDictionary environment, List<string> warnings)
     {
         Dictionary<string, string?> variables = [];

@@ -5,9 +5,8 @@ namespace Dcron.Node.Configuration;
 /// <summary>Collects the user's settings for a node, in ascending order of precedence.</summary>
 internal static class UserSettings
 {
-    /// <summary>
-    /// Loads the files, then the data directory's node.conf unless it is among them, then the overlays.
-    /// </summary>
+    /// <summary>Loads the files, then the data directory's node.conf unless it is among them, then the
+    /// overlays.</summary>
     // A node secured by init or join must not start unauthenticated because its service still names the old files.
     public static List<Setting> Load(IReadOnlyCollection<string> files, List<Setting> overlays, List<string> warnings)
     {

@@ -5,10 +5,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Discovery;
 
-/// <summary>
-/// Lists scheduler pods through the Kubernetes API. Only this class references the library, so that nodes without
-/// discovery never load it.
-/// </summary>
+/// <summary>Lists scheduler pods through the Kubernetes API. Only this class references the library, so that nodes
+/// without discovery never load it.</summary>
 internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discovery, Lookup lookup) : IAsyncDisposable
 {
     public const string SelectorKey = $"{Section}.selector";

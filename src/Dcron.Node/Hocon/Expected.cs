@@ -25,9 +25,8 @@ internal sealed record Expected(string Description, string Example, Func<string,
         Example = "8080",
     };
 
-    /// <summary>
-    /// Error messages quote the path, so this rejects a key or certificate that was pasted in its place.
-    /// </summary>
+    /// <summary>Error messages quote the path, so this rejects a key or certificate that was pasted in its
+    /// place.</summary>
     public static readonly Expected FilePath = new("the path of a file or directory", "/etc/dcron/file", t =>
         !t.Any(char.IsControl) && !t.Contains("-----BEGIN", StringComparison.Ordinal)
     );

@@ -1,9 +1,7 @@
 namespace Dcron.Node.Hocon;
 
-/// <summary>
-/// Setting paths such as <c>akka.actor.serializers."a.b"</c>. Dots separate the segments. A segment is quoted if it has
-/// characters other than letters, digits, <c>_</c> and <c>-</c>.
-/// </summary>
+/// <summary>Setting paths such as <c>akka.actor.serializers."a.b"</c>. Dots separate the segments. A segment is quoted
+/// if it has characters other than letters, digits, <c>_</c> and <c>-</c>.</summary>
 internal static class HoconPath
 {
     public const string TooLongMessage = "a key may have at most 32 parts and 1024 characters";

@@ -2,10 +2,8 @@ using System.Buffers;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>
-/// Reads the tokens of a HOCON text and tracks its position. An error gives the position and never the text, which may
-/// hold a credential.
-/// </summary>
+/// <summary>Reads the tokens of a HOCON text and tracks its position. An error gives the position and never the text,
+/// which may hold a credential.</summary>
 internal sealed class HoconScanner(string text, string file)
 {
     private const string TripleQuote = "\"\"\"";

@@ -2,16 +2,13 @@ using System.Collections;
 
 namespace Dcron.Node.Hocon;
 
-/// <summary>
-/// Settings from environment variables and <c>--set</c>. A value that begins with <c>[</c> or is in double quotes is
-/// parsed as a HOCON list or string. Any other value is literal, and is split at commas if the key expects a list.
-/// </summary>
+/// <summary>Settings from environment variables and <c>--set</c>. A value that begins with <c>[</c> or is in double
+/// quotes is parsed as a HOCON list or string. Any other value is literal, and is split at commas if the key expects a
+/// list.</summary>
 internal static class Overlays
 {
-    /// <summary>
-    /// <c>DCRON__HTTP__PORT=8081</c> sets <c>dcron.http.port</c>. The name is lowercased, two underscores become a dot,
-    /// and one becomes a dash.
-    /// </summary>
+    /// <summary><c>DCRON__HTTP__PORT=8081</c> sets <c>dcron.http.port</c>. The name is lowercased, two underscores
+    /// become a dot, and one becomes a dash.</summary>
     public static IEnumerable<Setting> FromEnvironment(IDictionary variables, Func<string, Expected?> expects)
     {
         var names = variables.Keys.Cast<string>().Where(IsSettingVariable).Order(StringComparer.Ordinal);

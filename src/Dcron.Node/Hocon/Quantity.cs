@@ -1,8 +1,7 @@
 namespace Dcron.Node.Hocon;
 
-/// <summary>
-/// Parses durations and sizes in settings. Returns null if the text is invalid or the value overflows.
-/// </summary>
+/// <summary>Parses durations and sizes in settings. Returns null if the text is invalid or the value
+/// overflows.</summary>
 internal static class Quantity
 {
     public static TimeSpan? ParseDuration(string text)

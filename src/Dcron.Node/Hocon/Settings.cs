@@ -7,9 +7,8 @@ namespace Dcron.Node.Hocon;
 /// from.</param>
 internal sealed record Setting(string Path, string? Text, ImmutableArray<string>? List, string Origin)
 {
-    /// <summary>
-    /// An empty section such as <c>tags { }</c>. It creates the section but does not clear an existing one.
-    /// </summary>
+    /// <summary>An empty section such as <c>tags { }</c>. It creates the section but does not clear an existing
+    /// one.</summary>
     public bool IsEmptySection { get; init; }
 
     public Problem CreateInvalidValueProblem(string expected, string? example = null) =>
@@ -28,10 +27,8 @@ internal sealed record Setting(string Path, string? Text, ImmutableArray<string>
     }
 }
 
-/// <summary>
-/// All values by path. A later value replaces an earlier one; a section and a plain value of the same name replace each
-/// other.
-/// </summary>
+/// <summary>All values by path. A later value replaces an earlier one; a section and a plain value of the same name
+/// replace each other.</summary>
 internal sealed class Settings
 {
     // Maps each alias to the original key, under which the value is kept, because nodes of different releases exchange

@@ -9,10 +9,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>
-/// Runs a node's watched crontabs. It starts before the cluster host and outlives it, so per-node lines run without a
-/// cluster.
-/// </summary>
+/// <summary>Runs a node's watched crontabs. It starts before the cluster host and outlives it, so per-node lines run
+/// without a cluster.</summary>
 internal sealed class CrontabHost : IAsyncDisposable
 {
     private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromSeconds(5);

@@ -4,10 +4,8 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>
-/// Imports <c>dcron.first-start.crontab</c> into a cluster that has no jobs. Concurrent imports by several nodes are
-/// safe, because a line always yields the same job and existing jobs are left unchanged.
-/// </summary>
+/// <summary>Imports <c>dcron.first-start.crontab</c> into a cluster that has no jobs. Concurrent imports by several
+/// nodes are safe, because a line always yields the same job and existing jobs are left unchanged.</summary>
 internal sealed class FirstStart(
     NodeConfig config,
     [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient client,

@@ -10,9 +10,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>
-/// Builds the host of a linked executor. It is lightweight because it has no remoting, gossip, stores or web server.
-/// </summary>
+/// <summary>Builds the host of a linked executor. It is lightweight because it has no remoting, gossip, stores or web
+/// server.</summary>
 internal static class LinkedHost
 {
     /// <summary>In <c>auto</c> mode, this asks the cluster and waits without a timeout.</summary>

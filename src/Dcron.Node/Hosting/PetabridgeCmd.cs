@@ -34,10 +34,8 @@ internal static class PetabridgeCmd
     }
 }
 
-/// <summary>
-/// The <c>dcron</c> palette for Petabridge's <c>pbm</c>, whose host has its own <c>cluster</c>, <c>actor</c> and
-/// <c>log</c> palettes.
-/// </summary>
+/// <summary>The <c>dcron</c> palette for Petabridge's <c>pbm</c>, whose host has its own <c>cluster</c>, <c>actor</c>
+/// and <c>log</c> palettes.</summary>
 internal sealed class DcronPaletteHandler(IServiceProvider services) : CommandPaletteHandler(Definition)
 {
     // Command definitions need no client. Only running a command does.

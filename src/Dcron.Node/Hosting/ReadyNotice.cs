@@ -8,9 +8,8 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>
-/// Reports readiness to the log and systemd once HTTP is listening and the node is Up in its cluster.
-/// </summary>
+/// <summary>Reports readiness to the log and systemd once HTTP is listening and the node is Up in its
+/// cluster.</summary>
 internal sealed class ReadyNotice(
     NodeConfig config,
     ActorSystem system,

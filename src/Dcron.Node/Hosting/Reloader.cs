@@ -43,9 +43,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
         }
     }
 
-    /// <summary>
-    /// Rereads and applies the configuration in a process that started on a <see cref="FallbackConfig"/>.
-    /// </summary>
+    /// <summary>Rereads and applies the configuration in a process that started on a
+    /// <see cref="FallbackConfig"/>.</summary>
     /// <exception cref="StartException">The configuration is still invalid.</exception>
     public NodeConfig RecoverFromFallbackConfig()
     {
@@ -77,10 +76,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
         }
     }
 
-    /// <summary>
-    /// Persists the settings and node name, in case the next process finds an invalid configuration or a changed host
-    /// name.
-    /// </summary>
+    /// <summary>Persists the settings and node name, in case the next process finds an invalid configuration or a
+    /// changed host name.</summary>
     public void SaveLastValidSettings(NodeConfig config)
     {
         try

@@ -9,10 +9,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>
-/// Serves the HTTP port and sends alerts while the cluster host cannot start. The two hosts never run at the same time.
-/// A node without the API or scheduler role does neither, and the cluster reports it as missing.
-/// </summary>
+/// <summary>Serves the HTTP port and sends alerts while the cluster host cannot start. The two hosts never run at the
+/// same time. A node without the API or scheduler role does neither, and the cluster reports it as missing.</summary>
 internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outageState, ILogger log) : IAsyncDisposable
 {
     private StandaloneStatus? status;

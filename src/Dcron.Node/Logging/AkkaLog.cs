@@ -8,10 +8,8 @@ using LogLevel = Akka.Event.LogLevel;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>
-/// The Akka logger that forwards to the node's log. It passes each message already formatted, because Akka's numbered
-/// placeholders are not always in order and formatting again would swap their values.
-/// </summary>
+/// <summary>The Akka logger that forwards to the node's log. It passes each message already formatted, because Akka's
+/// numbered placeholders are not always in order and formatting again would swap their values.</summary>
 internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
     private readonly ILogger log = Context.System.Settings.Setup.Get<Target>().Value.Log;

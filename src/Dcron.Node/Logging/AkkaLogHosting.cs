@@ -7,11 +7,9 @@ namespace Dcron.Node.Logging;
 
 internal static class AkkaLogHosting
 {
-    /// <summary>
-    /// An Akka logging adapter keeps its initial level, so a reload could not lower it. All adapters therefore use the
-    /// debug level. The logger subscribes to debug events only while they are enabled, because a singleton proxy
-    /// publishes one per message.
-    /// </summary>
+    /// <summary>An Akka logging adapter keeps its initial level, so a reload could not lower it. All adapters therefore
+    /// use the debug level. The logger subscribes to debug events only while they are enabled, because a singleton
+    /// proxy publishes one per message.</summary>
     public static AkkaConfigurationBuilder WithNodeLog(
         this AkkaConfigurationBuilder akka,
         ILogger log,

@@ -5,11 +5,9 @@ using Serilog.Formatting.Json;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>
-/// Writes one JSON object per line: <c>@t</c> (UTC time), <c>@l</c> (level), <c>@m</c> (rendered message), <c>@x</c>
-/// (exception) and the properties. Serilog's compact formatter is unsuitable because it quotes every string in the
-/// message.
-/// </summary>
+/// <summary>Writes one JSON object per line: <c>@t</c> (UTC time), <c>@l</c> (level), <c>@m</c> (rendered message),
+/// <c>@x</c> (exception) and the properties. Serilog's compact formatter is unsuitable because it quotes every string
+/// in the message.</summary>
 internal sealed class JsonLines : ITextFormatter
 {
     // An actor's preformatted message, which would duplicate @m.

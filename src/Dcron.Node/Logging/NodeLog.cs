@@ -8,9 +8,8 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>
-/// Creates the node's log on standard output: text for a terminal or the systemd journal, otherwise JSON lines.
-/// </summary>
+/// <summary>Creates the node's log on standard output: text for a terminal or the systemd journal, otherwise JSON
+/// lines.</summary>
 internal static class NodeLog
 {
     public const string TextTemplate = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";

@@ -4,10 +4,8 @@ using Akka.Persistence.Etcd.Client;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>
-/// Condenses the errors of a store outage into one line a minute. Every persistent actor retries by itself, and Akka
-/// logs each failure with the same stack trace.
-/// </summary>
+/// <summary>Condenses the errors of a store outage into one line a minute. Every persistent actor retries by itself,
+/// and Akka logs each failure with the same stack trace.</summary>
 internal sealed class StoreOutageLog
 {
     private static readonly TimeSpan MinLogInterval = TimeSpan.FromMinutes(1);
@@ -15,9 +13,8 @@ internal sealed class StoreOutageLog
     private DateTime? lastLoggedAt;
     private int suppressedErrorCount;
 
-    /// <summary>
-    /// Returns the exception that indicates a store outage, or null for any other fault, which needs its stack trace.
-    /// </summary>
+    /// <summary>Returns the exception that indicates a store outage, or null for any other fault, which needs its stack
+    /// trace.</summary>
     public static Exception? FindOutage(Exception? fault) =>
         fault switch
         {

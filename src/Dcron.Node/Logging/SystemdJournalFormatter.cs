@@ -4,9 +4,8 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Node.Logging;
 
-/// <summary>
-/// Text for the systemd journal. Each line begins with a priority prefix (sd-daemon(3)); the journal adds the time.
-/// </summary>
+/// <summary>Text for the systemd journal. Each line begins with a priority prefix (sd-daemon(3)); the journal adds the
+/// time.</summary>
 internal sealed class SystemdJournalFormatter : ITextFormatter
 {
     public const int StdoutDescriptor = 1,
@@ -17,10 +16,8 @@ internal sealed class SystemdJournalFormatter : ITextFormatter
 
     private readonly MessageTemplateTextFormatter messageFormatter = new("{Message:lj}{NewLine}{Exception}");
 
-    /// <summary>
-    /// JOURNAL_STREAM holds the device and inode of the journal's socket. Child processes inherit it even when their
-    /// output is redirected, so the inode must be compared. All sockets share one device.
-    /// </summary>
+    /// <summary>JOURNAL_STREAM holds the device and inode of the journal's socket. Child processes inherit it even when
+    /// their output is redirected, so the inode must be compared. All sockets share one device.</summary>
     public static bool IsConnectedToJournal(int descriptor) =>
         OperatingSystem.IsLinux()
         && Environment.GetEnvironmentVariable("JOURNAL_STREAM")?.Split(':') is [_, var inode]

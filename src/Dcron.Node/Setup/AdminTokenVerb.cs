@@ -2,10 +2,8 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>
-/// <c>dcrond admin-token</c>: issues an administrator token to a user who can write to a scheduler node's data
-/// directory.
-/// </summary>
+/// <summary><c>dcrond admin-token</c>: issues an administrator token to a user who can write to a scheduler node's data
+/// directory.</summary>
 internal static class AdminTokenVerb
 {
     public static async Task RunAsync(SetupArguments call, TextWriter notes)

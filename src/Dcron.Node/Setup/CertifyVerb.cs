@@ -3,10 +3,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>
-/// <c>dcrond certify</c>: creates the <c>dcron.trust</c> files for declarative deployments, where nodes cannot be
-/// invited.
-/// </summary>
+/// <summary><c>dcrond certify</c>: creates the <c>dcron.trust</c> files for declarative deployments, where nodes cannot
+/// be invited.</summary>
 internal static class CertifyVerb
 {
     private const string AuthorityKeyFile = "authority.pem",

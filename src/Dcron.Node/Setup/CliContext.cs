@@ -6,9 +6,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>
-/// Adds a <c>dcron</c> context for the new cluster, so that the user who ran <c>init</c> needs no options.
-/// </summary>
+/// <summary>Adds a <c>dcron</c> context for the new cluster, so that the user who ran <c>init</c> needs no
+/// options.</summary>
 internal static class CliContext
 {
     /// <returns>A message for the user. The method never throws, because the cluster already exists and its token must

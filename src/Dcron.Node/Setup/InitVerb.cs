@@ -5,10 +5,8 @@ using Dcron.Storage;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>
-/// <c>dcrond init</c>: sets up this machine as the first node of a cluster. It starts nothing and keeps any jobs in the
-/// store.
-/// </summary>
+/// <summary><c>dcrond init</c>: sets up this machine as the first node of a cluster. It starts nothing and keeps any
+/// jobs in the store.</summary>
 internal static class InitVerb
 {
     /// <param name="store">The value of <c>--store</c>, or null to use the settings.</param>

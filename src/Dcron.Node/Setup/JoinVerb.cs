@@ -4,10 +4,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>
-/// <c>dcrond join</c>: obtains this machine's certificate and settings. All possible checks run before the invitation
-/// is consumed.
-/// </summary>
+/// <summary><c>dcrond join</c>: obtains this machine's certificate and settings. All possible checks run before the
+/// invitation is consumed.</summary>
 internal static class JoinVerb
 {
     private const string KeyFile = "join.key";

@@ -176,10 +176,8 @@ internal sealed class NodeDraft
     public static TrustedNode ToTrustedNode(NodeConfig config, ECDsa key) =>
         new(config.Name, NodeKeys.ExportPublicKey(key), config.Roles, config.RemotingAddress, config.HttpsAddress);
 
-    /// <summary>
-    /// Writes all files, with node.conf last. Files from an interrupted attempt have no effect, and the next attempt
-    /// moves them aside.
-    /// </summary>
+    /// <summary>Writes all files, with node.conf last. Files from an interrupted attempt have no effect, and the next
+    /// attempt moves them aside.</summary>
     /// <returns>A message about the store, or null if there is none.</returns>
     public string? Commit(NodeConfig config, IssuedCertificate issued, ECDsa key, string? storeGrant)
     {

@@ -4,16 +4,14 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Setup;
 
-/// <summary>
-/// Prepares <c>node.conf</c> for <c>dcrond store recover</c> on a replacement machine, keeping the node's identity.
-/// </summary>
+/// <summary>Prepares <c>node.conf</c> for <c>dcrond store recover</c> on a replacement machine, keeping the node's
+/// identity.</summary>
 internal static class NodeFileRestore
 {
     private const string HttpHostKey = "dcron.http.host";
 
-    /// <summary>
-    /// Rebuilds a missing file from <c>trust</c>, and applies <c>--address</c>. Otherwise it changes nothing.
-    /// </summary>
+    /// <summary>Rebuilds a missing file from <c>trust</c>, and applies <c>--address</c>. Otherwise it changes
+    /// nothing.</summary>
     /// <exception cref="StartException">The data directory is not a scheduler node's, or the address is not
     /// local.</exception>
     public static async Task RunAsync(SetupArguments call, CancellationToken cancel)

@@ -11,9 +11,8 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
 
     public string FileSystemRoot => fileSystemRoot;
 
-    /// <summary>
-    /// A minimal environment for root, without the home directory and settings of the user who ran sudo.
-    /// </summary>
+    /// <summary>A minimal environment for root, without the home directory and settings of the user who ran
+    /// sudo.</summary>
     public Dictionary<string, string> RootUserEnvironment { get; } =
         new() { ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin", ["HOME"] = Account.Find("root")?.Home ?? "/root" };
 
@@ -71,10 +70,8 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
         }
     }
 
-    /// <summary>
-    /// Waits for the API, which responds shortly after the service starts, so that a script can use it at once. Skipped
-    /// if root has no token.
-    /// </summary>
+    /// <summary>Waits for the API, which responds shortly after the service starts, so that a script can use it at
+    /// once. Skipped if root has no token.</summary>
     /// <exception cref="IOException">The API did not respond in time.</exception>
     public async Task WaitForApiAsync(string cli, CancellationToken cancel)
     {

@@ -1,9 +1,7 @@
 namespace Dcron.Node.Setup;
 
-/// <summary>
-/// Plans the installation of an unpacked archive as a systemd service, and its removal. It changes no file of another
-/// package.
-/// </summary>
+/// <summary>Plans the installation of an unpacked archive as a systemd service, and its removal. It changes no file of
+/// another package.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class SystemdService(SystemdMachine machine)
 {

@@ -6,9 +6,8 @@ internal sealed class CrontabException(string message, int exitCode = 1) : Excep
     public int ExitCode => exitCode;
 }
 
-/// <summary>
-/// The command line of <c>crontab</c>. As with GNU getopt, options may be combined and may follow the file.
-/// </summary>
+/// <summary>The command line of <c>crontab</c>. As with GNU getopt, options may be combined and may follow the
+/// file.</summary>
 internal sealed record CrontabArguments
 {
     private const string Usage =

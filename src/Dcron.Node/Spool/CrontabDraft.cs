@@ -1,8 +1,7 @@
 namespace Dcron.Node.Spool;
 
-/// <summary>
-/// A crontab in a private temporary directory. The file is named "crontab" so that editors select the right syntax.
-/// </summary>
+/// <summary>A crontab in a private temporary directory. The file is named "crontab" so that editors select the right
+/// syntax.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class CrontabDraft
 {

@@ -1,8 +1,7 @@
 namespace Dcron.Node.Spool;
 
-/// <summary>
-/// <c>dcrond</c> invoked as <c>crontab</c>. Its messages and exit codes match Debian's cron, because tools parse them.
-/// </summary>
+/// <summary><c>dcrond</c> invoked as <c>crontab</c>. Its messages and exit codes match Debian's cron, because tools
+/// parse them.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class CrontabProgram(
     CrontabArguments arguments,

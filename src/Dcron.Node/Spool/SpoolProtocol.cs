@@ -24,10 +24,8 @@ internal enum SpoolCode : byte
 /// <summary>Performs a request on one user's crontab, either directly or through the node.</summary>
 internal delegate Task<SpoolMessage> SpoolAccess(SpoolMessage request);
 
-/// <summary>
-/// A code, a length and content. The node first sends the result of <see cref="SpoolCode.Check"/>, then answers one
-/// request. A request names neither a user nor a path.
-/// </summary>
+/// <summary>A code, a length and content. The node first sends the result of <see cref="SpoolCode.Check"/>, then
+/// answers one request. A request names neither a user nor a path.</summary>
 internal sealed record SpoolMessage(SpoolCode Code, byte[] Content)
 {
     private const int HeaderBytes = 5;

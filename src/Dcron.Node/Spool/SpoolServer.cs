@@ -13,9 +13,8 @@ internal sealed class SpoolServer : IAsyncDisposable
 
     private const int MaxConnections = 64;
 
-    /// <summary>
-    /// Timeout for a whole connection. The command is not connected while it waits for an editor or for input.
-    /// </summary>
+    /// <summary>Timeout for a whole connection. The command is not connected while it waits for an editor or for
+    /// input.</summary>
     public static readonly TimeSpan ConnectionTimeout = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource stopSource = new();
@@ -88,9 +87,8 @@ internal sealed class SpoolServer : IAsyncDisposable
 
     public static Socket NewSocket() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 
-    /// <summary>
-    /// Does not wait for open requests, because each commits with one atomic rename and the file system may hang.
-    /// </summary>
+    /// <summary>Does not wait for open requests, because each commits with one atomic rename and the file system may
+    /// hang.</summary>
     public async ValueTask DisposeAsync()
     {
         await stopSource.CancelAsync();

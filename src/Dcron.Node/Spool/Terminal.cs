@@ -1,9 +1,7 @@
 namespace Dcron.Node.Spool;
 
-/// <summary>
-/// The standard streams. <see cref="Console"/> would write escape sequences to a terminal, and change its mode under
-/// the editor.
-/// </summary>
+/// <summary>The standard streams. <see cref="Console"/> would write escape sequences to a terminal, and change its mode
+/// under the editor.</summary>
 internal static class Terminal
 {
     public const int StandardInput = 0,

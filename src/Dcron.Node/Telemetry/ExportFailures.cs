@@ -3,9 +3,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>
-/// Logs rate-limited warnings about failed exports, which the library reports only to its event source.
-/// </summary>
+/// <summary>Logs rate-limited warnings about failed exports, which the library reports only to its event
+/// source.</summary>
 internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventListener
 {
     private const int MaxReasonLength = 400;

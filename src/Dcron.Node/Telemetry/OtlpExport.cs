@@ -11,10 +11,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>
-/// Exports traces, metrics and logs for the lifetime of the process, even while it waits for its cluster. Each signal
-/// has its own bounded queue and library thread, so exporting never blocks the node.
-/// </summary>
+/// <summary>Exports traces, metrics and logs for the lifetime of the process, even while it waits for its cluster. Each
+/// signal has its own bounded queue and library thread, so exporting never blocks the node.</summary>
 internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) : IAsyncDisposable
 {
     private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(3);

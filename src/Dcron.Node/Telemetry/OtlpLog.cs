@@ -4,10 +4,8 @@ using Serilog.Formatting.Display;
 
 namespace Dcron.Node.Telemetry;
 
-/// <summary>
-/// Forwards log events to OpenTelemetry as rendered messages with passwords masked. Properties are omitted because they
-/// would be unmasked.
-/// </summary>
+/// <summary>Forwards log events to OpenTelemetry as rendered messages with passwords masked. Properties are omitted
+/// because they would be unmasked.</summary>
 internal sealed class OtlpLog : ILogEventSink
 {
     private readonly MessageTemplateTextFormatter messageFormatter = new("{Message:lj}", CultureInfo.InvariantCulture);

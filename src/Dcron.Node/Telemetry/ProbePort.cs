@@ -9,10 +9,9 @@ internal sealed class Readiness
     public bool IsReady { get; set; }
 }
 
-/// <summary>
-/// Serves health and metrics over plain HTTP on <c>dcron.probes.port</c>, for any role. The port is open from before
-/// the node joins until it has drained, so that a supervisor does not kill a node that is only waiting.
-/// </summary>
+/// <summary>Serves health and metrics over plain HTTP on <c>dcron.probes.port</c>, for any role. The port is open from
+/// before the node joins until it has drained, so that a supervisor does not kill a node that is only
+/// waiting.</summary>
 internal sealed class ProbePort : IAsyncDisposable
 {
     private readonly WebApplication app;

@@ -7,10 +7,8 @@ using Microsoft.Extensions.Options;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>
-/// Opens <c>dcron.http.port</c> and selects each connection's certificate: the configured files if any, otherwise the
-/// node's own.
-/// </summary>
+/// <summary>Opens <c>dcron.http.port</c> and selects each connection's certificate: the configured files if any,
+/// otherwise the node's own.</summary>
 internal sealed class HttpsListener(
     NodeTrust? trust,
     CertificateFiles? files,

@@ -11,10 +11,8 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>
-/// Serves <see cref="JoinProtocol"/> on a node with the scheduler and API roles. Callers authenticate with an
-/// invitation or a key.
-/// </summary>
+/// <summary>Serves <see cref="JoinProtocol"/> on a node with the scheduler and API roles. Callers authenticate with an
+/// invitation or a key.</summary>
 internal sealed class JoinService(
     Reloadable<NodeConfig> reloadableConfig,
     TrustFolder folder,

@@ -4,9 +4,8 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>
-/// Finds out whether a downed node was revoked. A revoked node may lose its connections before it learns the reason.
-/// </summary>
+/// <summary>Finds out whether a downed node was revoked. A revoked node may lose its connections before it learns the
+/// reason.</summary>
 internal static class RevocationNotice
 {
     // Short, so that a node that was only disconnected can rejoin quickly.
@@ -15,9 +14,8 @@ internal static class RevocationNotice
     private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(1);
 
-    /// <summary>
-    /// Returns the revocation message from a signing node, or null if the node is not revoked or none responds in time.
-    /// </summary>
+    /// <summary>Returns the revocation message from a signing node, or null if the node is not revoked or none responds
+    /// in time.</summary>
     public static async Task<string?> AskIfRevokedAsync(NodeConfig config, TimeSpan timeout)
     {
         if (config.TrustFiles is not TrustFolder folder)
@@ -26,10 +24,8 @@ internal static class RevocationNotice
         return await folder.FetchRevocationMessageAsync(timeoutSource.Token);
     }
 
-    /// <summary>
-    /// Shuts down a node that was revoked while offline. Its peers disconnect without a reason, so it would otherwise
-    /// retry joining forever while its adopted commands kept running.
-    /// </summary>
+    /// <summary>Shuts down a node that was revoked while offline. Its peers disconnect without a reason, so it would
+    /// otherwise retry joining forever while its adopted commands kept running.</summary>
     /// <returns>The revocation message, or null once the node has joined or is stopping.</returns>
     public static async Task<string?> WatchForRevocationUntilJoinedAsync(
         NodeConfig config,

@@ -4,10 +4,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>
-/// The settings that a joining node receives: those that all nodes must agree on, plus the store settings for a
-/// scheduler node.
-/// </summary>
+/// <summary>The settings that a joining node receives: those that all nodes must agree on, plus the store settings for
+/// a scheduler node.</summary>
 internal static class SharedSettings
 {
     private static readonly string[] SectionsForAllNodes =
@@ -50,10 +48,8 @@ internal static class SharedSettings
         return shared;
     }
 
-    /// <summary>
-    /// Keys that address the store by loopback or a Unix socket, which would be a different store on another machine.
-    /// Empty for a single-machine cluster.
-    /// </summary>
+    /// <summary>Keys that address the store by loopback or a Unix socket, which would be a different store on another
+    /// machine. Empty for a single-machine cluster.</summary>
     public static string[] FindLocalStoreKeys(NodeConfig own) =>
         IsLocal(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.RawSettings), own.RemotingPort))
             ? []

@@ -6,10 +6,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>
-/// Keeps a running node's credentials current: reports them to the scheduler, saves trust updates and renews the
-/// certificate. It is not an actor because it does file I/O.
-/// </summary>
+/// <summary>Keeps a running node's credentials current: reports them to the scheduler, saves trust updates and renews
+/// the certificate. It is not an actor because it does file I/O.</summary>
 internal sealed class TrustAgent(
     NodeConfig config,
     TrustFiles files,
@@ -37,9 +35,8 @@ internal sealed class TrustAgent(
         return $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
     }
 
-    /// <summary>
-    /// Renews a certificate that peers would reject, before the node opens its ports. Retries without a timeout.
-    /// </summary>
+    /// <summary>Renews a certificate that peers would reject, before the node opens its ports. Retries without a
+    /// timeout.</summary>
     /// <exception cref="StartException">The problem is permanent, so retrying would not help.</exception>
     public static async Task EnsureValidCertificateAsync(NodeConfig config, Serilog.ILogger log, CancellationToken stop)
     {

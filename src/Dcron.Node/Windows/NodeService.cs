@@ -4,17 +4,14 @@ using System.ServiceProcess;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>
-/// Runs the process as a Windows service. The generic host's service lifetime is unsuitable: Windows waits only 30 s
-/// for a first response, which a node waiting for its store would miss. Windows also allows one service per process,
-/// but a rejoining node builds a new host.
-/// </summary>
+/// <summary>Runs the process as a Windows service. The generic host's service lifetime is unsuitable: Windows waits
+/// only 30 s for a first response, which a node waiting for its store would miss. Windows also allows one service per
+/// process, but a rejoining node builds a new host.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class NodeService(string[] arguments, Func<string[], Supervision, Task<int>> runNode) : ServiceBase
 {
-    /// <summary>
-    /// The service's first argument. It sets the base directory for relative paths, which would otherwise be System32.
-    /// </summary>
+    /// <summary>The service's first argument. It sets the base directory for relative paths, which would otherwise be
+    /// System32.</summary>
     public const string FolderOption = "--service-folder";
 
     private static readonly TimeSpan StopProgressInterval = TimeSpan.FromSeconds(5);

@@ -5,9 +5,8 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>
-/// Controls one service through the Windows service manager. Returned strings are messages for the user.
-/// </summary>
+/// <summary>Controls one service through the Windows service manager. Returned strings are messages for the
+/// user.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposable
 {

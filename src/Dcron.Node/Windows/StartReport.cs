@@ -4,10 +4,8 @@ using System.Security.Principal;
 
 namespace Dcron.Node.Windows;
 
-/// <summary>
-/// Reports the startup result to <c>dcrond service start</c> through a named pipe, because Windows considers the
-/// service running as soon as its process starts. The format is one exit code byte, then the reason.
-/// </summary>
+/// <summary>Reports the startup result to <c>dcrond service start</c> through a named pipe, because Windows considers
+/// the service running as soon as its process starts. The format is one exit code byte, then the reason.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class StartReport : IDisposable
 {

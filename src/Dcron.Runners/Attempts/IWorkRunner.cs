@@ -31,10 +31,8 @@ public sealed record Run(
     Action<int>? OnProcessStarted = null
 )
 {
-    /// <summary>
-    /// Canceled when the node cannot wait any longer. Work that is stopping is then killed, regardless of its grace
-    /// period.
-    /// </summary>
+    /// <summary>Canceled when the node cannot wait any longer. Work that is stopping is then killed, regardless of its
+    /// grace period.</summary>
     public CancellationToken KillToken { get; init; }
 
     /// <summary>Optional callback for the resource usage, called before the result is returned.</summary>
@@ -43,9 +41,8 @@ public sealed record Run(
     /// <summary>The W3C Trace Context traceparent of the work, or null if tracing is off.</summary>
     public string? TraceParent { get; init; }
 
-    /// <summary>
-    /// Read when a stop is requested. A shim records the reason, since the node may be gone when the command ends.
-    /// </summary>
+    /// <summary>Read when a stop is requested. A shim records the reason, since the node may be gone when the command
+    /// ends.</summary>
     public Func<StopReason?>? GetStopReason { get; init; }
 
     /// <summary>Null if the node's next process will not adopt the command.</summary>
@@ -61,9 +58,8 @@ public sealed record Run(
 
     internal Masking? Masking { get; init; }
 
-    /// <summary>
-    /// Files for a runner that streams its output. For other runners, the files are written after the work ends.
-    /// </summary>
+    /// <summary>Files for a runner that streams its output. For other runners, the files are written after the work
+    /// ends.</summary>
     internal IReadOnlyList<OutputFile> OutputFiles { get; init; } = [];
 }
 

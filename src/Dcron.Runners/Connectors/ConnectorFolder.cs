@@ -3,9 +3,8 @@ using System.Runtime.Loader;
 
 namespace Dcron.Runners.Connectors;
 
-/// <summary>
-/// Loads Dcron.Connectors, isolating its libraries from the node's. Each library is loaded when a job first needs it.
-/// </summary>
+/// <summary>Loads Dcron.Connectors, isolating its libraries from the node's. Each library is loaded when a job first
+/// needs it.</summary>
 public sealed class ConnectorFolder : AssemblyLoadContext
 {
     public const string SettingKey = "dcron.executor.connectors";

@@ -6,9 +6,8 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Connectors;
 
-/// <summary>
-/// Sends an attempt through a connector, with headers that identify the attempt, and describes the result.
-/// </summary>
+/// <summary>Sends an attempt through a connector, with headers that identify the attempt, and describes the
+/// result.</summary>
 internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
 {
     private const int MaxReasonLength = 2000;

@@ -2,11 +2,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>
-/// The flock that cron daemons use for mutual exclusion, and cron's <c>@reboot</c> marker. cron writes its pid into the
-/// locked file. Dcron leaves it empty, which identifies the last holder and keeps cron's init script from signaling the
-/// node.
-/// </summary>
+/// <summary>The flock that cron daemons use for mutual exclusion, and cron's <c>@reboot</c> marker. cron writes its pid
+/// into the locked file. Dcron leaves it empty, which identifies the last holder and keeps cron's init script from
+/// signaling the node.</summary>
 internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor) : IDisposable
 {
     private const int EWouldBlock = 11; // EWOULDBLOCK
@@ -49,9 +47,8 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
         }
     }
 
-    /// <summary>
-    /// True once after the lock has passed from a cron daemon, or from an unknown holder, to this node.
-    /// </summary>
+    /// <summary>True once after the lock has passed from a cron daemon, or from an unknown holder, to this
+    /// node.</summary>
     public bool ConsumeCronHasRun()
     {
         if (!IsHeld || !cronHasRun)

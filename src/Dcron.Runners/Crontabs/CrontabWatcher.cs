@@ -4,19 +4,15 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>
-/// Polls a node's crontabs with stat(2). Unlike inotify, that also sees swapped symbolic links, new mounts and network
-/// file systems.
-/// </summary>
+/// <summary>Polls a node's crontabs with stat(2). Unlike inotify, that also sees swapped symbolic links, new mounts and
+/// network file systems.</summary>
 public sealed class CrontabWatcher(CrontabSettings settings, string node, string stateFolder, TimeProvider clock)
     : ICrontabWatcher
 {
     private const int MaxProblems = 100;
 
-    /// <summary>
-    /// Maximum scans by which a constantly changing file delays the first result. It is a count and not a duration,
-    /// because a scan may be slow at boot.
-    /// </summary>
+    /// <summary>Maximum scans by which a constantly changing file delays the first result. It is a count and not a
+    /// duration, because a scan may be slow at boot.</summary>
     private const int MaxScansWithoutResult = 3;
 
     private readonly SortedDictionary<string, TrackedCrontab> files = new(StringComparer.Ordinal);

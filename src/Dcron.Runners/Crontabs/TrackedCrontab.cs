@@ -1,8 +1,7 @@
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>
-/// Tracks one crontab and reads it once a change is stable. A read failure leaves its lines unchanged.
-/// </summary>
+/// <summary>Tracks one crontab and reads it once a change is stable. A read failure leaves its lines
+/// unchanged.</summary>
 internal sealed class TrackedCrontab(
     WatchedFile file,
     WatchedFileState initialState,
@@ -37,10 +36,8 @@ internal sealed class TrackedCrontab(
     /// <summary>The lines that the latest read added.</summary>
     public IReadOnlyList<WatchedLine> AddedLines { get; private set; } = [];
 
-    /// <summary>
-    /// False while its lines are unknown, because the file is unreadable or refused, or an account that it needs is
-    /// missing.
-    /// </summary>
+    /// <summary>False while its lines are unknown, because the file is unreadable or refused, or an account that it
+    /// needs is missing.</summary>
     public bool AreLinesKnown { get; private set; }
 
     public required bool IsCronPath { get; init; }
@@ -57,9 +54,8 @@ internal sealed class TrackedCrontab(
         && readError is null
         && !isDirectoryMissing;
 
-    /// <summary>
-    /// Whether the file is missing or empty. Its lines are kept for now, in case a writer is replacing it.
-    /// </summary>
+    /// <summary>Whether the file is missing or empty. Its lines are kept for now, in case a writer is replacing
+    /// it.</summary>
     public bool IsRemovalPending => pendingSnapshot is { Content: [], LooksPartiallyWritten: true };
 
     private string? Folder => Path.GetDirectoryName(File.Path);

@@ -8,15 +8,13 @@ namespace Dcron.Runners.Crontabs;
 /// <param name="Files">The remembered state of each file, by path.</param>
 internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary<string, WatchedFileState> Files)
 {
-    /// <summary>
-    /// Files and directories whose <c>@reboot</c> lines are due in this boot, but have not been read yet.
-    /// </summary>
+    /// <summary>Files and directories whose <c>@reboot</c> lines are due in this boot, but have not been read
+    /// yet.</summary>
     public HashSet<string> AwaitedAtBoot { get; set; } = [];
 }
 
-/// <summary>
-/// Stores the watcher's state. Crontabs must also run on a full disk, so a failure is only reported, and retried.
-/// </summary>
+/// <summary>Stores the watcher's state. Crontabs must also run on a full disk, so a failure is only reported, and
+/// retried.</summary>
 internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
 {
     private readonly string path = Path.Join(folder, "files.json");

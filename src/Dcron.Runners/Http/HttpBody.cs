@@ -2,10 +2,8 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>
-/// Reads a response body to its end, regardless of length, because a server may work while it writes and abort if the
-/// client stops reading.
-/// </summary>
+/// <summary>Reads a response body to its end, regardless of length, because a server may work while it writes and abort
+/// if the client stops reading.</summary>
 internal sealed class HttpBody(HttpContent content, params OutputBuffer[] outputs)
 {
     /// <summary>Length of the longest byte-order mark.</summary>

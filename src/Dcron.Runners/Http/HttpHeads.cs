@@ -1,9 +1,7 @@
 namespace Dcron.Runners.Http;
 
-/// <summary>
-/// Formats request and response headers for the job output. Secret values are masked, because viewers can read the
-/// output.
-/// </summary>
+/// <summary>Formats request and response headers for the job output. Secret values are masked, because viewers can read
+/// the output.</summary>
 internal static class HttpHeads
 {
     private static readonly string[] SecretHeaders = ["Authorization", "Proxy-Authorization", "Cookie", "Set-Cookie"];
@@ -29,9 +27,8 @@ internal static class HttpHeads
         "User-Agent",
     };
 
-    /// <summary>
-    /// Whether a request header is known not to hold a secret. Any other job header might, regardless of its name.
-    /// </summary>
+    /// <summary>Whether a request header is known not to hold a secret. Any other job header might, regardless of its
+    /// name.</summary>
     public static bool IsKnownNonSecretHeader(string name) =>
         NonSecretHeaders.Contains(name)
         || name.StartsWith(HttpRequests.DcronHeaderPrefix, StringComparison.OrdinalIgnoreCase);

@@ -4,9 +4,8 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>
-/// Sends one HTTP request, reads the whole response and evaluates it. Only the attempt's timeout applies.
-/// </summary>
+/// <summary>Sends one HTTP request, reads the whole response and evaluates it. Only the attempt's timeout
+/// applies.</summary>
 public sealed class HttpRunner : IWorkRunner
 {
     /// <summary>Bytes at each end of the body that are matched against the expected pattern.</summary>

@@ -2,10 +2,8 @@ using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Http;
 
-/// <summary>
-/// Follows redirects like a browser, except that another server receives only headers known not to hold secrets. A
-/// header's name does not reveal whether it is secret.
-/// </summary>
+/// <summary>Follows redirects like a browser, except that another server receives only headers known not to hold
+/// secrets. A header's name does not reveal whether it is secret.</summary>
 internal static class Redirects
 {
     public const int MaxRedirects = 10;

@@ -1,9 +1,7 @@
 namespace Dcron.Runners.Limits;
 
-/// <summary>
-/// Checks whether systemd has delegated a cgroup. Root can write any unit's cgroup, but systemd disables the
-/// controllers of an undelegated one at each <c>daemon-reload</c>.
-/// </summary>
+/// <summary>Checks whether systemd has delegated a cgroup. Root can write any unit's cgroup, but systemd disables the
+/// controllers of an undelegated one at each <c>daemon-reload</c>.</summary>
 internal static partial class CgroupDelegation
 {
     /// <exception cref="IOException">systemd still manages this cgroup.</exception>

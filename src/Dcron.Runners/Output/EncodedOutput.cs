@@ -3,9 +3,8 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>
-/// Converts output from a given encoding to UTF-8 and appends it to the buffers. Chunks may end mid-character.
-/// </summary>
+/// <summary>Converts output from a given encoding to UTF-8 and appends it to the buffers. Chunks may end
+/// mid-character.</summary>
 internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] outputs)
 {
     // UTF-8 passes through unchanged. Invalid bytes are replaced when the output is read.
@@ -17,10 +16,8 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     /// <summary>If set, it replaces the encoding for decoding the output.</summary>
     public ConsoleText? ConsoleDecoder { get; init; }
 
-    /// <summary>
-    /// Masks before decoding. A secret echoed as UTF-8 would otherwise be decoded into legible text that the buffers'
-    /// mask does not match.
-    /// </summary>
+    /// <summary>Masks before decoding. A secret echoed as UTF-8 would otherwise be decoded into legible text that the
+    /// buffers' mask does not match.</summary>
     public SecretMask? Mask { get; init; }
 
     private SecretMask? MaskIfDecoding => ConsoleDecoder is null && decoder is null ? null : Mask;
@@ -38,9 +35,8 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
             Decode(bytes, flush: false);
     }
 
-    /// <summary>
-    /// Flushes at the end of the output. An incomplete last character becomes a replacement character.
-    /// </summary>
+    /// <summary>Flushes at the end of the output. An incomplete last character becomes a replacement
+    /// character.</summary>
     public void Complete()
     {
         if (MaskIfDecoding is { } mask)

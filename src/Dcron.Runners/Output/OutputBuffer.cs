@@ -2,10 +2,8 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>
-/// The output of one attempt. Above the capacity, only the head and tail are kept. Safe for concurrent writers. Memory
-/// is allocated on the first write and never exceeds the capacity.
-/// </summary>
+/// <summary>The output of one attempt. Above the capacity, only the head and tail are kept. Safe for concurrent
+/// writers. Memory is allocated on the first write and never exceeds the capacity.</summary>
 public sealed class OutputBuffer
 {
     public const int DefaultCapacity = 256 * 1024;
@@ -38,10 +36,8 @@ public sealed class OutputBuffer
     /// <summary>Receives the same bytes as <see cref="Files"/> while it is set.</summary>
     internal OutputSpool? Spool { get; set; }
 
-    /// <summary>
-    /// Call this before the first write. Writers must then await <see cref="OutputFiles.WaitForSpaceAsync"/> between
-    /// chunks.
-    /// </summary>
+    /// <summary>Call this before the first write. Writers must then await <see cref="OutputFiles.WaitForSpaceAsync"/>
+    /// between chunks.</summary>
     internal void StartStreamingToFiles(IReadOnlyList<OutputFile> files, TimeProvider clock)
     {
         if (files.Count > 0)
@@ -57,14 +53,12 @@ public sealed class OutputBuffer
                 Store(masking.MaskChunk(bytes));
     }
 
-    /// <summary>
-    /// Masks later writes before they are stored, so that neither reading nor truncation can expose part of a secret.
-    /// </summary>
+    /// <summary>Masks later writes before they are stored, so that neither reading nor truncation can expose part of a
+    /// secret.</summary>
     internal void BeginMasking(SecretMask secrets) => mask = secrets;
 
-    /// <summary>
-    /// Returns a separate mask for a writer that transforms its output, or null if nothing is masked.
-    /// </summary>
+    /// <summary>Returns a separate mask for a writer that transforms its output, or null if nothing is
+    /// masked.</summary>
     internal SecretMask? NewMask() => mask?.CreateForNewStream();
 
     /// <summary>Flushes the mask after the last write.</summary>
@@ -94,25 +88,21 @@ public sealed class OutputBuffer
         return Interlocked.CompareExchange(ref storage, fresh, null) ?? fresh;
     }
 
-    /// <summary>
-    /// Returns the head and tail chunks that a replica lacks if it has everything before this offset.
-    /// </summary>
+    /// <summary>Returns the head and tail chunks that a replica lacks if it has everything before this
+    /// offset.</summary>
     internal IReadOnlyList<(long Offset, byte[] Bytes)> GetChunksSince(long offset) =>
         Volatile.Read(ref storage)?.GetChunksSince(offset) ?? [];
 
-    /// <summary>
-    /// Appends an already masked chunk from <see cref="GetChunksSince"/> of a buffer with the same capacity.
-    /// </summary>
+    /// <summary>Appends an already masked chunk from <see cref="GetChunksSince"/> of a buffer with the same
+    /// capacity.</summary>
     internal void AppendReplicatedChunk(long offset, ReadOnlySpan<byte> bytes) =>
         GetOrCreateStorage().AppendAt(offset, bytes);
 
     public void Append(string text) => Append(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>
-    /// The output as text that any store accepts. Invalid UTF-8 is replaced, and control characters other than tab and
-    /// line ends become Unicode control pictures (NUL as &#x2400;). A marker line shows the truncation, which never
-    /// splits a character.
-    /// </summary>
+    /// <summary>The output as text that any store accepts. Invalid UTF-8 is replaced, and control characters other than
+    /// tab and line ends become Unicode control pictures (NUL as &#x2400;). A marker line shows the truncation, which
+    /// never splits a character.</summary>
     public string ToText() => MakePrintable(ToRawText());
 
     /// <summary>Like <see cref="ToText"/>, but keeps control characters.</summary>
@@ -124,9 +114,8 @@ public sealed class OutputBuffer
     public OutputPart? Read(long offset, int maxBytes, bool ended) =>
         Volatile.Read(ref storage)?.Read(offset, maxBytes, ended);
 
-    /// <summary>
-    /// One array that holds the head, followed by a ring buffer for the tail. It is contiguous until the ring wraps.
-    /// </summary>
+    /// <summary>One array that holds the head, followed by a ring buffer for the tail. It is contiguous until the ring
+    /// wraps.</summary>
     private sealed class HeadAndTailStorage(int capacity)
     {
         private readonly Lock gate = new();

@@ -103,9 +103,8 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         }
     }
 
-    /// <summary>
-    /// Whether the open file has this name in the checked directory. Ignores case, as some file systems do.
-    /// </summary>
+    /// <summary>Whether the open file has this name in the checked directory. Ignores case, as some file systems
+    /// do.</summary>
     internal bool IsStreamAtPath(string path, FileStream stream) =>
         File.Exists(path)
         && (

@@ -2,11 +2,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>
-/// Streams output to one file, as the same printable text that the history keeps. Only <see cref="BlockingCalls"/>
-/// touch the file system, so no caller blocks. A slow disk applies backpressure through
-/// <see cref="WaitForSpaceAsync"/>; a hung or full one ends the copy. Thread-safe.
-/// </summary>
+/// <summary>Streams output to one file, as the same printable text that the history keeps. Only
+/// <see cref="BlockingCalls"/> touch the file system, so no caller blocks. A slow disk applies backpressure through
+/// <see cref="WaitForSpaceAsync"/>; a hung or full one ends the copy. Thread-safe.</summary>
 internal sealed class OutputFileWriter
 {
     /// <summary>How long the work, or its result, waits for the file system.</summary>
@@ -71,9 +69,8 @@ internal sealed class OutputFileWriter
         }
     }
 
-    /// <summary>
-    /// Raises the buffer limit for the output left in an exited command's pipes, which are read only briefly.
-    /// </summary>
+    /// <summary>Raises the buffer limit for the output left in an exited command's pipes, which are read only
+    /// briefly.</summary>
     public void PrepareForFinalOutput()
     {
         lock (gate)

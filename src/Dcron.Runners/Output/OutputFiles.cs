@@ -1,8 +1,7 @@
 namespace Dcron.Runners.Output;
 
-/// <summary>
-/// The files that one attempt's output is being streamed to. They are closed before its result is reported.
-/// </summary>
+/// <summary>The files that one attempt's output is being streamed to. They are closed before its result is
+/// reported.</summary>
 public sealed class OutputFiles
 {
     private readonly IReadOnlyList<OutputFile> files;

@@ -1,18 +1,15 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Runs calls that cannot be canceled and may never return, such as a lookup on an unresponsive NFS mount or LDAP
-/// server. They run outside the thread pool, so a blocked call delays no other job and a stopped attempt can abandon
-/// it.
-/// </summary>
+/// <summary>Runs calls that cannot be canceled and may never return, such as a lookup on an unresponsive NFS mount or
+/// LDAP server. They run outside the thread pool, so a blocked call delays no other job and a stopped attempt can
+/// abandon it.</summary>
 public static class BlockingCalls
 {
     /// <summary>How long a call may continue after its attempt was stopped.</summary>
     public static readonly TimeSpan StopGracePeriod = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// Limit per job. Each abandoned call holds a thread, so a frequent job could otherwise exhaust the node's threads.
-    /// </summary>
+    /// <summary>Limit per job. Each abandoned call holds a thread, so a frequent job could otherwise exhaust the node's
+    /// threads.</summary>
     public const int MaxAbandonedCallsPerJob = 8;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);

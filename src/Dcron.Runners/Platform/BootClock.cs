@@ -1,19 +1,16 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// A monotonic clock that keeps counting while the machine is suspended. It measures only elapsed time.
-/// </summary>
+/// <summary>A monotonic clock that keeps counting while the machine is suspended. It measures only elapsed
+/// time.</summary>
 public interface IBootClock
 {
     /// <summary>Milliseconds since a fixed instant, which changes only on reboot.</summary>
     long Milliseconds { get; }
 }
 
-/// <summary>
-/// The operating system's time since boot. <see cref="Environment.TickCount64"/> and
+/// <summary>The operating system's time since boot. <see cref="Environment.TickCount64"/> and
 /// <see cref="TimeProvider.GetTimestamp"/> stop during suspend on Linux and macOS, so a resumed node would consider its
-/// execution lease still valid.
-/// </summary>
+/// execution lease still valid.</summary>
 public sealed partial class BootClock : IBootClock
 {
     public long Milliseconds

@@ -1,8 +1,7 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Identifies the current boot. Process ids in a file, and the file's latest writes, are reliable only within one boot.
-/// </summary>
+/// <summary>Identifies the current boot. Process ids in a file, and the file's latest writes, are reliable only within
+/// one boot.</summary>
 public static class BootId
 {
     private const string LinuxBootIdPath = "/proc/sys/kernel/random/boot_id";

@@ -1,15 +1,13 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// The C library calls of the <c>crontab</c> command, on Linux. An <see cref="IOException"/> has the library's message.
-/// </summary>
+/// <summary>The C library calls of the <c>crontab</c> command, on Linux. An <see cref="IOException"/> has the library's
+/// message.</summary>
 public static unsafe partial class CommandCalls
 {
     private const int EIntr = 4; // EINTR
 
-    /// <summary>
-    /// Opens a file without the runtime's shared <c>flock</c>, which any user who can read the file could block.
-    /// </summary>
+    /// <summary>Opens a file without the runtime's shared <c>flock</c>, which any user who can read the file could
+    /// block.</summary>
     /// <returns>Null if the file does not exist.</returns>
     public static SafeFileHandle? OpenUnlocked(string path)
     {

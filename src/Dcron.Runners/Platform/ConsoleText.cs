@@ -2,10 +2,9 @@ using System.Text.Unicode;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Decodes Windows output when the job specifies no encoding. cmd.exe and PowerShell write the console's code page, but
-/// programs that they start may write UTF-8. A line that is not valid UTF-8 is decoded with the code page.
-/// </summary>
+/// <summary>Decodes Windows output when the job specifies no encoding. cmd.exe and PowerShell write the console's code
+/// page, but programs that they start may write UTF-8. A line that is not valid UTF-8 is decoded with the code
+/// page.</summary>
 internal sealed class ConsoleText(Encoding codePage)
 {
     private readonly Decoder decoder = codePage.GetDecoder();

@@ -2,25 +2,19 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Measures open files against the limit, for the node and its shim. The runtime aborts the process if it cannot get a
-/// descriptor.
-/// </summary>
+/// <summary>Measures open files against the limit, for the node and its shim. The runtime aborts the process if it
+/// cannot get a descriptor.</summary>
 public static class FileDescriptors
 {
     private const string LimitLinePrefix = "Max open files",
         TableSizeLinePrefix = "FDSize:";
 
-    /// <summary>
-    /// Returns null if the limit is not at risk or the system has no /proc. The limit is read each time, because
-    /// prlimit can change it.
-    /// </summary>
+    /// <summary>Returns null if the limit is not at risk or the system has no /proc. The limit is read each time,
+    /// because prlimit can change it.</summary>
     public static OpenFiles? MeasureIfNearLimit(long needed) => MeasureIfNearLimit(needed, "self");
 
-    /// <summary>
-    /// Measures this process and the shim that holds its commands' pipes, and returns the one with fewer free
-    /// descriptors.
-    /// </summary>
+    /// <summary>Measures this process and the shim that holds its commands' pipes, and returns the one with fewer free
+    /// descriptors.</summary>
     public static OpenFiles? MeasureNodeAndShim(int? shim, long needed) =>
         (MeasureIfNearLimit(needed), shim is null ? null : MeasureIfNearLimit(needed, $"{shim}")) switch
         {

@@ -1,8 +1,7 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// The runtime installs no handler for a signal that the process inherited as ignored, as SIGHUP is under nohup.
-/// </summary>
+/// <summary>The runtime installs no handler for a signal that the process inherited as ignored, as SIGHUP is under
+/// nohup.</summary>
 [UnsupportedOSPlatform("windows")]
 public static partial class IgnoredSignals
 {

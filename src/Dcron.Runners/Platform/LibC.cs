@@ -1,9 +1,7 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// C library calls for process management. Constants here are valid on 64-bit Linux and macOS. Those that differ are in
-/// <see cref="Unix"/>.
-/// </summary>
+/// <summary>C library calls for process management. Constants here are valid on 64-bit Linux and macOS. Those that
+/// differ are in <see cref="Unix"/>.</summary>
 public static unsafe partial class LibC
 {
     public const int SigKill = 9;
@@ -160,10 +158,8 @@ public static unsafe partial class LibC
         _ = dup2((int)nothing.DangerousGetHandle(), handle);
     }
 
-    /// <summary>
-    /// Reads the start of a /proc file. Returns an empty span if the file is missing, which is too common for an
-    /// exception.
-    /// </summary>
+    /// <summary>Reads the start of a /proc file. Returns an empty span if the file is missing, which is too common for
+    /// an exception.</summary>
     public static ReadOnlySpan<byte> ReadProcFile(string path, Span<byte> into)
     {
         var handle = open(path, LinuxCloseOnExec);
@@ -189,9 +185,8 @@ public static unsafe partial class LibC
         return poll(asked, 1, 0) == 1;
     }
 
-    /// <summary>
-    /// Returns the pid of any exited child that is not yet reaped, or 0. On macOS it may be a suspended child.
-    /// </summary>
+    /// <summary>Returns the pid of any exited child that is not yet reaped, or 0. On macOS it may be a suspended
+    /// child.</summary>
     public static int FindExitedChild() =>
         BitConverter.ToInt32(PeekChildStatus(idType: 0, 0, stackalloc byte[256])[Unix.Current.SigInfoPidOffset..]);
 
@@ -199,9 +194,8 @@ public static unsafe partial class LibC
     public static bool HasChildExited(int pid) =>
         IsExitSigInfo(PeekChildStatus(idType: 1, (uint)pid, stackalloc byte[256]));
 
-    /// <summary>
-    /// Whether a siginfo_t reports an exit. macOS also reports suspended children, even if they were not requested.
-    /// </summary>
+    /// <summary>Whether a siginfo_t reports an exit. macOS also reports suspended children, even if they were not
+    /// requested.</summary>
     public static bool IsExitSigInfo(ReadOnlySpan<byte> info)
     {
         const int codeOffset = 8,

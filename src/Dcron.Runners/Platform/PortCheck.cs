@@ -1,9 +1,7 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Checks that the ports can be bound before anything starts. A later failure would force the node to leave a cluster
-/// that it has already joined.
-/// </summary>
+/// <summary>Checks that the ports can be bound before anything starts. A later failure would force the node to leave a
+/// cluster that it has already joined.</summary>
 public static class PortCheck
 {
     /// <summary>Explains a bind that failed after the check had passed. Returns null for any other fault.</summary>

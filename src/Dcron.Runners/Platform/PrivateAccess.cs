@@ -3,10 +3,8 @@ using System.Security.Principal;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// The Windows equivalent of mode 600: access for this account, SYSTEM and the administrators. Inheritance is disabled,
-/// because all users can read under Program Files and ProgramData.
-/// </summary>
+/// <summary>The Windows equivalent of mode 600: access for this account, SYSTEM and the administrators. Inheritance is
+/// disabled, because all users can read under Program Files and ProgramData.</summary>
 [SupportedOSPlatform("windows")]
 public static class PrivateAccess
 {

@@ -1,8 +1,7 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// Files and directories that only the node's account can access, plus SYSTEM and the administrators on Windows.
-/// </summary>
+/// <summary>Files and directories that only the node's account can access, plus SYSTEM and the administrators on
+/// Windows.</summary>
 public static class PrivateFile
 {
     private const UnixFileMode OwnerOnlyMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -26,9 +25,8 @@ public static class PrivateFile
         return CreateNew(path);
     }
 
-    /// <summary>
-    /// For a file that a library would create with wider permissions. A failure is left for that library to report.
-    /// </summary>
+    /// <summary>For a file that a library would create with wider permissions. A failure is left for that library to
+    /// report.</summary>
     public static void CreateIfMissing(string path)
     {
         try

@@ -7,9 +7,8 @@ internal static class RealPath
 
     public static bool IgnoresCase => !OperatingSystem.IsLinux();
 
-    /// <summary>
-    /// Parts that do not exist, such as a future directory or the rest of a pattern, are kept as written.
-    /// </summary>
+    /// <summary>Parts that do not exist, such as a future directory or the rest of a pattern, are kept as
+    /// written.</summary>
     /// <exception cref="IOException">The symbolic links form a loop.</exception>
     public static string Resolve(string path)
     {

@@ -1,8 +1,7 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>
-/// The C library's <c>struct rusage</c>: the resource usage of a process and the children that it has waited for.
-/// </summary>
+/// <summary>The C library's <c>struct rusage</c>: the resource usage of a process and the children that it has waited
+/// for.</summary>
 [StructLayout(LayoutKind.Explicit, Size = 272)] // musl's size, which is the largest
 public readonly struct Rusage
 {
@@ -30,10 +29,9 @@ public readonly struct Rusage
     public TimeSpan CpuTime =>
         TimeSpan.FromSeconds(userSeconds + systemSeconds, (userMicroseconds + systemMicroseconds + 500) / 1000);
 
-    /// <summary>
-    /// Peak memory in bytes of the child's largest process, or 0 if unknown. On Linux a child inherits its parent's
-    /// peak, so even <c>true</c> would seem as large as the node. Only a higher value is the child's own.
-    /// </summary>
+    /// <summary>Peak memory in bytes of the child's largest process, or 0 if unknown. On Linux a child inherits its
+    /// parent's peak, so even <c>true</c> would seem as large as the node. Only a higher value is the child's
+    /// own.</summary>
     public long GetChildPeakMemory(Unix unix)
     {
         if (unix.IsMaxRssPerChildInBytes)

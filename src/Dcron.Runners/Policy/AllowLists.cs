@@ -2,10 +2,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Policy;
 
-/// <summary>
-/// One set of allow-lists: the node's, or that of a label. Each check passes or throws a
-/// <see cref="NotAllowedException"/>.
-/// </summary>
+/// <summary>One set of allow-lists: the node's, or that of a label. Each check passes or throws a
+/// <see cref="NotAllowedException"/>.</summary>
 internal sealed class AllowLists
 {
     private static readonly string[] StandardShellPaths = ["/bin/sh", "/bin/bash", "/usr/bin/sh", "/usr/bin/bash"];
@@ -53,9 +51,8 @@ internal sealed class AllowLists
             labels.CheckLabels(attempt.Labels);
     }
 
-    /// <summary>
-    /// Checks the work's definition. The program and working directory are checked later, once they are resolved.
-    /// </summary>
+    /// <summary>Checks the work's definition. The program and working directory are checked later, once they are
+    /// resolved.</summary>
     public void CheckWork(ArmedAttempt attempt)
     {
         foreach (var copy in attempt.CopyOutput)

@@ -18,9 +18,8 @@ internal sealed record AllowRule(string SettingKey, ImmutableArray<string> Entri
             ignoreCase
         );
 
-    /// <summary>
-    /// Compares name and value separately. As one string, <c>team=b*</c> would also match a label named <c>team=b</c>.
-    /// </summary>
+    /// <summary>Compares name and value separately. As one string, <c>team=b*</c> would also match a label named
+    /// <c>team=b</c>.</summary>
     public static bool MatchesLabel(string pattern, IReadOnlyDictionary<string, string> labels) =>
         JobLabel.TryParse(pattern, out var wanted)
         && labels.Any(label => Matches(wanted.Name, label.Key) && MatchesValue(wanted.Value, label.Value));

@@ -1,9 +1,7 @@
 namespace Dcron.Runners.Policy;
 
-/// <summary>
-/// The execution policy of a node. A job must pass the node's lists and those of each of its labels, so adding a label
-/// never widens its permissions. Each check passes or throws a <see cref="NotAllowedException"/>.
-/// </summary>
+/// <summary>The execution policy of a node. A job must pass the node's lists and those of each of its labels, so adding
+/// a label never widens its permissions. Each check passes or throws a <see cref="NotAllowedException"/>.</summary>
 public sealed class ExecutionPolicy
 {
     private const string ConfigSection = "dcron.executor.allow",

@@ -9,9 +9,8 @@ public sealed class InheritedVariables(RunnerOptions options)
     private readonly AllowRule allowRule = new(SettingKey, [.. options.InheritEnvironment]);
     private readonly List<string> credentialPatterns = [.. options.CredentialVariables];
 
-    /// <summary>
-    /// The default for a new installation: the variables that locate programs, the locale and the temporary directory.
-    /// </summary>
+    /// <summary>The default for a new installation: the variables that locate programs, the locale and the temporary
+    /// directory.</summary>
     public static IReadOnlyList<string> MinimalPatterns { get; } =
         OperatingSystem.IsWindows()
             ?

@@ -2,9 +2,8 @@ using Dcron.Runners.Limits;
 
 namespace Dcron.Runners.Policy;
 
-/// <summary>
-/// The settings under <c>dcron.executor</c> that govern how work runs. The defaults allow everything and limit nothing.
-/// </summary>
+/// <summary>The settings under <c>dcron.executor</c> that govern how work runs. The defaults allow everything and limit
+/// nothing.</summary>
 public sealed record RunnerOptions
 {
     /// <summary>The node's allow-lists by name, such as <c>urls</c>. A missing list allows everything.</summary>

@@ -27,9 +27,8 @@ internal static class UrlPattern
         string Form(string text) => normalize ? NormalizePath(text) : text;
     }
 
-    /// <summary>
-    /// The path as a lenient proxy routes it: decoded, with dot segments resolved and slashes merged.
-    /// </summary>
+    /// <summary>The path as a lenient proxy routes it: decoded, with dot segments resolved and slashes
+    /// merged.</summary>
     public static string NormalizePath(string path)
     {
         for (var i = 0; i < MaxDecodings; i++)

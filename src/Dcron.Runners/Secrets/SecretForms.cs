@@ -4,10 +4,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>
-/// The encodings in which programs may accidentally print a secret. <see cref="SecretMask"/> also matches each of them
-/// in any quoting.
-/// </summary>
+/// <summary>The encodings in which programs may accidentally print a secret. <see cref="SecretMask"/> also matches each
+/// of them in any quoting.</summary>
 internal static partial class SecretForms
 {
     /// <summary>Shorter values occur in ordinary text, where masking them would reveal the secret.</summary>

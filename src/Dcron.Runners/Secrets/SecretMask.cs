@@ -1,13 +1,9 @@
 namespace Dcron.Runners.Secrets;
 
-/// <summary>
-/// Masks secrets in a chunked byte stream. A possible start of a secret is held back until more data arrives. Not
-/// thread-safe.
-/// </summary>
-/// <remarks>
-/// Quoting characters are ignored in both the secret and the text. That finds a secret in the quoting of any shell,
-/// however deeply it is nested.
-/// </remarks>
+/// <summary>Masks secrets in a chunked byte stream. A possible start of a secret is held back until more data arrives.
+/// Not thread-safe.</summary>
+/// <remarks>Quoting characters are ignored in both the secret and the text. That finds a secret in the quoting of any
+/// shell, however deeply it is nested.</remarks>
 internal sealed class SecretMask
 {
     // A form that consists mostly of quoting characters would otherwise match ordinary text.

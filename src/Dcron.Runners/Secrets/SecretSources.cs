@@ -3,10 +3,8 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Secrets;
 
-/// <summary>
-/// Resolves the secrets that jobs reference, and enforces which jobs may use them. Each attempt rereads them, so a
-/// changed file needs no restart.
-/// </summary>
+/// <summary>Resolves the secrets that jobs reference, and enforces which jobs may use them. Each attempt rereads them,
+/// so a changed file needs no restart.</summary>
 public sealed class SecretSources
 {
     public const string VariablePrefix = "DCRON_SECRET_";

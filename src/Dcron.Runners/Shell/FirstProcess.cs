@@ -2,11 +2,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Acts as init when dcrond is process 1 in a container. There the runtime reaps all children, which would lose the
-/// exit codes of jobs. So process 1 only starts the node as a child, forwards signals and returns its exit code.
-/// Because its own exit kills the whole container, it restarts a node whose commands must outlive it.
-/// </summary>
+/// <summary>Acts as init when dcrond is process 1 in a container. There the runtime reaps all children, which would
+/// lose the exit codes of jobs. So process 1 only starts the node as a child, forwards signals and returns its exit
+/// code. Because its own exit kills the whole container, it restarts a node whose commands must outlive it.</summary>
 public static class FirstProcess
 {
     [SupportedOSPlatformGuard("linux")]
@@ -47,10 +45,8 @@ public static class FirstProcess
         }
     }
 
-    /// <summary>
-    /// Forwards signals to the current node process, and remembers a stop request that arrives between two node
-    /// processes.
-    /// </summary>
+    /// <summary>Forwards signals to the current node process, and remembers a stop request that arrives between two
+    /// node processes.</summary>
     [SupportedOSPlatform("linux")]
     private sealed class SignalledNode : IDisposable
     {

@@ -28,18 +28,15 @@ public sealed record Launch(
         NodeVariable = "DCRON_NODE",
         AttemptVariable = "DCRON_ATTEMPT";
 
-    /// <summary>
-    /// Replaces <see cref="Environment"/> in a shim, which passes the <see cref="TextBlock"/> on without decoding it.
-    /// </summary>
+    /// <summary>Replaces <see cref="Environment"/> in a shim, which passes the <see cref="TextBlock"/> on without
+    /// decoding it.</summary>
     public ReadOnlyMemory<byte>? EncodedEnvironment { get; init; }
 
     /// <summary>The user that <see cref="Program"/> switches to first, or null to keep the node's user.</summary>
     public string? RunAsUser { get; init; }
 
-    /// <summary>
-    /// The user and group that must be able to open the standard streams by path, such as <c>/dev/stderr</c>. Null
-    /// means the node's.
-    /// </summary>
+    /// <summary>The user and group that must be able to open the standard streams by path, such as <c>/dev/stderr</c>.
+    /// Null means the node's.</summary>
     public (uint User, uint Group)? StreamOwner { get; init; }
 
     /// <summary>Memory limit in bytes for the process tree, or null for no limit.</summary>
@@ -50,10 +47,8 @@ public sealed record Launch(
 
     public Encoding OutputEncoding { get; init; } = Encoding.UTF8;
 
-    /// <summary>
-    /// On Windows, the code page for lines that are not valid UTF-8. Null if all output is in
-    /// <see cref="OutputEncoding"/>.
-    /// </summary>
+    /// <summary>On Windows, the code page for lines that are not valid UTF-8. Null if all output is in
+    /// <see cref="OutputEncoding"/>.</summary>
     public Encoding? CodePage { get; init; }
 
     public Unix UnixPlatform { get; init; } = Unix.Current;

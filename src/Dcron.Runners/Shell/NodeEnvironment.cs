@@ -4,11 +4,9 @@ using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// The part of the node's environment that jobs can inherit. The node's own configuration is excluded, because it may
-/// hold secrets such as a database password. So are the service manager's variables, because a job must not notify it
-/// on the node's behalf.
-/// </summary>
+/// <summary>The part of the node's environment that jobs can inherit. The node's own configuration is excluded, because
+/// it may hold secrets such as a database password. So are the service manager's variables, because a job must not
+/// notify it on the node's behalf.</summary>
 public sealed class NodeEnvironment
 {
     private static readonly string[] ServiceManagerVariables =

@@ -1,9 +1,7 @@
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Decides whether process 1 of a container starts its node again. It follows the shipped systemd unit, but gives up on
-/// a crash loop.
-/// </summary>
+/// <summary>Decides whether process 1 of a container starts its node again. It follows the shipped systemd unit, but
+/// gives up on a crash loop.</summary>
 internal sealed class NodeRestarts
 {
     public const int MaxFailures = 5;

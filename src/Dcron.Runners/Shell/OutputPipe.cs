@@ -2,10 +2,8 @@ using Dcron.Runners.Output;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Reads a process tree's output asynchronously until the last writer closes the pipe. Closing it earlier would kill a
-/// job's background processes with SIGPIPE.
-/// </summary>
+/// <summary>Reads a process tree's output asynchronously until the last writer closes the pipe. Closing it earlier
+/// would kill a job's background processes with SIGPIPE.</summary>
 internal sealed class OutputPipe
 {
     // Most jobs write little, so start with the small buffer and switch once it fills.

@@ -3,10 +3,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Makes the stderr reader wait until the stdout reader has caught up. Otherwise a final error would overtake thousands
-/// of buffered lines and be missing from the output's tail, which alerts quote. Unix only, with a single waiter.
-/// </summary>
+/// <summary>Makes the stderr reader wait until the stdout reader has caught up. Otherwise a final error would overtake
+/// thousands of buffered lines and be missing from the output's tail, which alerts quote. Unix only, with a single
+/// waiter.</summary>
 internal sealed class PipeBacklog(Stream stdout)
 {
     // One full pipe plus one read. Anything more was written after the wait began, and endless output must not block

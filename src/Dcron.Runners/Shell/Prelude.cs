@@ -2,10 +2,8 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// A shell that prepares a job's process and then execs its program, because posix_spawn cannot run custom code before
-/// exec.
-/// </summary>
+/// <summary>A shell that prepares a job's process and then execs its program, because posix_spawn cannot run custom
+/// code before exec.</summary>
 internal static class Prelude
 {
     /// <summary>The shell's $0, which prefixes its error messages.</summary>

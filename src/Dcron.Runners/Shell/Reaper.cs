@@ -2,10 +2,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Reaps exited children on SIGCHLD and samples their memory every second. It is static because children and signals
-/// are process-wide. It reaps only registered children, so that processes started by other code keep their exit codes.
-/// </summary>
+/// <summary>Reaps exited children on SIGCHLD and samples their memory every second. It is static because children and
+/// signals are process-wide. It reaps only registered children, so that processes started by other code keep their exit
+/// codes.</summary>
 [UnsupportedOSPlatform("windows")]
 internal static class Reaper
 {

@@ -3,10 +3,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Runs a program as another user through util-linux's <c>setpriv</c>. It sets the user and groups and then execs the
-/// program, so the process id and exit code are the job's.
-/// </summary>
+/// <summary>Runs a program as another user through util-linux's <c>setpriv</c>. It sets the user and groups and then
+/// execs the program, so the process id and exit code are the job's.</summary>
 internal static class RunAs
 {
     /// <summary>Prefixes of the errors that setpriv and the prelude shell print before the job starts.</summary>

@@ -2,10 +2,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// The processes of a Unix session: everything that a shell job has started, except processes that created their own
-/// session.
-/// </summary>
+/// <summary>The processes of a Unix session: everything that a shell job has started, except processes that created
+/// their own session.</summary>
 public static class Session
 {
     private const int MaxKillPasses = 20;
@@ -29,25 +27,20 @@ public static class Session
 
     public static bool HasProcesses(int session) => GetSessionProcesses(session).Any(p => p.IsRunning);
 
-    /// <summary>
-    /// Whether the leader or any other process of its session still runs. The leader's pid cannot be reused while this
-    /// is true.
-    /// </summary>
+    /// <summary>Whether the leader or any other process of its session still runs. The leader's pid cannot be reused
+    /// while this is true.</summary>
     public static bool HasLiveLeaderOrMembers(ProcessIdentity first, Unix unix) =>
         ProcessIdentity.Find(first.Pid, unix) == first || (unix.HasProcFileSystem && OutlivesLeader(first.Pid, unix));
 
-    /// <summary>
-    /// Whether a session still has processes after its leader has exited. A new process with the leader's pid proves
-    /// that it has none.
-    /// </summary>
+    /// <summary>Whether a session still has processes after its leader has exited. A new process with the leader's pid
+    /// proves that it has none.</summary>
     public static bool OutlivesLeader(int session, Unix unix) =>
         unix.HasProcFileSystem
             ? ProcessStat.Find(session) is not { IsRunning: true } && HasProcesses(session)
             : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
 
-    /// <summary>
-    /// All running session leaders on this machine. Empty if <see cref="CanListProcesses"/> is false.
-    /// </summary>
+    /// <summary>All running session leaders on this machine. Empty if <see cref="CanListProcesses"/> is
+    /// false.</summary>
     public static IEnumerable<ProcessStat> GetSessionLeaders() =>
         CanListProcesses ? EnumerateProcesses().Where(p => p.Pid == p.SessionId && p.IsRunning) : [];
 

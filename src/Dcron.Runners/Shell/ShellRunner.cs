@@ -48,9 +48,8 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
         }
     }
 
-    /// <summary>
-    /// The secrets that this run inherits from the node, for masking. A run with cron's environment inherits none.
-    /// </summary>
+    /// <summary>The secrets that this run inherits from the node, for masking. A run with cron's environment inherits
+    /// none.</summary>
     internal byte[][] GetInheritedSecrets(Run run) =>
         run.CronLaunch is { InheritsEnvironment: false }
             ? []

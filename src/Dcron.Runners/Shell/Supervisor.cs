@@ -8,16 +8,12 @@ using Dcron.Runners.Shell.Pam;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Runs one command in its own session, inside a shim or, on Windows, inside the node. The attempt ends with the main
-/// process. As under cron, background processes keep running unless the attempt was stopped.
-/// </summary>
+/// <summary>Runs one command in its own session, inside a shim or, on Windows, inside the node. The attempt ends with
+/// the main process. As under cron, background processes keep running unless the attempt was stopped.</summary>
 internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvider clock)
 {
-    /// <summary>
-    /// How long to capture output after the main process exits, if a background process keeps the pipe open. Later
-    /// output is read and discarded, so that the background process does not get SIGPIPE.
-    /// </summary>
+    /// <summary>How long to capture output after the main process exits, if a background process keeps the pipe open.
+    /// Later output is read and discarded, so that the background process does not get SIGPIPE.</summary>
     public static readonly TimeSpan OutputGracePeriod = TimeSpan.FromSeconds(1);
 
     public static readonly TimeSpan MemorySampleInterval = TimeSpan.FromSeconds(1);
@@ -36,9 +32,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// <inheritdoc cref="Run.OnResourceUsage"/>
     public Action<ResourceUsage>? OnResourceUsage { get; init; }
 
-    /// <summary>
-    /// After the run, completes when leftover processes have closed the output and sendmail has exited.
-    /// </summary>
+    /// <summary>After the run, completes when leftover processes have closed the output and sendmail has
+    /// exited.</summary>
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
 
     /// <summary>
@@ -191,10 +186,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
             ConsoleDecoder = launch.CodePage is { } codePage ? new ConsoleText(codePage) : null,
         };
 
-    /// <summary>
-    /// Kills the process tree if it exceeds the memory limit. Returns the reason, or null if it stayed within the
-    /// limit.
-    /// </summary>
+    /// <summary>Kills the process tree if it exceeds the memory limit. Returns the reason, or null if it stayed within
+    /// the limit.</summary>
     private static async Task<string?> WatchMemoryAsync(
         ChildProcess child,
         long? limit,
@@ -223,10 +216,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         return null;
     }
 
-    /// <summary>
-    /// Waits for the main process or, after a stop request, for the whole tree. Returns how it was stopped, or null if
-    /// it exited on its own.
-    /// </summary>
+    /// <summary>Waits for the main process or, after a stop request, for the whole tree. Returns how it was stopped, or
+    /// null if it exited on its own.</summary>
     private async Task<string?> WaitForExitAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
     {
         await Task.WhenAny(child.Exited, WhenCanceled(stop, out var registration));

@@ -3,10 +3,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// A process in its own session and process group, so that the whole group can be signaled. Standard output and error
-/// share one pipe, which preserves their order, unless stderr lines must be marked.
-/// </summary>
+/// <summary>A process in its own session and process group, so that the whole group can be signaled. Standard output
+/// and error share one pipe, which preserves their order, unless stderr lines must be marked.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class UnixChild : ChildProcess
 {
@@ -111,10 +109,8 @@ internal sealed class UnixChild : ChildProcess
         return all;
     }
 
-    /// <summary>
-    /// Transfers the streams to a child of this process that leads its own session. Its exit must be reported through
-    /// <see cref="ReportExit"/>.
-    /// </summary>
+    /// <summary>Transfers the streams to a child of this process that leads its own session. Its exit must be reported
+    /// through <see cref="ReportExit"/>.</summary>
     public UnixChild TrackGrandchild(int pid)
     {
         var child = new UnixChild(pid, output, input, unix)
@@ -187,9 +183,8 @@ internal sealed class UnixChild : ChildProcess
             return isStopping && Session.OutlivesLeader(Pid, unix);
     }
 
-    /// <summary>
-    /// Reaps the process if it has exited. Until then its group id cannot be reused, so signaling it is safe.
-    /// </summary>
+    /// <summary>Reaps the process if it has exited. Until then its group id cannot be reused, so signaling it is
+    /// safe.</summary>
     public bool TryReap()
     {
         ChildExit exit;

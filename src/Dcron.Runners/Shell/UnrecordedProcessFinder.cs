@@ -2,17 +2,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Finds a command by its environment if the node or its shim died before recording the pid. It scans all processes
-/// once and caches the result, so use a new instance for each recovery.
-/// </summary>
+/// <summary>Finds a command by its environment if the node or its shim died before recording the pid. It scans all
+/// processes once and caches the result, so use a new instance for each recovery.</summary>
 public sealed class UnrecordedProcessFinder
 {
     private readonly Lazy<Dictionary<AttemptId, ProcessIdentity>> sessionLeadersByAttempt = new(ScanProcesses);
 
-    /// <summary>
-    /// Returns the attempt's session leader, or null if it never started, has exited or cannot be found on this system.
-    /// </summary>
+    /// <summary>Returns the attempt's session leader, or null if it never started, has exited or cannot be found on
+    /// this system.</summary>
     public ProcessIdentity? Find(AttemptId id) =>
         sessionLeadersByAttempt.Value.TryGetValue(id, out var process) ? process : null;
 

@@ -4,11 +4,9 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.Runners.Sidecars;
 
-/// <summary>
-/// A server that runs alongside the node. It has its own session, so that Ctrl-C reaches only the node, which needs it
-/// during shutdown. It logs to a file, so that it survives a node crash, and the node's next process finds it through a
-/// pid file.
-/// </summary>
+/// <summary>A server that runs alongside the node. It has its own session, so that Ctrl-C reaches only the node, which
+/// needs it during shutdown. It logs to a file, so that it survives a node crash, and the node's next process finds it
+/// through a pid file.</summary>
 public sealed class SidecarProcess
 {
     // Waits until the pid file is written, so that a crash in between cannot leave an untracked server.

@@ -5,10 +5,9 @@ using Etcdserverpb;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>
-/// The destination server of a store copy. From before the first write until verification ends, it carries a marker
-/// that names the source. The marker keeps nodes from starting on it, and shows that its data belongs to that copy.
-/// </summary>
+/// <summary>The destination server of a store copy. From before the first write until verification ends, it carries a
+/// marker that names the source. The marker keeps nodes from starting on it, and shows that its data belongs to that
+/// copy.</summary>
 internal abstract class CopyTarget
 {
     /// <summary>The server's location for messages, without a password.</summary>

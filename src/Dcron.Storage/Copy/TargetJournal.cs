@@ -11,10 +11,8 @@ using Npgsql;
 
 namespace Dcron.Storage.Copy;
 
-/// <summary>
-/// A serialized event or snapshot. It is never deserialized, so a copy also preserves types that this release does not
-/// know.
-/// </summary>
+/// <summary>A serialized event or snapshot. It is never deserialized, so a copy also preserves types that this release
+/// does not know.</summary>
 internal sealed record RawPayload(string Manifest, byte[] Bytes)
 {
     public bool IsSameAs(object? other) =>
@@ -33,10 +31,8 @@ internal sealed class RawPayloadSerializer(ExtendedActorSystem system) : Seriali
     public override object FromBinary(byte[] bytes, string manifest) => new RawPayload(manifest, bytes);
 }
 
-/// <summary>
-/// Accesses the target journal and snapshot store through the plugins that the node will use. Supports one call at a
-/// time.
-/// </summary>
+/// <summary>Accesses the target journal and snapshot store through the plugins that the node will use. Supports one
+/// call at a time.</summary>
 internal sealed class TargetJournal : IAsyncDisposable
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(3);

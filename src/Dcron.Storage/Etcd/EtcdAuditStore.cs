@@ -4,11 +4,9 @@ using Etcdserverpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// The audit log in etcd. Under the key prefix, an entry is at <c>audit/e/ID</c> and its index at
+/// <summary>The audit log in etcd. Under the key prefix, an entry is at <c>audit/e/ID</c> and its index at
 /// <c>audit/t/RESOURCE/ID</c>. Id bytes are inverted so that the newest sorts first, because etcd loads a whole range
-/// to read it backwards.
-/// </summary>
+/// to read it backwards.</summary>
 internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) : IAuditStore
 {
     private const string OperationName = "Audit",

@@ -4,11 +4,9 @@ using Mvccpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Several nodes can use it
-/// concurrently. A batch spans several transactions, but each attempt is atomic with its output. The sender repeats a
-/// partly failed batch.
-/// </summary>
+/// <summary>The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Several nodes can use
+/// it concurrently. A batch spans several transactions, but each attempt is atomic with its output. The sender repeats
+/// a partly failed batch.</summary>
 public sealed class EtcdExecutionStore : IRowStore
 {
     private const int MaxParallelRequests = 4;

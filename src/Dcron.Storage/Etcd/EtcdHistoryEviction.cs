@@ -2,9 +2,8 @@ using Etcdserverpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Keeps the attempts and skips in etcd within a size limit, as planned by <see cref="HistoryShares"/>.
-/// </summary>
+/// <summary>Keeps the attempts and skips in etcd within a size limit, as planned by
+/// <see cref="HistoryShares"/>.</summary>
 internal sealed class EtcdHistoryEviction(
     EtcdConnection connection,
     EtcdHistoryKeys keys,

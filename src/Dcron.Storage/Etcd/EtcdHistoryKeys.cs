@@ -2,12 +2,11 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// The keys of the history in etcd. An attempt is at <c>a/PATH</c> and its output at <c>o/PATH/N</c>, where PATH is
-/// <c>job/due.suffix/node/number</c>. A skip is at <c>s/job/through/after</c>, optionally followed by <c>/suffix</c>.
-/// <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> is the trim point. A pack is at <c>d/shelf/TIME/id</c>
-/// and its header at <c>p/...</c>, newest first. Numbers are zero-padded so that keys sort numerically.
-/// </summary>
+/// <summary>The keys of the history in etcd. An attempt is at <c>a/PATH</c> and its output at <c>o/PATH/N</c>, where
+/// PATH is <c>job/due.suffix/node/number</c>. A skip is at <c>s/job/through/after</c>, optionally followed by
+/// <c>/suffix</c>. <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> is the trim point. A pack is at
+/// <c>d/shelf/TIME/id</c> and its header at <c>p/...</c>, newest first. Numbers are zero-padded so that keys sort
+/// numerically.</summary>
 internal sealed class EtcdHistoryKeys(string prefix)
 {
     // Offset that makes all timestamps non-negative.
@@ -79,10 +78,8 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString GetTrimPointKey(string job) => BuildKey("t/" + job);
 
-    /// <summary>
-    /// Prefix of the index of all attempts and skips, newest first, because etcd loads a whole range to read it
-    /// backwards.
-    /// </summary>
+    /// <summary>Prefix of the index of all attempts and skips, newest first, because etcd loads a whole range to read
+    /// it backwards.</summary>
     public ByteString IndexPrefix => field ??= BuildKey("n/");
 
     /// <summary>The first index key at or before this due time.</summary>

@@ -11,9 +11,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     private const string OperationName = "Reading the history";
     public const int PageSize = 500;
 
-    /// <summary>
-    /// Page size for small or omitted values. It is large because etcd scans the whole range for each page.
-    /// </summary>
+    /// <summary>Page size for small or omitted values. It is large because etcd scans the whole range for each
+    /// page.</summary>
     public const int LargePageSize = 10_000;
 
     public async Task<Page<RecordedExecution>> ListAsync(
@@ -89,9 +88,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         );
     }
 
-    /// <summary>
-    /// Returns each job's trim point in Unix milliseconds with its etcd revision, or null if the job was never trimmed.
-    /// </summary>
+    /// <summary>Returns each job's trim point in Unix milliseconds with its etcd revision, or null if the job was never
+    /// trimmed.</summary>
     public async Task<List<(long Through, long Revision)?>> ReadTrimPointsAsync(
         IEnumerable<string> jobs,
         CancellationToken cancel

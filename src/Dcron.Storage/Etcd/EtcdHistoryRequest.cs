@@ -27,9 +27,8 @@ internal static class EtcdHistoryRequest
             }
         );
 
-    /// <summary>
-    /// Makes the transaction conditional on the key's last revision. Revision 0 means that the key must not exist.
-    /// </summary>
+    /// <summary>Makes the transaction conditional on the key's last revision. Revision 0 means that the key must not
+    /// exist.</summary>
     public static void RequireRevision(this TxnRequest request, ByteString key, long modRevision) =>
         request.Compare.Add(
             new Compare

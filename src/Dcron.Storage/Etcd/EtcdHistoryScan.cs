@@ -4,9 +4,8 @@ using Mvccpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Scans the index (<see cref="EtcdHistoryKeys.IndexPrefix"/>) over a time range, for charts, summaries and job sizes.
-/// </summary>
+/// <summary>Scans the index (<see cref="EtcdHistoryKeys.IndexPrefix"/>) over a time range, for charts, summaries and
+/// job sizes.</summary>
 internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
     private const int PageSize = EtcdHistoryReader.LargePageSize;
@@ -157,10 +156,8 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             );
     }
 
-    /// <summary>
-    /// An allocation-free equivalent of <see cref="EtcdHistoryValues.ParseIndexEntry"/>. The key is
-    /// <c>TIME/a/job/due.suffix/node/number</c>.
-    /// </summary>
+    /// <summary>An allocation-free equivalent of <see cref="EtcdHistoryValues.ParseIndexEntry"/>. The key is
+    /// <c>TIME/a/job/due.suffix/node/number</c>.</summary>
     private readonly ref struct Entry
     {
         private const int KindOffset = 13,

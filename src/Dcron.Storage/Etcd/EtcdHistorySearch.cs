@@ -2,10 +2,8 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Searches and counts executions in etcd. A search across jobs uses the index and reads full attempts only for
-/// matches. A search within one job has no index and reads the attempts directly.
-/// </summary>
+/// <summary>Searches and counts executions in etcd. A search across jobs uses the index and reads full attempts only
+/// for matches. A search within one job has no index and reads the attempts directly.</summary>
 internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryScan scan)
 {
     private const int MaxScannedEntries = 100_000;

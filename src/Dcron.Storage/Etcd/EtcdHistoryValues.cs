@@ -3,10 +3,8 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// Encodes history values for etcd: rows as JSON and output as plain text. Only optional fields may be added to the
-/// JSON.
-/// </summary>
+/// <summary>Encodes history values for etcd: rows as JSON and output as plain text. Only optional fields may be added
+/// to the JSON.</summary>
 internal static class EtcdHistoryValues
 {
     /// <summary>Well below etcd's request limit of 1.5 MiB.</summary>
@@ -15,9 +13,8 @@ internal static class EtcdHistoryValues
     // Output up to this size is stored in the row instead of in separate keys.
     private const int MaxInlineOutputBytes = 512;
 
-    /// <summary>
-    /// Serializes the row with a short output inline. A longer output is returned as chunks for separate keys.
-    /// </summary>
+    /// <summary>Serializes the row with a short output inline. A longer output is returned as chunks for separate
+    /// keys.</summary>
     public static (ByteString Value, List<ByteString> Chunks) Serialize(AttemptRow row)
     {
         // A manual run's request may exceed the value size limit, which would block the whole batch.

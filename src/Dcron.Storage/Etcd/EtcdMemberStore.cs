@@ -3,10 +3,8 @@ using Etcdserverpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// The membership table in etcd, under <c>cluster/</c> of the key prefix: one key for the table and one per node
-/// heartbeat.
-/// </summary>
+/// <summary>The membership table in etcd, under <c>cluster/</c> of the key prefix: one key for the table and one per
+/// node heartbeat.</summary>
 internal sealed class EtcdMemberStore : IMemberStore
 {
     // Short, so that an isolated etcd member cannot delay the liveness check and the next member is tried in time.

@@ -2,9 +2,8 @@ using Etcdserverpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>
-/// The history's schema version in etcd, which also represents the storage format of the whole store.
-/// </summary>
+/// <summary>The history's schema version in etcd, which also represents the storage format of the whole
+/// store.</summary>
 internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys)
 {
     private const string OperationName = "Initializing the history";
@@ -19,10 +18,8 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
             .Cast<StoreFormat?>()
             .FirstOrDefault(format => ToSchemaVersion(format!.Value) == version);
 
-    /// <summary>
-    /// Reads before creating, because an etcd at its quota rejects any transaction that might write but still serves
-    /// reads.
-    /// </summary>
+    /// <summary>Reads before creating, because an etcd at its quota rejects any transaction that might write but still
+    /// serves reads.</summary>
     public async Task<string> ReadOrCreateVersionAsync(CancellationToken cancel)
     {
         while (true)

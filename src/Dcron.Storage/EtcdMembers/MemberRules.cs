@@ -31,11 +31,9 @@ internal abstract record MemberStep
     public sealed record Wait(string Reason) : MemberStep;
 }
 
-/// <summary>
-/// Pure rules for etcd membership. An even number of voters tolerates no more failures than one fewer, so the newest
-/// member stays a learner until another joins. Unreachable members are never removed automatically. etcd itself rejects
-/// changes that would lose quorum.
-/// </summary>
+/// <summary>Pure rules for etcd membership. An even number of voters tolerates no more failures than one fewer, so the
+/// newest member stays a learner until another joins. Unreachable members are never removed automatically. etcd itself
+/// rejects changes that would lose quorum.</summary>
 internal static class MemberRules
 {
     /// <summary>The next membership change that any node may make, or null if none is needed.</summary>
@@ -51,10 +49,8 @@ internal static class MemberRules
             : null;
     }
 
-    /// <summary>
-    /// Why the node must not be revoked yet, or null if it may be. Revocation stops its member, even if etcd has not
-    /// removed it.
-    /// </summary>
+    /// <summary>Why the node must not be revoked yet, or null if it may be. Revocation stops its member, even if etcd
+    /// has not removed it.</summary>
     public static string? FindRevocationBlocker(IReadOnlyList<StoreMember> members, string name)
     {
         if (!members.Any(m => m.Name == name && m is { IsVoter: true, IsHealthy: true }))
@@ -72,10 +68,9 @@ internal static class MemberRules
             );
     }
 
-    /// <summary>
-    /// The next step if the node's learner has an outdated peer address, otherwise null. Before etcd 3.5.31 and 3.6.12,
-    /// an updated learner is listed as a voter although it cannot vote, so the learner is removed and added again.
-    /// </summary>
+    /// <summary>The next step if the node's learner has an outdated peer address, otherwise null. Before etcd 3.5.31
+    /// and 3.6.12, an updated learner is listed as a voter although it cannot vote, so the learner is removed and added
+    /// again.</summary>
     public static MemberStep? NextRelocationStep(IReadOnlyList<StoreMember> members, string name, string peerUrl) =>
         members.FirstOrDefault(m => m.Name == name && !m.IsVoter && m.PeerUrl != peerUrl) is { } learner
             ? new MemberStep.Remove(learner, "its address changed, so it will be added again")

@@ -33,10 +33,8 @@ public static class StoreCertificates
         return ExportPem(authority, key);
     }
 
-    /// <summary>
-    /// Renews the certificate if it is missing, expires soon, or is for another address or CA. etcd reloads it on every
-    /// handshake.
-    /// </summary>
+    /// <summary>Renews the certificate if it is missing, expires soon, or is for another address or CA. etcd reloads it
+    /// on every handshake.</summary>
     /// <returns>The CA's subject name. etcd loads the CA only at startup.</returns>
     public static string RenewIfNeeded(StoreFolder folder, string host, DateTimeOffset now)
     {

@@ -12,9 +12,8 @@ public static class HistoryStore
 {
     public static PackedHistory Create(StorageOptions config) => new(CreateRowStore(config), TimeProvider.System);
 
-    /// <summary>
-    /// Registers a scheduler node's history store, whose schema version marks the format of the whole store.
-    /// </summary>
+    /// <summary>Registers a scheduler node's history store, whose schema version marks the format of the whole
+    /// store.</summary>
     public static IServiceCollection AddHistoryStore(this IServiceCollection services, StorageOptions config)
     {
         if (!config.IsScheduler)

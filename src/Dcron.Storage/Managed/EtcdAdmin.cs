@@ -15,10 +15,8 @@ namespace Dcron.Storage.Managed;
 /// polls every second.</param>
 public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = null) : IDisposable
 {
-    /// <summary>
-    /// Longer than the default, because a CLI command asks only once, from a cold process, and its result may prompt a
-    /// recovery.
-    /// </summary>
+    /// <summary>Longer than the default, because a CLI command asks only once, from a cold process, and its result may
+    /// prompt a recovery.</summary>
     public static readonly TimeSpan CliCommandTimeout = TimeSpan.FromSeconds(10);
 
     // Maps a peer URL to its node, as "name key". These keys are outside the cluster's prefix, which holds only cluster

@@ -18,10 +18,8 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quotaByte
             ? [.. Directory.GetFiles(folder.SnapshotsDirectory, "????-??-??.db").Order(StringComparer.Ordinal)]
             : [];
 
-    /// <summary>
-    /// Defragmentation blocks a member, so members take turns in ten-minute windows. A lock would not work, because a
-    /// full store rejects writes.
-    /// </summary>
+    /// <summary>Defragmentation blocks a member, so members take turns in ten-minute windows. A lock would not work,
+    /// because a full store rejects writes.</summary>
     public static bool IsDefragmentationWindow(int member, int members, DateTimeOffset now)
     {
         var minute = now.ToUnixTimeSeconds() / 60;
@@ -37,9 +35,8 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quotaByte
             : null;
     }
 
-    /// <summary>
-    /// Takes today's snapshot unless it exists. Learners cannot serve snapshots, so their nodes fetch one from a voter.
-    /// </summary>
+    /// <summary>Takes today's snapshot unless it exists. Learners cannot serve snapshots, so their nodes fetch one from
+    /// a voter.</summary>
     public async Task TakeDailySnapshotAsync(
         IReadOnlyList<StoreMember> members,
         DateTimeOffset now,
@@ -74,10 +71,8 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quotaByte
         log.Information("Saved a store snapshot to {File:l}", file);
     }
 
-    /// <summary>
-    /// etcd's quota applies to the file size, which only defragmentation reduces. The NOSPACE alarm must also be
-    /// cleared explicitly.
-    /// </summary>
+    /// <summary>etcd's quota applies to the file size, which only defragmentation reduces. The NOSPACE alarm must also
+    /// be cleared explicitly.</summary>
     public async Task DefragmentAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
     {
         var voters = members.Where(m => m.IsVoter).ToList();

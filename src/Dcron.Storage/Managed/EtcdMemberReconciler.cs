@@ -34,10 +34,8 @@ public sealed record Revocations(Func<string> GetOwnKeyFingerprint, Func<string,
     }
 }
 
-/// <summary>
-/// Polls the members and applies the step that <see cref="MemberRules"/> returns. It runs statelessly on every
-/// scheduler node, so any node's next poll completes a change that a crash interrupted.
-/// </summary>
+/// <summary>Polls the members and applies the step that <see cref="MemberRules"/> returns. It runs statelessly on every
+/// scheduler node, so any node's next poll completes a change that a crash interrupted.</summary>
 internal sealed class EtcdMemberReconciler(
     string nodeName,
     ManagedEtcdSettings settings,
@@ -46,9 +44,8 @@ internal sealed class EtcdMemberReconciler(
     ILogger log
 )
 {
-    /// <summary>
-    /// This node has asked to remove its own learner. Its data is obsolete once the member list no longer has it.
-    /// </summary>
+    /// <summary>This node has asked to remove its own learner. Its data is obsolete once the member list no longer has
+    /// it.</summary>
     public bool IsRejoiningAtNewAddress { get; set; }
 
     public bool IsRevoked => revocations.GetOwnKeyFingerprint() is { Length: > 0 } key && revocations.IsRevoked(key);

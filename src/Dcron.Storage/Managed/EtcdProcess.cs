@@ -60,9 +60,8 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     public static Task StopOrphanAsync(StoreFolder folder) =>
         SidecarProcess.Find(folder.PidFile)?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
 
-    /// <summary>
-    /// Adopts the etcd process of a crashed dcrond if its arguments are still current. Otherwise stops it.
-    /// </summary>
+    /// <summary>Adopts the etcd process of a crashed dcrond if its arguments are still current. Otherwise stops
+    /// it.</summary>
     public async Task<bool> AdoptAsync()
     {
         sidecarProcess = SidecarProcess.Find(Folder.PidFile);

@@ -40,9 +40,8 @@ public sealed partial record EtcdProgram(string ExecutablePath, Version Version)
     public static Version? ParseVersion(string text) =>
         Version.TryParse(text.Split('-', '+')[0], out var version) ? version : null;
 
-    /// <summary>
-    /// Removes etcd, Dcron, systemd and proxy variables from the environment. Members connect to each other directly.
-    /// </summary>
+    /// <summary>Removes etcd, Dcron, systemd and proxy variables from the environment. Members connect to each other
+    /// directly.</summary>
     public static ProcessStartInfo CreateStartInfo(string file, IEnumerable<string> arguments)
     {
         var call = new ProcessStartInfo(file, arguments) { UseShellExecute = false };

@@ -6,10 +6,8 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>
-/// Supervises this node's etcd member. It starts before the actor system and outlives it, including rejoins. The node
-/// needs only a quorum, so it uses the other members while its own is joining or broken.
-/// </summary>
+/// <summary>Supervises this node's etcd member. It starts before the actor system and outlives it, including rejoins.
+/// The node needs only a quorum, so it uses the other members while its own is joining or broken.</summary>
 public sealed class ManagedEtcd : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -114,10 +112,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Runs the work once the store is available, with no timeout. A node that gave up would stop its member, so after
-    /// a power outage a quorum might never form.
-    /// </summary>
+    /// <summary>Runs the work once the store is available, with no timeout. A node that gave up would stop its member,
+    /// so after a power outage a quorum might never form.</summary>
     public async Task<T> RunWhenAvailableAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         while (true)

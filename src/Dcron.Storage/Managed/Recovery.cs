@@ -5,10 +5,8 @@ using Grpc.Core;
 
 namespace Dcron.Storage.Managed;
 
-/// <summary>
-/// Makes a stopped node the store's only member after a permanent loss of quorum. It works on a copy and keeps the
-/// original data.
-/// </summary>
+/// <summary>Makes a stopped node the store's only member after a permanent loss of quorum. It works on a copy and keeps
+/// the original data.</summary>
 public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvider clock)
 {
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(5);

@@ -13,9 +13,8 @@ public static class StoreSetup
     public static string CreateInitialGrant() =>
         JsonSerializer.Serialize(new Grant(StoreCertificates.CreateCaPem(TimeProvider.System.GetUtcNow()), null));
 
-    /// <summary>
-    /// Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own etcd.
-    /// </summary>
+    /// <summary>Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own
+    /// etcd.</summary>
     public static string? CreateJoinGrant(StorageOptions own) =>
         own.Etcd?.ManagedSettings is { } settings
             ? JsonSerializer.Serialize(

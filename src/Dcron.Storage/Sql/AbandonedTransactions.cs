@@ -4,11 +4,9 @@ using ILogger = Serilog.ILogger;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Terminates idle Dcron sessions that block other Dcron sessions. A node that dies or freezes in a transaction
-/// otherwise holds its locks for two hours by default, which delays failover. PostgreSQL's idle transaction timeout is
-/// not enough: it misses partly sent statements, and connection poolers reject the option.
-/// </summary>
+/// <summary>Terminates idle Dcron sessions that block other Dcron sessions. A node that dies or freezes in a
+/// transaction otherwise holds its locks for two hours by default, which delays failover. PostgreSQL's idle transaction
+/// timeout is not enough: it misses partly sent statements, and connection poolers reject the option.</summary>
 public sealed class AbandonedTransactions : IAsyncDisposable
 {
     private const string TerminateSessionsSql = """

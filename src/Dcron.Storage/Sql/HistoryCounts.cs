@@ -1,9 +1,8 @@
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Counts executions by due time. The database only lists each second's attempts from its index, because grouping by
-/// execution in SQL is eight times slower. The few executions with mixed outcomes are read in full.
-/// </summary>
+/// <summary>Counts executions by due time. The database only lists each second's attempts from its index, because
+/// grouping by execution in SQL is eight times slower. The few executions with mixed outcomes are read in
+/// full.</summary>
 internal sealed class HistoryCounts
 {
     // Returns two parallel lists per second: execution names, and values for Attempt.Parse.

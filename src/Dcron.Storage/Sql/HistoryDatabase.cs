@@ -1,8 +1,7 @@
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Base class for the SQL history databases, which differ in connection handling, bulk upserts and error translation.
-/// </summary>
+/// <summary>Base class for the SQL history databases, which differ in connection handling, bulk upserts and error
+/// translation.</summary>
 internal abstract class HistoryDatabase : IAsyncDisposable
 {
     /// <summary>The non-key columns, which an upsert replaces.</summary>
@@ -41,9 +40,8 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>The database's location for messages, such as <c>/var/lib/dcron/history.db</c>.</summary>
     public abstract string Location { get; }
 
-    /// <summary>
-    /// A text type that sorts by code point, which nearly matches <see cref="string.CompareOrdinal(string, string)"/>.
-    /// </summary>
+    /// <summary>A text type that sorts by code point, which nearly matches
+    /// <see cref="string.CompareOrdinal(string, string)"/>.</summary>
     public abstract string OrdinalTextSqlType { get; }
 
     /// <summary>True if output is stored inline, so that reading a later column also reads the whole output.</summary>
@@ -52,9 +50,8 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>A SQL table expression whose <c>value</c> column lists the strings of a JSON array parameter.</summary>
     public abstract string JsonArrayTableSql(string parameter);
 
-    /// <summary>
-    /// SQL that replaces the output of matching attempts with <c>@output</c> and counts the old output as truncated.
-    /// </summary>
+    /// <summary>SQL that replaces the output of matching attempts with <c>@output</c> and counts the old output as
+    /// truncated.</summary>
     public abstract string ReplaceOutputSql(string condition);
 
     public abstract Task<DbConnection> OpenAsync(CancellationToken cancel);

@@ -4,10 +4,8 @@ using LinqToDB.Mapping;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// A row of <c>dcron_attempts</c>. Due times are Unix seconds, and other times are Unix milliseconds. Key columns are
-/// marked non-nullable, or joins would also compare nulls and could not use an index.
-/// </summary>
+/// <summary>A row of <c>dcron_attempts</c>. Due times are Unix seconds, and other times are Unix milliseconds. Key
+/// columns are marked non-nullable, or joins would also compare nulls and could not use an index.</summary>
 [Table("dcron_attempts")]
 internal sealed record AttemptRow
 {
@@ -74,9 +72,8 @@ internal sealed record AttemptRow
     [Column("output")]
     public required string Output { get; init; }
 
-    /// <summary>
-    /// Write-only: the upsert uses it to keep the more reliable record. See <see cref="History.Evidence"/>.
-    /// </summary>
+    /// <summary>Write-only: the upsert uses it to keep the more reliable record. See
+    /// <see cref="History.Evidence"/>.</summary>
     [NotColumn]
     public int Evidence { get; init; }
 
@@ -192,10 +189,8 @@ internal sealed record AttemptRow
         return executions;
     }
 
-    /// <summary>
-    /// Primary key order, so that adjacent index entries are written together and concurrent writers lock rows in the
-    /// same order.
-    /// </summary>
+    /// <summary>Primary key order, so that adjacent index entries are written together and concurrent writers lock rows
+    /// in the same order.</summary>
     public static int CompareKeys(AttemptRow a, AttemptRow b)
     {
         var order = string.CompareOrdinal(a.Job, b.Job);
@@ -275,9 +270,8 @@ internal sealed record SkipRow
     }
 }
 
-/// <summary>
-/// A row of <c>dcron_trimmed</c>: the due time, in Unix milliseconds, up to which a job's records were deleted.
-/// </summary>
+/// <summary>A row of <c>dcron_trimmed</c>: the due time, in Unix milliseconds, up to which a job's records were
+/// deleted.</summary>
 [Table("dcron_trimmed")]
 internal sealed record TrimmedRow
 {

@@ -6,10 +6,8 @@ using NpgsqlTypes;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// The history in PostgreSQL, shared by all nodes. A batch is sent as one array per column and upserted in one
-/// statement.
-/// </summary>
+/// <summary>The history in PostgreSQL, shared by all nodes. A batch is sent as one array per column and upserted in one
+/// statement.</summary>
 internal sealed class PostgreSqlHistory : HistoryDatabase
 {
     // An arbitrary advisory lock key, which must be unique within the database.

@@ -3,9 +3,8 @@ using Npgsql;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// The membership table in PostgreSQL: one row for the member list, and one per node for its heartbeat.
-/// </summary>
+/// <summary>The membership table in PostgreSQL: one row for the member list, and one per node for its
+/// heartbeat.</summary>
 internal sealed class PostgreSqlMemberStore : IMemberStore
 {
     // An arbitrary advisory lock key, which must be unique within the database.

@@ -15,10 +15,8 @@ public static class PostgreSqlStart
         ("akka.persistence.snapshot-store.sql", "snapshot"),
     ];
 
-    /// <summary>
-    /// Sets a default application name, so that <see cref="AbandonedTransactions"/> can distinguish Dcron's sessions
-    /// from users' and backups'.
-    /// </summary>
+    /// <summary>Sets a default application name, so that <see cref="AbandonedTransactions"/> can distinguish Dcron's
+    /// sessions from users' and backups'.</summary>
     public static StorageOptions WithNamedSessions(StorageOptions config)
     {
         foreach (var (section, _) in GetPostgreSqlPlugins(config))
@@ -34,10 +32,8 @@ public static class PostgreSqlStart
         };
     }
 
-    /// <summary>
-    /// Disables the plugins' auto-initialization if their tables exist. It takes a table lock, which waits for backups
-    /// and open transactions, and meanwhile blocks all of the scheduler's writes.
-    /// </summary>
+    /// <summary>Disables the plugins' auto-initialization if their tables exist. It takes a table lock, which waits for
+    /// backups and open transactions, and meanwhile blocks all of the scheduler's writes.</summary>
     public static async Task<StorageOptions> SkipExistingTableCreationAsync(
         StorageOptions config,
         CancellationToken cancel

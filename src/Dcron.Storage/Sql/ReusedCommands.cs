@@ -1,9 +1,7 @@
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Caches commands that a transaction repeats for many jobs. SQLite takes longer to compile such a statement than to
-/// run it.
-/// </summary>
+/// <summary>Caches commands that a transaction repeats for many jobs. SQLite takes longer to compile such a statement
+/// than to run it.</summary>
 internal sealed class ReusedCommands(DbTransaction transaction) : IDisposable
 {
     private readonly Dictionary<string, DbCommand> commands = [];

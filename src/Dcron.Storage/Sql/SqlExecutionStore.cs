@@ -2,10 +2,8 @@ using LinqToDB.Async;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// The history in an SQL database: SQLite for one node, PostgreSQL for a cluster. Safe for use by several threads and
-/// nodes at once.
-/// </summary>
+/// <summary>The history in an SQL database: SQLite for one node, PostgreSQL for a cluster. Safe for use by several
+/// threads and nodes at once.</summary>
 public sealed class SqlExecutionStore : IRowStore
 {
     private const int JobsPerStatement = 100;

@@ -1,10 +1,8 @@
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Keeps the SQL history within a size limit, as planned by <see cref="HistoryShares"/>. It runs concurrently with
-/// writes, in short transactions. Each cutoff is a due time, so nodes that evict at the same time do not delete twice
-/// as much.
-/// </summary>
+/// <summary>Keeps the SQL history within a size limit, as planned by <see cref="HistoryShares"/>. It runs concurrently
+/// with writes, in short transactions. Each cutoff is a due time, so nodes that evict at the same time do not delete
+/// twice as much.</summary>
 internal sealed class SqlHistoryEviction(
     HistoryDatabase database,
     SqlPackStore packs,
@@ -28,9 +26,8 @@ internal sealed class SqlHistoryEviction(
 
     public void AddWrittenBytes(long bytes) => Interlocked.Add(ref bytesWrittenSinceMeasurement, bytes);
 
-    /// <summary>
-    /// Measures the history if it may have grown by the limit's slack, and evicts if it is too large.
-    /// </summary>
+    /// <summary>Measures the history if it may have grown by the limit's slack, and evicts if it is too
+    /// large.</summary>
     public async Task EnforceLimitAsync(CancellationToken cancel)
     {
         await packs.FindEvictionCutoffAsync(cancel);

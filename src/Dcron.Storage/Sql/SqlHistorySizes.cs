@@ -31,10 +31,8 @@ internal sealed class JobSize(string name)
         [.. Attempts.Groups.Concat(Skips.Groups).OrderByDescending(entry => entry.Due)];
 }
 
-/// <summary>
-/// Estimates row sizes for the size limit. File sizes are unsuitable, because PostgreSQL does not shrink files and they
-/// cannot be attributed to jobs. Both databases can return an output's length without reading it.
-/// </summary>
+/// <summary>Estimates row sizes for the size limit. File sizes are unsuitable, because PostgreSQL does not shrink files
+/// and they cannot be attributed to jobs. Both databases can return an output's length without reading it.</summary>
 internal static class SqlHistorySizes
 {
     // The overhead covers numbers, row headers and index entries. Key strings are also stored in two indexes.

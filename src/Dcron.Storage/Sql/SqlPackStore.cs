@@ -1,8 +1,7 @@
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Stores packs as rows of <c>dcron_packs</c>, and the horizon (the latest packed due time) in <c>dcron_horizon</c>.
-/// </summary>
+/// <summary>Stores packs as rows of <c>dcron_packs</c>, and the horizon (the latest packed due time) in
+/// <c>dcron_horizon</c>.</summary>
 internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit = null) : IPackStore
 {
     private const int InitialPageSize = 4;

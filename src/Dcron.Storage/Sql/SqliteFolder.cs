@@ -4,9 +4,8 @@ using Dcron.Storage.Options;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Tracks whether the SQLite files of a data directory are in use, were migrated to another store, or were lost.
-/// </summary>
+/// <summary>Tracks whether the SQLite files of a data directory are in use, were migrated to another store, or were
+/// lost.</summary>
 public sealed class SqliteFolder(string dataDir)
 {
     private const int SqliteBusyErrorCode = 5;
@@ -49,9 +48,8 @@ public sealed class SqliteFolder(string dataDir)
         );
     }
 
-    /// <summary>
-    /// Call before the journal is created. A history without a journal is the only evidence that the node had jobs.
-    /// </summary>
+    /// <summary>Call before the journal is created. A history without a journal is the only evidence that the node had
+    /// jobs.</summary>
     public static void MarkIfJournalLost(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
@@ -71,10 +69,8 @@ public sealed class SqliteFolder(string dataDir)
             ? folder.OpenJournal("PRAGMA schema_version")
             : null;
 
-    /// <summary>
-    /// A node keeps writing to a deleted journal, so only this check can warn before a restart loses the jobs. Null if
-    /// the node does not use SQLite.
-    /// </summary>
+    /// <summary>A node keeps writing to a deleted journal, so only this check can warn before a restart loses the jobs.
+    /// Null if the node does not use SQLite.</summary>
     public static StoreHealth? CreateHealthCheck(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);

@@ -3,10 +3,9 @@ using LinqToDB.DataProvider.SQLite;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// The history in a SQLite file separate from the journal's, because SQLite allows one writer per file. Writes are
-/// durable on return (WAL, <c>synchronous=FULL</c>), because executors discard what the history has acknowledged.
-/// </summary>
+/// <summary>The history in a SQLite file separate from the journal's, because SQLite allows one writer per file. Writes
+/// are durable on return (WAL, <c>synchronous=FULL</c>), because executors discard what the history has
+/// acknowledged.</summary>
 internal sealed class SqliteHistory : HistoryDatabase
 {
     public const string FileName = "history.db";
@@ -35,9 +34,8 @@ internal sealed class SqliteHistory : HistoryDatabase
         }.ToString();
     }
 
-    /// <summary>
-    /// True for SQLITE_CORRUPT or SQLITE_NOTADB from any SQLite file. Neither a retry nor a restart helps.
-    /// </summary>
+    /// <summary>True for SQLITE_CORRUPT or SQLITE_NOTADB from any SQLite file. Neither a retry nor a restart
+    /// helps.</summary>
     public static bool IsCorruption(Exception? fault) => fault is SqliteException { SqliteErrorCode: 11 or 26 };
 
     public override string Location => databasePath;

@@ -2,10 +2,8 @@ using SQLitePCL;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// A statement that is prepared once and run for many rows. <see cref="SqliteCommand"/> looks up every parameter by
-/// name for every row, which costs as much as the insert.
-/// </summary>
+/// <summary>A statement that is prepared once and run for many rows. <see cref="SqliteCommand"/> looks up every
+/// parameter by name for every row, which costs as much as the insert.</summary>
 internal sealed class SqliteStatement : IDisposable
 {
     private readonly sqlite3 database;

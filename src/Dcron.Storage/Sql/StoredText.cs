@@ -1,8 +1,7 @@
 namespace Dcron.Storage.Sql;
 
-/// <summary>
-/// Makes job output storable. PostgreSQL rejects U+0000, and both databases reject unpaired surrogates.
-/// </summary>
+/// <summary>Makes job output storable. PostgreSQL rejects U+0000, and both databases reject unpaired
+/// surrogates.</summary>
 internal static class StoredText
 {
     /// <summary>Replaces U+0000 with U+2400 (the symbol for null), and unpaired surrogates with U+FFFD.</summary>

@@ -11,10 +11,8 @@ internal sealed class CircuitCaller(CallerContext callerContext, AuthenticationS
     /// <summary>Invoked when the circuit reconnects with a different identity. The page must then reload.</summary>
     public Action? CallerChanged { get; set; }
 
-    /// <summary>
-    /// Middleware that stores the caller in <c>HttpContext.User</c>, the only part of a request that reaches a
-    /// circuit's service scope.
-    /// </summary>
+    /// <summary>Middleware that stores the caller in <c>HttpContext.User</c>, the only part of a request that reaches a
+    /// circuit's service scope.</summary>
     public static Task AttachCallerAsync(HttpContext http, RequestDelegate next)
     {
         if (

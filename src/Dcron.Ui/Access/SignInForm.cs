@@ -8,8 +8,7 @@ public sealed record SignInForm(string ReturnUrl, string? OidcProviderName)
 
     public string? ErrorMessage { get; init; }
 
-    /// <summary>
-    /// The roles to choose from, each with the group that grants it. Empty until the user is authenticated.
-    /// </summary>
+    /// <summary>The roles to choose from, each with the group that grants it. Empty until the user is
+    /// authenticated.</summary>
     public IReadOnlyList<(string Group, Caller Caller)> RoleChoices { get; init; } = [];
 }

@@ -11,10 +11,8 @@ using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Dcron.Ui.Access;
 
-/// <summary>
-/// Sign-in and sign-out endpoints. They use plain pages and forms, so anonymous users get no circuit and any API node
-/// can handle any step.
-/// </summary>
+/// <summary>Sign-in and sign-out endpoints. They use plain pages and forms, so anonymous users get no circuit and any
+/// API node can handle any step.</summary>
 internal sealed class SignInRoutes(
     SignInSettings settings,
     RequestAuthentication authentication,

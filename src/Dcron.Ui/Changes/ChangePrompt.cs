@@ -6,9 +6,8 @@ using MudBlazor;
 
 namespace Dcron.Ui.Changes;
 
-/// <summary>
-/// Applies a single change after a <see cref="NextDay"/> preview, then shows a snackbar that offers undo.
-/// </summary>
+/// <summary>Applies a single change after a <see cref="NextDay"/> preview, then shows a snackbar that offers
+/// undo.</summary>
 internal sealed class ChangePrompt(
     ChangeService changeService,
     UndoService undoService,

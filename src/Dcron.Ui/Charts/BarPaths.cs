@@ -3,9 +3,8 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>
-/// Renders timeline steps as bars, 1 unit wide and up to 100 high. One SVG path per colour keeps the element count low.
-/// </summary>
+/// <summary>Renders timeline steps as bars, 1 unit wide and up to 100 high. One SVG path per colour keeps the element
+/// count low.</summary>
 internal static class BarPaths
 {
     // Keeps one failure among a thousand executions visible.

@@ -2,10 +2,8 @@ using System.Text;
 
 namespace Dcron.Ui.Charts;
 
-/// <summary>
-/// Renders a day as one cell per minute and one row per hour. Shading shows the load, and a cell's lower part shows its
-/// share of failures. There is one SVG path per colour and shade.
-/// </summary>
+/// <summary>Renders a day as one cell per minute and one row per hour. Shading shows the load, and a cell's lower part
+/// shows its share of failures. There is one SVG path per colour and shade.</summary>
 internal static class HeatPaths
 {
     public const int MinutesPerRow = 60;

@@ -4,10 +4,8 @@ using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Editor;
 
-/// <summary>
-/// A job being edited, as a JSON document for the form and as equivalent YAML. Fields that the form does not show are
-/// preserved. It is validated with the server's rules.
-/// </summary>
+/// <summary>A job being edited, as a JSON document for the form and as equivalent YAML. Fields that the form does not
+/// show are preserved. It is validated with the server's rules.</summary>
 public sealed class JobDraft
 {
     private static readonly JsonSerializerOptions SerializerOptions = new()

@@ -3,10 +3,8 @@ using Microsoft.AspNetCore.Components.Web.Virtualization;
 
 namespace Dcron.Ui.Jobs;
 
-/// <summary>
-/// The job list of one browser. Row contents are always current, but reordering is throttled, and nearly stops while
-/// the user interacts with the list.
-/// </summary>
+/// <summary>The job list of one browser. Row contents are always current, but reordering is throttled, and nearly stops
+/// while the user interacts with the list.</summary>
 internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, TimeProvider clock)
 {
     /// <summary>The rows rendered with the page, before the browser reports its viewport size.</summary>

@@ -2,11 +2,9 @@ using Microsoft.AspNetCore.Components.Server.Circuits;
 
 namespace Dcron.Ui.Layout;
 
-/// <summary>
-/// Handles a browser's messages between renders, in the order in which they arrive. Blazor queues a click behind a
-/// render, but handles that render's acknowledgement at once. On a busy node it then discards the old event handlers
-/// before the click is dispatched, and the click is lost.
-/// </summary>
+/// <summary>Handles a browser's messages between renders, in the order in which they arrive. Blazor queues a click
+/// behind a render, but handles that render's acknowledgement at once. On a busy node it then discards the old event
+/// handlers before the click is dispatched, and the click is lost.</summary>
 internal sealed class OrderedCircuit : CircuitHandler
 {
     private SynchronizationContext? rendererContext;

@@ -1,9 +1,7 @@
 namespace Dcron.Ui.Live;
 
-/// <summary>
-/// Base class for live data that pages share. One update loop serves all subscribers, and runs only while there are
-/// any.
-/// </summary>
+/// <summary>Base class for live data that pages share. One update loop serves all subscribers, and runs only while
+/// there are any.</summary>
 internal abstract class SharedWatch(TimeProvider clock, ILogger log)
 {
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(5);

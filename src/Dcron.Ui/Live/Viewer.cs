@@ -11,10 +11,8 @@ public sealed record Viewer(string Theme, bool IsDark, string TimeZoneId)
 {
     public const int MaxNameLength = OperatorNote.MaxAuthorLength;
 
-    /// <summary>
-    /// The name recorded for runs, kills, pauses and drains: the signed-in name, or else a self-chosen one. Empty if
-    /// unknown.
-    /// </summary>
+    /// <summary>The name recorded for runs, kills, pauses and drains: the signed-in name, or else a self-chosen one.
+    /// Empty if unknown.</summary>
     public string Name { get; init; } = "";
 
     public static readonly Viewer Default = new("system", IsDark: false, "UTC");

@@ -15,9 +15,8 @@ internal sealed class LabelCounts
     public static LabelCounts FromJobs(IEnumerable<JobView> jobs) =>
         new(jobs.SelectMany(j => j.Definition.Labels).CountBy(l => new JobLabel(l.Key, l.Value)));
 
-    /// <summary>
-    /// Labels that contain the text, sorted by name. If there are too many, the most used ones are kept.
-    /// </summary>
+    /// <summary>Labels that contain the text, sorted by name. If there are too many, the most used ones are
+    /// kept.</summary>
     public IReadOnlyList<(JobLabel Label, int Count)> Find(string text, int most) =>
         [
             .. counts

@@ -2,10 +2,8 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>
-/// The URL's label filter, which restricts the jobs on every page. <c>ui.js</c> adds it to links, and an empty value
-/// clears it.
-/// </summary>
+/// <summary>The URL's label filter, which restricts the jobs on every page. <c>ui.js</c> adds it to links, and an empty
+/// value clears it.</summary>
 internal static class LabelScope
 {
     /// <summary>Null if no label is selected.</summary>

@@ -2,10 +2,8 @@ using Dcron.Ui.Live;
 
 namespace Dcron.Ui.Parts;
 
-/// <summary>
-/// A component that renders again when its data changes. Its subscriptions end when it is disposed, a refresh fails, or
-/// the host stops.
-/// </summary>
+/// <summary>A component that renders again when its data changes. Its subscriptions end when it is disposed, a refresh
+/// fails, or the host stops.</summary>
 public abstract class LiveComponent : ComponentBase, IDisposable
 {
     private IDisposable? subscription;

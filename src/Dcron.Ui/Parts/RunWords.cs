@@ -45,10 +45,8 @@ internal static class RunWords
         return end - started.Min(a => a.StartedAt);
     }
 
-    /// <summary>
-    /// Merges a job's consecutive skips with the same reason into one row: the latest run, the count and the first due
-    /// time.
-    /// </summary>
+    /// <summary>Merges a job's consecutive skips with the same reason into one row: the latest run, the count and the
+    /// first due time.</summary>
     public static List<(ExecutionView Run, int Count, DateTimeOffset First)> CollapseSkips(
         IEnumerable<ExecutionView> latestFirst
     )

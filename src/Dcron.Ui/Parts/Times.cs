@@ -10,9 +10,8 @@ internal static partial class Times
     public static string Full(DateTimeOffset at, Viewer viewer) =>
         $"{ToViewerZone(at, viewer):yyyy-MM-dd HH:mm:ss} {FormatUtcOffset(at, viewer)}";
 
-    /// <summary>
-    /// Replaces the UTC timestamps in a cluster message with the viewer's local time, formatted by <see cref="Full"/>.
-    /// </summary>
+    /// <summary>Replaces the UTC timestamps in a cluster message with the viewer's local time, formatted by
+    /// <see cref="Full"/>.</summary>
     public static string LocalizeTimestamps(string sentence, Viewer viewer) =>
         UtcTimestampRegex()
             .Replace(sentence, found =>
@@ -48,9 +47,8 @@ internal static partial class Times
             ? "UTC"
             : ToViewerZone(at, viewer).ToString("'UTC'zzz", CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// The time zone of a job's schedule. Null if it is the viewer's zone, or the schedule does not use one.
-    /// </summary>
+    /// <summary>The time zone of a job's schedule. Null if it is the viewer's zone, or the schedule does not use
+    /// one.</summary>
     public static string? GetJobZoneIfDifferent(JobView? job, Viewer viewer) =>
         job is not null
         && ScheduleDescriber.GetDisplayedTimeZone(job.Definition.Schedule) is { } zone

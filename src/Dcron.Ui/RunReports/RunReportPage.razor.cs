@@ -4,10 +4,8 @@ using Dcron.Ui.Live;
 
 namespace Dcron.Ui.RunReports;
 
-/// <summary>
-/// The run report: the outcomes of all due times in a window. The window is fixed when the page opens, and its outcomes
-/// update live.
-/// </summary>
+/// <summary>The run report: the outcomes of all due times in a window. The window is fixed when the page opens, and its
+/// outcomes update live.</summary>
 public sealed partial class RunReportPage
 {
     private const int MaxSuggestedOwners = 200;

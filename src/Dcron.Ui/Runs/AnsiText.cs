@@ -2,18 +2,16 @@ using System.Text;
 
 namespace Dcron.Ui.Runs;
 
-/// <summary>
-/// Parses terminal output into styled lines. SGR codes become <c>ui.css</c> classes, a carriage return restarts the
-/// line, and other control sequences are dropped. Input may be split anywhere, even within a sequence.
-/// </summary>
+/// <summary>Parses terminal output into styled lines. SGR codes become <c>ui.css</c> classes, a carriage return
+/// restarts the line, and other control sequences are dropped. Input may be split anywhere, even within a
+/// sequence.</summary>
 internal sealed class AnsiText
 {
     /// <summary>Longer lines are truncated with an ellipsis.</summary>
     public const int MaxLineLength = 10_000;
 
-    /// <summary>
-    /// Older lines are dropped beyond this limit, so that an open page cannot exhaust the node's memory.
-    /// </summary>
+    /// <summary>Older lines are dropped beyond this limit, so that an open page cannot exhaust the node's
+    /// memory.</summary>
     public const int MaxLines = 20_000;
     public const int MaxCharacters = 8_000_000;
 

@@ -22,9 +22,8 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     /// <summary>False for an in-memory store that does not serialize snapshots.</summary>
     protected virtual bool Serializes => true;
 
-    /// <summary>
-    /// Whether a load respects the minimum sequence number and timestamp. Akka's in-memory store does not.
-    /// </summary>
+    /// <summary>Whether a load respects the minimum sequence number and timestamp. Akka's in-memory store does
+    /// not.</summary>
     protected virtual bool SupportsLowerBounds => true;
 
     private TestProbe Probe => probe ??= CreateTestProbe();

@@ -3,9 +3,8 @@ using Akka.Persistence.Etcd.Tests.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>
-/// Three etcd members under constant writes. No acknowledged event may be lost, and writing must resume automatically.
-/// </summary>
+/// <summary>Three etcd members under constant writes. No acknowledged event may be lost, and writing must resume
+/// automatically.</summary>
 public sealed class MembersFailSpec
 {
     [Fact]

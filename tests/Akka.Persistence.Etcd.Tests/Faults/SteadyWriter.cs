@@ -3,9 +3,8 @@ using Akka.Pattern;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>
-/// Persists events continuously. After a failed persist it stops, as Akka requires, and its supervisor restarts it.
-/// </summary>
+/// <summary>Persists events continuously. After a failed persist it stops, as Akka requires, and its supervisor
+/// restarts it.</summary>
 internal sealed class SteadyWriter : ReceivePersistentActor
 {
     private const string WriteNext = "go";

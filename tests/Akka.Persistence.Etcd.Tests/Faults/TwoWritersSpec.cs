@@ -6,9 +6,8 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Faults;
 
-/// <summary>
-/// Two writers with one persistence id: the first succeeds and the other fails, in every state of the stream.
-/// </summary>
+/// <summary>Two writers with one persistence id: the first succeeds and the other fails, in every state of the
+/// stream.</summary>
 public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output)
     : JournalTest(etcd.CreatePluginConfig(etcd.NewPrefix()), output)
 {

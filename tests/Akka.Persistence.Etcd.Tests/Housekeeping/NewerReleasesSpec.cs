@@ -10,9 +10,8 @@ using Grpc.Core;
 
 namespace Akka.Persistence.Etcd.Tests.Housekeeping;
 
-/// <summary>
-/// Behaviour of newer etcd releases: a learner rejects requests, and only root may compact or read the status.
-/// </summary>
+/// <summary>Behaviour of newer etcd releases: a learner rejects requests, and only root may compact or read the
+/// status.</summary>
 public sealed class NewerReleasesSpec
 {
     private const long GiB = 1L << 30;

@@ -115,9 +115,8 @@ public sealed class LongStreamSpec : JournalTest
         Assert.Single(await probe.KeysAsync(prefix + "j/"));
     }
 
-    /// <summary>
-    /// Makes the first call's deadline expire immediately, and puts all later deadlines far in the future.
-    /// </summary>
+    /// <summary>Makes the first call's deadline expire immediately, and puts all later deadlines far in the
+    /// future.</summary>
     private sealed class FirstCallTimesOutClock : TimeProvider
     {
         private int calls;

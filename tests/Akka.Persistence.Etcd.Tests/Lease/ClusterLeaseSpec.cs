@@ -7,10 +7,8 @@ using Akka.Persistence.Etcd.Tests.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>
-/// The lease as Akka.Cluster uses it: for the cluster singleton, and for the split-brain resolver's lease-majority
-/// strategy.
-/// </summary>
+/// <summary>The lease as Akka.Cluster uses it: for the cluster singleton, and for the split-brain resolver's
+/// lease-majority strategy.</summary>
 public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
 {
     private const string LeasePath = "akka.coordination.lease.etcd";

@@ -5,10 +5,8 @@ using AkkaLease = Akka.Coordination.Lease;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>
-/// The guarantee of <see cref="AkkaLease"/>: one owner at a time holds a named lease, until it releases or loses it.
-/// Each implementation's spec derives from this class and supplies the configuration.
-/// </summary>
+/// <summary>The guarantee of <see cref="AkkaLease"/>: one owner at a time holds a named lease, until it releases or
+/// loses it. Each implementation's spec derives from this class and supplies the configuration.</summary>
 public abstract class LeaseContract : IAsyncLifetime
 {
     private static int nameCounter;
@@ -17,9 +15,8 @@ public abstract class LeaseContract : IAsyncLifetime
 
     protected ActorSystem System => nodes[0];
 
-    /// <summary>
-    /// Returns a configuration with an empty store. The section at <see cref="LeasePath"/> names the lease class.
-    /// </summary>
+    /// <summary>Returns a configuration with an empty store. The section at <see cref="LeasePath"/> names the lease
+    /// class.</summary>
     protected abstract Task<Config> ConfigureAsync();
 
     protected virtual string LeasePath => "akka.coordination.lease.etcd";

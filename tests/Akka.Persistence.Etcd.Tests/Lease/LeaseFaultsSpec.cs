@@ -6,10 +6,8 @@ using AkkaLease = Akka.Coordination.Lease;
 
 namespace Akka.Persistence.Etcd.Tests.Lease;
 
-/// <summary>
-/// etcd members are killed or frozen. Two owners never hold the lease at once, and a healthy owner keeps it while etcd
-/// is available.
-/// </summary>
+/// <summary>etcd members are killed or frozen. Two owners never hold the lease at once, and a healthy owner keeps it
+/// while etcd is available.</summary>
 public sealed class LeaseFaultsSpec : IAsyncLifetime
 {
     // Long enough for an election on a busy machine.

@@ -3,10 +3,8 @@ using System.Runtime.CompilerServices;
 
 namespace Akka.Persistence.Etcd.Tests.Manual;
 
-/// <summary>
-/// public-surface.txt lists the package's public API, one member per line. Programs are compiled against it, so lines
-/// may be added but never changed or removed.
-/// </summary>
+/// <summary>public-surface.txt lists the package's public API, one member per line. Programs are compiled against it,
+/// so lines may be added but never changed or removed.</summary>
 public sealed class PublicSurfaceSpec
 {
     private const BindingFlags Declared =

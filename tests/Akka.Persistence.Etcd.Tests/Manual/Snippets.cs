@@ -11,9 +11,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Persistence.Etcd.Tests.Manual;
 
-/// <summary>
-/// Compiles the C# snippets of the library's README. <see cref="ManualSpec"/> checks that each one appears here.
-/// </summary>
+/// <summary>Compiles the C# snippets of the library's README. <see cref="ManualSpec"/> checks that each one appears
+/// here.</summary>
 internal static class Snippets
 {
     public static void SetUp(HostApplicationBuilder builder)

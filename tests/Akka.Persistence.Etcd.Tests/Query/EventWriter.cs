@@ -62,9 +62,8 @@ internal sealed class EventWriter : UntypedPersistentActor
     internal sealed record Delete(long ToSequenceNr);
 }
 
-/// <summary>
-/// Tags an event with its words that begin with <c>#</c>. On read, splits it into separate events at each <c>+</c>.
-/// </summary>
+/// <summary>Tags an event with its words that begin with <c>#</c>. On read, splits it into separate events at each
+/// <c>+</c>.</summary>
 public sealed class TextAdapter : IEventAdapter
 {
     public string Manifest(object evt) => "";

@@ -6,9 +6,8 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>
-/// Live queries while real etcd servers are killed, frozen and compacted. No event may be lost or duplicated.
-/// </summary>
+/// <summary>Live queries while real etcd servers are killed, frozen and compacted. No event may be lost or
+/// duplicated.</summary>
 public sealed class LiveFaultsSpec
 {
     [Fact]

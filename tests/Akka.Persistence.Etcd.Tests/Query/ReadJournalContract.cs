@@ -8,10 +8,9 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Query;
 
-/// <summary>
-/// The guarantees of Akka.Persistence.Query: current queries complete with the data that existed when they started, and
-/// live queries continue. Each journal's specs derive from the subclasses and supply the configuration.
-/// </summary>
+/// <summary>The guarantees of Akka.Persistence.Query: current queries complete with the data that existed when they
+/// started, and live queries continue. Each journal's specs derive from the subclasses and supply the
+/// configuration.</summary>
 public abstract class ReadJournalContract : IAsyncLifetime
 {
     private ActorSystem? system;
@@ -23,10 +22,8 @@ public abstract class ReadJournalContract : IAsyncLifetime
     protected IMaterializer Materializer =>
         materializer ?? throw new InvalidOperationException("The contract has not been started.");
 
-    /// <summary>
-    /// Returns a configuration with the journal and an empty store. <see cref="TextAdapter"/> is then added to
-    /// <see cref="JournalId"/>.
-    /// </summary>
+    /// <summary>Returns a configuration with the journal and an empty store. <see cref="TextAdapter"/> is then added to
+    /// <see cref="JournalId"/>.</summary>
     protected abstract Task<Config> ConfigureAsync();
 
     /// <summary>The path of the write journal in the configuration.</summary>

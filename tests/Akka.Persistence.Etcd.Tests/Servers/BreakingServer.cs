@@ -3,9 +3,8 @@ using System.Net.Sockets;
 
 namespace Akka.Persistence.Etcd.Tests.Servers;
 
-/// <summary>
-/// Implements just enough HTTP/2 to accept one byte of each connection's first request and then close the connection.
-/// </summary>
+/// <summary>Implements just enough HTTP/2 to accept one byte of each connection's first request and then close the
+/// connection.</summary>
 internal sealed class BreakingServer : IDisposable
 {
     private const int PrefaceLength = 24;

@@ -7,9 +7,8 @@ using Dcron.Testing.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Servers;
 
-/// <summary>
-/// One etcd server for the whole test run. Tests that inject no faults share it, each with its own key prefix.
-/// </summary>
+/// <summary>One etcd server for the whole test run. Tests that inject no faults share it, each with its own key
+/// prefix.</summary>
 public sealed class SharedEtcd : IAsyncLifetime
 {
     private EtcdServer? server;

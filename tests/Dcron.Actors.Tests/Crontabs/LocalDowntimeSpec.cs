@@ -10,9 +10,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Crontabs;
 
-/// <summary>
-/// Across a node restart, every due time of a per-node line either runs once or is skipped with a reason.
-/// </summary>
+/// <summary>Across a node restart, every due time of a per-node line either runs once or is skipped with a
+/// reason.</summary>
 public sealed class LocalDowntimeSpec : IDisposable
 {
     private static readonly Line Tick = new("tick", "*/10 * * * * *");

@@ -19,9 +19,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>
-/// One executor with fake clocks and scripted work, and probes for the scheduler, the node directory and the history.
-/// </summary>
+/// <summary>One executor with fake clocks and scripted work, and probes for the scheduler, the node directory and the
+/// history.</summary>
 public abstract class ExecutorTest(ITestOutputHelper output)
     : TestKit(
         LongTimeouts.Settings + "akka.loglevel = WARNING\nakka.loggers = []\nakka.log-dead-letters = off",
@@ -181,9 +180,8 @@ public abstract class ExecutorTest(ITestOutputHelper output)
     }
 }
 
-/// <summary>
-/// A clock whose wall time can jump, as after a manual or NTP adjustment. Timers and timestamps are unaffected.
-/// </summary>
+/// <summary>A clock whose wall time can jump, as after a manual or NTP adjustment. Timers and timestamps are
+/// unaffected.</summary>
 internal sealed class SteppedClock(DateTimeOffset now) : FakeTimeProvider(now)
 {
     private long offsetTicks;

@@ -11,10 +11,8 @@ using Google.Protobuf;
 
 namespace Dcron.Actors.Tests.Executor;
 
-/// <summary>
-/// Simulates an earlier node process's shim without real processes. It serves one successor, and its commands run until
-/// they are stopped.
-/// </summary>
+/// <summary>Simulates an earlier node process's shim without real processes. It serves one successor, and its commands
+/// run until they are stopped.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ScriptedShim
 {

@@ -2,10 +2,9 @@ using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// Precisely timed faults that random scenarios rarely find. There are scheduler nodes a (active), b and c, and one
-/// executor. The simulation checks its invariants at each step, and finally that all nodes form one cluster.
-/// </summary>
+/// <summary>Precisely timed faults that random scenarios rarely find. There are scheduler nodes a (active), b and c,
+/// and one executor. The simulation checks its invariants at each step, and finally that all nodes form one
+/// cluster.</summary>
 public abstract class HardCasesSpec : IDisposable
 {
     private static readonly TimeSpan LongFault = TimeSpan.FromSeconds(25);

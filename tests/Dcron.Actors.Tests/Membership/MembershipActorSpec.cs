@@ -14,9 +14,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// Two real scheduler nodes. The first maintains the membership table in a store that the spec can make unavailable.
-/// </summary>
+/// <summary>Two real scheduler nodes. The first maintains the membership table in a store that the spec can make
+/// unavailable.</summary>
 [SystemTest]
 public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Settings("a"), "members", output)
 {

@@ -5,11 +5,9 @@ using Dcron.Actors.Tests.Simulation;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// The membership table's guarantees under node, network and store faults: no armed attempt starts in two places, one
-/// side of a partition survives, no revoked node founds or joins a cluster, and one scheduler node that reaches the
-/// store is enough.
-/// </summary>
+/// <summary>The membership table's guarantees under node, network and store faults: no armed attempt starts in two
+/// places, one side of a partition survives, no revoked node founds or joins a cluster, and one scheduler node that
+/// reaches the store is enough.</summary>
 // Runs alone like SchedulingSpec, because it uses all processors.
 [Collection(nameof(SchedulingSpec))]
 public sealed class MembershipSpec

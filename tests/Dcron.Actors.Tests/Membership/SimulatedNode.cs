@@ -10,10 +10,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// One node process: its gossip state, the real membership coordinator and execution lease, and a minimal model of the
-/// scheduler.
-/// </summary>
+/// <summary>One node process: its gossip state, the real membership coordinator and execution lease, and a minimal
+/// model of the scheduler.</summary>
 internal sealed class SimulatedNode(SimulatedWorld world, string name, int host, bool schedules, Incarnation process)
 {
     private readonly ExecutionLease lease = new(SimulatedWorld.Lease, world);

@@ -5,10 +5,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// A compare-and-swap record for the membership table, and each node's heartbeat. Keeps every table version for the
-/// checks.
-/// </summary>
+/// <summary>A compare-and-swap record for the membership table, and each node's heartbeat. Keeps every table version
+/// for the checks.</summary>
 internal sealed class SimulatedStore
 {
     private readonly SortedDictionary<string, StoreHeartbeat> heartbeats = new(StringComparer.Ordinal);

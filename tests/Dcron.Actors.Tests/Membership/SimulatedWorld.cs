@@ -6,10 +6,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// Simulates scheduler and executor nodes, their network and store, and a service manager that restarts them. Gossip,
-/// the singleton and the failure detector are minimal models. The membership and execution lease logic is real.
-/// </summary>
+/// <summary>Simulates scheduler and executor nodes, their network and store, and a service manager that restarts them.
+/// Gossip, the singleton and the failure detector are minimal models. The membership and execution lease logic is
+/// real.</summary>
 internal sealed class SimulatedWorld : IBootClock
 {
     public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
@@ -163,9 +162,8 @@ internal sealed class SimulatedWorld : IBootClock
         Log("all heals");
     }
 
-    /// <summary>
-    /// Asserts that all live nodes form one cluster with one active scheduler, and that the membership table agrees.
-    /// </summary>
+    /// <summary>Asserts that all live nodes form one cluster with one active scheduler, and that the membership table
+    /// agrees.</summary>
     public void CheckHealed()
     {
         var alive = LiveNodes

@@ -13,9 +13,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>
-/// Real nodes. The executor knows only scheduler node s1, which admits s2 and dies before the executor learns of it.
-/// </summary>
+/// <summary>Real nodes. The executor knows only scheduler node s1, which admits s2 and dies before the executor learns
+/// of it.</summary>
 [SystemTest]
 public sealed class StrandedMemberSpec : IAsyncDisposable
 {

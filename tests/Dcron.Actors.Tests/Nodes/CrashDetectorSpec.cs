@@ -9,9 +9,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Nodes;
 
-/// <summary>
-/// A scheduler node gets a simulated disassociation from an executor node. Nothing else downs that node.
-/// </summary>
+/// <summary>A scheduler node gets a simulated disassociation from an executor node. Nothing else downs that
+/// node.</summary>
 public sealed class CrashDetectorSpec(ITestOutputHelper output)
     : TestKit(StrictNode.Settings("cluster"), "crash", output)
 {

@@ -6,9 +6,8 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Tests.Nodes;
 
-/// <summary>
-/// Names starting with s are scheduler nodes, and those with e are executors. They are listed in address order.
-/// </summary>
+/// <summary>Names starting with s are scheduler nodes, and those with e are executors. They are listed in address
+/// order.</summary>
 public sealed class SurvivorsSpec
 {
     private const string EightNodes = "s1 s2 s3 e1 e2 e3 e4 e5";

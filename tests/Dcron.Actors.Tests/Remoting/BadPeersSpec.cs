@@ -11,9 +11,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>
-/// A peer without a valid cluster certificate can neither join nor send, and does not disturb the node.
-/// </summary>
+/// <summary>A peer without a valid cluster certificate can neither join nor send, and does not disturb the
+/// node.</summary>
 public sealed class BadPeersSpec : TlsTest
 {
     /// <summary>A truncated TLS record.</summary>

@@ -11,10 +11,8 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>
-/// An actor system on loopback. Its inbox records messages and echoes <see cref="Departing"/>, which every role may
-/// send.
-/// </summary>
+/// <summary>An actor system on loopback. Its inbox records messages and echoes <see cref="Departing"/>, which every
+/// role may send.</summary>
 internal sealed class TlsNode
 {
     private readonly NodeTrust? trust;
@@ -75,15 +73,13 @@ internal sealed class TlsNode
     public ActorSelection SelectActor(TlsNode other, string path = "user/inbox") =>
         System.ActorSelection($"{other.Address}/{path}");
 
-    /// <summary>
-    /// Resolves a direct reference to the other node's inbox, so that messages are not wrapped in an actor selection.
-    /// </summary>
+    /// <summary>Resolves a direct reference to the other node's inbox, so that messages are not wrapped in an actor
+    /// selection.</summary>
     public IActorRef ResolveInbox(TlsNode other) =>
         System.Provider.ResolveActorRef(other.Inbox.Path.ToSerializationFormatWithAddress(other.Address));
 
-    /// <summary>
-    /// Completes a round trip. Earlier messages to that node have then either arrived or been dropped.
-    /// </summary>
+    /// <summary>Completes a round trip. Earlier messages to that node have then either arrived or been
+    /// dropped.</summary>
     public Task PingAsync(TlsNode other) => AskUntilAnsweredAsync(SelectActor(other));
 
     public async Task AskUntilAnsweredAsync(ICanTell target)

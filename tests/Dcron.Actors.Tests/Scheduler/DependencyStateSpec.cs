@@ -5,9 +5,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// The dependency graph, as the partitions report it and as the journal stores it for the next scheduler.
-/// </summary>
+/// <summary>The dependency graph, as the partitions report it and as the journal stores it for the next
+/// scheduler.</summary>
 public sealed class DependencyStateSpec
 {
     private static readonly JobId Parent = JobId.Parse("parent");

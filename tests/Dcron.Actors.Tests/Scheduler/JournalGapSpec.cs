@@ -10,10 +10,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// Recovery of an entry for a job that the journal lacks, which happens if a scheduler keeps writing after its store is
-/// restored.
-/// </summary>
+/// <summary>Recovery of an entry for a job that the journal lacks, which happens if a scheduler keeps writing after its
+/// store is restored.</summary>
 public sealed class JournalGapSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

@@ -11,9 +11,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// A partition retains deleted jobs, their running attempts and recently finished executions, even across a failover.
-/// </summary>
+/// <summary>A partition retains deleted jobs, their running attempts and recently finished executions, even across a
+/// failover.</summary>
 public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTest(output)
 {
     [Fact]

@@ -19,9 +19,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// Base class for tests of one partition, with a fake clock, an in-memory store and a probe for each collaborator.
-/// </summary>
+/// <summary>Base class for tests of one partition, with a fake clock, an in-memory store and a probe for each
+/// collaborator.</summary>
 public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Settings, "partition", output)
 {
     private protected static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -163,9 +162,8 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         await DrainMailboxAsync(partition);
     }
 
-    /// <summary>
-    /// Waits until the partition has processed all earlier messages, except those blocked by a write in flight.
-    /// </summary>
+    /// <summary>Waits until the partition has processed all earlier messages, except those blocked by a write in
+    /// flight.</summary>
     private protected static async Task DrainMailboxAsync(IActorRef partition)
     {
         // The second round trip flushes the actor's messages to itself, and the third flushes their follow-ups.

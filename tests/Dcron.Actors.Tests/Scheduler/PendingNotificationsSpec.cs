@@ -7,9 +7,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// Results go to the notifier once they are persisted, and the next scheduler resends those that were not confirmed.
-/// </summary>
+/// <summary>Results go to the notifier once they are persisted, and the next scheduler resends those that were not
+/// confirmed.</summary>
 public sealed class PendingNotificationsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private TestProbe Notifier => field ??= CreateNotifierProbe();

@@ -18,11 +18,9 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// Drives one partition with default settings, round by round. The job's first attempt is armed on process
+/// <summary>Drives one partition with default settings, round by round. The job's first attempt is armed on process
 /// <see cref="A"/> of node n1 and due at second 0. Node n2 is idle. Later processes of n1 are <see cref="B"/> and
-/// <see cref="C"/>.
-/// </summary>
+/// <see cref="C"/>.</summary>
 internal sealed class ReturnGraceScenario
 {
     public static readonly DateTimeOffset Due = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);

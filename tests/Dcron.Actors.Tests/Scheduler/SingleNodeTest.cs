@@ -25,10 +25,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>
-/// Base class for a single-node cluster on a fake clock. The scheduler, partitions, link, executor and node directory
-/// are real, and only the history is faked.
-/// </summary>
+/// <summary>Base class for a single-node cluster on a fake clock. The scheduler, partitions, link, executor and node
+/// directory are real, and only the history is faked.</summary>
 public abstract class SingleNodeTest : TestKit
 {
     private static readonly Config Roles = ConfigurationFactory.ParseString(

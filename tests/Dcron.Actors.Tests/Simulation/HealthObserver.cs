@@ -11,9 +11,8 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// Runs the real health checks and alert rules on a simulated partition, without the actors that normally drive them.
-/// </summary>
+/// <summary>Runs the real health checks and alert rules on a simulated partition, without the actors that normally
+/// drive them.</summary>
 internal sealed class HealthObserver(DateTimeOffset since)
 {
     private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallThreshold);
@@ -79,9 +78,8 @@ internal sealed class HealthObserver(DateTimeOffset since)
         new FiringAlerts(alertState.StatesBySubject, null).ApplyTo(partition);
     }
 
-    /// <summary>
-    /// The finding that every view of the job shows. Null if the job is healthy or stopped on purpose.
-    /// </summary>
+    /// <summary>The finding that every view of the job shows. Null if the job is healthy or stopped on
+    /// purpose.</summary>
     public Finding? GetFinding(JobId id, DateTimeOffset now)
     {
         var view = JobViews.CreateJobView(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);

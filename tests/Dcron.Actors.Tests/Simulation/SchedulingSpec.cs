@@ -12,10 +12,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// Tests the scheduler's guarantees under faults. Generated scenarios run through the real rules, partition and ledger,
-/// and a failing one is shrunk to the shortest violation.
-/// </summary>
+/// <summary>Tests the scheduler's guarantees under faults. Generated scenarios run through the real rules, partition
+/// and ledger, and a failing one is shrunk to the shortest violation.</summary>
 // Runs alone, because it uses all processors and would make actor specs time out.
 [Collection(nameof(SchedulingSpec))]
 [CollectionDefinition(nameof(SchedulingSpec), DisableParallelization = true)]
@@ -171,9 +169,8 @@ public sealed class SchedulingSpec
             }
         });
 
-    /// <summary>
-    /// Runs new scenarios for CsCheck_Time seconds and shrinks any failure. Run by <c>build.sh explore</c>.
-    /// </summary>
+    /// <summary>Runs new scenarios for CsCheck_Time seconds and shrinks any failure. Run by <c>build.sh
+    /// explore</c>.</summary>
     [Fact(Explicit = true)]
     public void Keeps_the_guarantees_with_new_seeds()
     {

@@ -5,10 +5,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// The commands of one executor process. With a return grace they run under a shim, so they outlive the process until
-/// they are fenced or a successor adopts them.
-/// </summary>
+/// <summary>The commands of one executor process. With a return grace they run under a shim, so they outlive the
+/// process until they are fenced or a successor adopts them.</summary>
 internal sealed class SimulatedCommands(ExecutorLedger ledger, TimeSpan returnGrace, GuaranteeChecker guarantees)
 {
     private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(1);

@@ -6,9 +6,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// An executor process: the real ledger, plus the actor's order numbering, term fencing and execution lease.
-/// </summary>
+/// <summary>An executor process: the real ledger, plus the actor's order numbering, term fencing and execution
+/// lease.</summary>
 internal sealed class SimulatedExecutor
 {
     private readonly World world;

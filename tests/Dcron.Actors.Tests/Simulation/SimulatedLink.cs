@@ -4,10 +4,8 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// The connection between a scheduler and an executor. Both directions are ordered, and a break loses all messages in
-/// flight.
-/// </summary>
+/// <summary>The connection between a scheduler and an executor. Both directions are ordered, and a break loses all
+/// messages in flight.</summary>
 internal sealed class SimulatedLink
 {
     private readonly long term;

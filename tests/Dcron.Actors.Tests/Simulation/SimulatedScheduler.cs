@@ -11,9 +11,8 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// One term of one partition: the real partition and its rounds, recovered from an in-memory journal.
-/// </summary>
+/// <summary>One term of one partition: the real partition and its rounds, recovered from an in-memory
+/// journal.</summary>
 internal sealed class SimulatedScheduler
 {
     private static readonly TimeSpan RepeatRevocationAfter = TimeSpan.FromSeconds(2);
@@ -76,10 +75,8 @@ internal sealed class SimulatedScheduler
 
     public void Tell(object message) => inbox.Add(message);
 
-    /// <summary>
-    /// Processes the inbox in a new round, without persisting it. Returns false if the previous round is not persisted
-    /// yet.
-    /// </summary>
+    /// <summary>Processes the inbox in a new round, without persisting it. Returns false if the previous round is not
+    /// persisted yet.</summary>
     public bool Decide(DateTimeOffset now)
     {
         if (inFlight is not null)

@@ -15,10 +15,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>
-/// A single-threaded cluster simulation: successive schedulers, executors that join and leave, their links, and the
-/// true time.
-/// </summary>
+/// <summary>A single-threaded cluster simulation: successive schedulers, executors that join and leave, their links,
+/// and the true time.</summary>
 internal sealed class World
 {
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
@@ -126,9 +124,8 @@ internal sealed class World
         }
     }
 
-    /// <summary>
-    /// Decides a round without persisting it, so that the following steps happen while its write is in flight.
-    /// </summary>
+    /// <summary>Decides a round without persisting it, so that the following steps happen while its write is in
+    /// flight.</summary>
     public void DecideRound()
     {
         if (scheduler.Decide(Now))
@@ -264,10 +261,8 @@ internal sealed class World
         removalTimes.TryAdd(link.Executor, Now + RemovalDelay);
     }
 
-    /// <summary>
-    /// Crashes a node while it runs a command, then restarts it. Random steps rarely produce this main case of
-    /// adoption.
-    /// </summary>
+    /// <summary>Crashes a node while it runs a command, then restarts it. Random steps rarely produce this main case of
+    /// adoption.</summary>
     public void CrashBusyNode(TimeSpan downtime, bool failsOver)
     {
         RunFor(TimeSpan.FromSeconds(1));
@@ -298,9 +293,8 @@ internal sealed class World
         scheduler.Tell(new DownNodes([name], ""));
     }
 
-    /// <summary>
-    /// Begins a graceful shutdown, as in an upgrade. The node may finish its running attempts before it leaves.
-    /// </summary>
+    /// <summary>Begins a graceful shutdown, as in an upgrade. The node may finish its running attempts before it
+    /// leaves.</summary>
     public void StopExecutor(int selector)
     {
         if (PickLink(selector) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true } link)
@@ -327,10 +321,8 @@ internal sealed class World
         scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
     }
 
-    /// <summary>
-    /// Disconnects an executor. It keeps working while its execution lease lasts, and is downed unless
-    /// <see cref="Heal"/> is called first.
-    /// </summary>
+    /// <summary>Disconnects an executor. It keeps working while its execution lease lasts, and is downed unless
+    /// <see cref="Heal"/> is called first.</summary>
     public void IsolateExecutor(int selector)
     {
         if (PickLink(selector) is not { Executor.Alive: true, Reachable: true } link)

@@ -11,9 +11,8 @@ using Frames = Dcron.Actors.AkkaInternals.Frames.Proto;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>
-/// Corrupt bytes from a peer, store or file are either decoded or rejected with an <see cref="InvalidDataException"/>.
-/// </summary>
+/// <summary>Corrupt bytes from a peer, store or file are either decoded or rejected with an
+/// <see cref="InvalidDataException"/>.</summary>
 public sealed class DecoderFuzzSpec
 {
     private static readonly BackupPage Page = (BackupPage)Samples.All.Single(sample => sample.Name == "bkp").Value;

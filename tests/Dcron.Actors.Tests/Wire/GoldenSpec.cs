@@ -2,10 +2,8 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>
-/// golden-v1.txt holds each sample as it was first serialized, with one name and base64 value per line. Existing
-/// journals contain such bytes, so lines may be added but never changed.
-/// </summary>
+/// <summary>golden-v1.txt holds each sample as it was first serialized, with one name and base64 value per line.
+/// Existing journals contain such bytes, so lines may be added but never changed.</summary>
 public sealed class GoldenSpec
 {
     private static readonly Dictionary<string, byte[]> Golden = ReadAll("golden-v1.txt");

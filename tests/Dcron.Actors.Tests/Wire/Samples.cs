@@ -16,10 +16,8 @@ using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>
-/// At least one sample of every serialized message type, under the name that the golden files use. Never change a
-/// sample that is in a golden file: add a new sample for a new field.
-/// </summary>
+/// <summary>At least one sample of every serialized message type, under the name that the golden files use. Never
+/// change a sample that is in a golden file: add a new sample for a new field.</summary>
 internal static class Samples
 {
     public static readonly ImmutableArray<(string Name, object Value)> All =

@@ -4,10 +4,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>
-/// Renders any model value as text with all its fields. Tests compare this text, because records compare their lists by
-/// reference.
-/// </summary>
+/// <summary>Renders any model value as text with all its fields. Tests compare this text, because records compare their
+/// lists by reference.</summary>
 internal static class Shape
 {
     public static string Describe(object? value) =>

@@ -8,9 +8,8 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>
-/// Strict serialization still allows Akka's own messages: gossip, singleton, pub-sub and death watch.
-/// </summary>
+/// <summary>Strict serialization still allows Akka's own messages: gossip, singleton, pub-sub and death
+/// watch.</summary>
 public sealed class StrictClusterSpec(ITestOutputHelper output)
     : TestKit(StrictNode.Settings("cluster"), "strict", output)
 {

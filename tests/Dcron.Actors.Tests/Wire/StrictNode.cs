@@ -4,10 +4,8 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Tests.Wire;
 
-/// <summary>
-/// Settings for an actor system on a free loopback port, which joins quickly and terminates without leaving the cluster
-/// gracefully.
-/// </summary>
+/// <summary>Settings for an actor system on a free loopback port, which joins quickly and terminates without leaving
+/// the cluster gracefully.</summary>
 internal static class StrictNode
 {
     public static Config Settings(string provider) => DcronSerialization.BuildConfig().WithFallback(Remoting(provider));

@@ -13,10 +13,8 @@ internal sealed record ApiExample(
     byte[]? Body
 )
 {
-    /// <summary>
-    /// Creates one request per body example, one per optional parameter, and one with neither unless a body is
-    /// required.
-    /// </summary>
+    /// <summary>Creates one request per body example, one per optional parameter, and one with neither unless a body is
+    /// required.</summary>
     public static IEnumerable<ApiExample> ForOperation(ApiOperation operation)
     {
         var required = operation

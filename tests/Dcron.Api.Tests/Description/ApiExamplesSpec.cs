@@ -2,9 +2,8 @@ using Dcron.Core.History;
 
 namespace Dcron.Api.Tests.Description;
 
-/// <summary>
-/// Sends every example in the OpenAPI document. <see cref="ApiHost"/> validates each response against its schema.
-/// </summary>
+/// <summary>Sends every example in the OpenAPI document. <see cref="ApiHost"/> validates each response against its
+/// schema.</summary>
 public sealed class ApiExamplesSpec : ApiSpec
 {
     [Fact]

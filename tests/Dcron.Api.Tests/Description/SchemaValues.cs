@@ -23,10 +23,8 @@ internal sealed class SchemaValues(JsonObject document)
         "[[]]"
     );
 
-    /// <summary>
-    /// Enumerates each object with properties in a document of this schema: its path, its schema, a minimal value, and
-    /// a function that embeds it in an otherwise valid document.
-    /// </summary>
+    /// <summary>Enumerates each object with properties in a document of this schema: its path, its schema, a minimal
+    /// value, and a function that embeds it in an otherwise valid document.</summary>
     public IEnumerable<(
         string Path,
         JsonObject Schema,

@@ -7,9 +7,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>
-/// How the settings of Dkron's grpc, nats, rabbitmq and kafka executors are converted. No job is run.
-/// </summary>
+/// <summary>How the settings of Dkron's grpc, nats, rabbitmq and kafka executors are converted. No job is
+/// run.</summary>
 public sealed class DkronConnectorsSpec : DkronSpec
 {
     [Theory]

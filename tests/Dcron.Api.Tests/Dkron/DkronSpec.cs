@@ -83,9 +83,8 @@ public abstract class DkronSpec : ApiSpec
     private protected string DescriptionOf(string name) =>
         Client.Projection.Current.Find(JobId.Parse(name))!.Definition.Description;
 
-    /// <summary>
-    /// Sends the request verbatim, with <c>{host}</c> and <c>{length}</c> filled in and <c>Connection: close</c> added.
-    /// </summary>
+    /// <summary>Sends the request verbatim, with <c>{host}</c> and <c>{length}</c> filled in and <c>Connection:
+    /// close</c> added.</summary>
     private protected async Task<RawResponse> SendRawAsync(string head, string body = "")
     {
         var address = Host.Http.BaseAddress!;

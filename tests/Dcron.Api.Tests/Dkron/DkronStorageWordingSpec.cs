@@ -11,10 +11,8 @@ using Npgsql;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>
-/// Like <see cref="DkronWordingSpec"/>, for the store errors that a 503 quotes. Most cannot be provoked on demand, so
-/// the tests pass the driver's exception to the store's non-public method that builds the message.
-/// </summary>
+/// <summary>Like <see cref="DkronWordingSpec"/>, for the store errors that a 503 quotes. Most cannot be provoked on
+/// demand, so the tests pass the driver's exception to the store's non-public method that builds the message.</summary>
 public sealed class DkronStorageWordingSpec : IDisposable
 {
     private const string ConnectionStringSetting = "dcron.postgresql.connection-string.";

@@ -5,11 +5,9 @@ using Dcron.Api.Tests.Description;
 
 namespace Dcron.Api.Tests.Recorded;
 
-/// <summary>
-/// Compares responses byte for byte, and the OpenAPI schemas, with the recordings in this folder. In a recording,
-/// <c>&gt;</c> starts a request and <c>&lt;</c> a line of its response. Before a request, <c>+</c> adds a header and
-/// <c>~</c> names members whose text is not compared.
-/// </summary>
+/// <summary>Compares responses byte for byte, and the OpenAPI schemas, with the recordings in this folder. In a
+/// recording, <c>&gt;</c> starts a request and <c>&lt;</c> a line of its response. Before a request, <c>+</c> adds a
+/// header and <c>~</c> names members whose text is not compared.</summary>
 public sealed class RecordedApiSpec : ApiSpec
 {
     private const string RecordingsDirectory = "tests/Dcron.Api.Tests/Recorded";

@@ -17,9 +17,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Api.Tests.Recorded;
 
-/// <summary>
-/// Test data that covers optional members, fractional seconds, numbers beyond 32 bits, and text that JSON may escape.
-/// </summary>
+/// <summary>Test data that covers optional members, fractional seconds, numbers beyond 32 bits, and text that JSON may
+/// escape.</summary>
 internal static class RichCluster
 {
     private const string TextToEscape = "<a href=\"x\">it's & größer</a>\t😀";

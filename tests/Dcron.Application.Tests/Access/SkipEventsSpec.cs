@@ -9,10 +9,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Application.Tests.Access;
 
-/// <summary>
-/// The event stream of a label-scoped caller after a job's name is reused. The fake client holds only the jobs that the
-/// caller may see.
-/// </summary>
+/// <summary>The event stream of a label-scoped caller after a job's name is reused. The fake client holds only the jobs
+/// that the caller may see.</summary>
 public sealed class SkipEventsSpec
 {
     private static readonly JobId Shop = JobId.Parse("shop");

@@ -5,9 +5,8 @@ using static Dcron.Core.Primitives.Outcome;
 
 namespace Dcron.Application.Tests.RunReports;
 
-/// <summary>
-/// Root cause details of one execution, and the workflow grid. The test history is more than a year old.
-/// </summary>
+/// <summary>Root cause details of one execution, and the workflow grid. The test history is more than a year
+/// old.</summary>
 public sealed class ExecutionCauseSpec
 {
     private readonly FakeRunHistory history = FakeRunHistory

@@ -18,9 +18,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Application.Tests.RunReports;
 
-/// <summary>
-/// A fake client backed by a history that the test builds. It uses the real accounting rules for due times.
-/// </summary>
+/// <summary>A fake client backed by a history that the test builds. It uses the real accounting rules for due
+/// times.</summary>
 public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
 {
     public static readonly DateTimeOffset Midnight = DateTimeOffset.Parse("2025-10-20T00:00:00Z");
@@ -43,9 +42,8 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     /// <summary>Set to false to simulate an upgrade from a release without summaries.</summary>
     public bool SupportsSummaries { get; set; } = true;
 
-    /// <summary>
-    /// Executions that were trimmed from the history, but that the scheduler still holds without their output.
-    /// </summary>
+    /// <summary>Executions that were trimmed from the history, but that the scheduler still holds without their
+    /// output.</summary>
     public HashSet<ExecutionId> JustTrimmed { get; } = [];
 
     public DateTimeOffset? TrimmedThrough { get; set; }
@@ -160,9 +158,8 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         return this;
     }
 
-    /// <summary>
-    /// Declares a text input with an empty default, and gives the value to all runs of the job so far.
-    /// </summary>
+    /// <summary>Declares a text input with an empty default, and gives the value to all runs of the job so
+    /// far.</summary>
     public FakeRunHistory WithInput(string name, string input, string value)
     {
         var id = JobId.Parse(name);

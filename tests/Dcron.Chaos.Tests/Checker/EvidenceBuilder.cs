@@ -6,10 +6,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Tests.Checker;
 
-/// <summary>
-/// Builds the evidence of a chaos run, with times in seconds after 08:00. The job "j" is due every ten seconds on one
-/// node, at most once. Methods apply to it, or to the job last selected with <see cref="WithJob"/>.
-/// </summary>
+/// <summary>Builds the evidence of a chaos run, with times in seconds after 08:00. The job "j" is due every ten seconds
+/// on one node, at most once. Methods apply to it, or to the job last selected with <see cref="WithJob"/>.</summary>
 internal sealed class EvidenceBuilder
 {
     private static readonly DateTimeOffset BaseTime = new(2026, 11, 24, 8, 0, 0, TimeSpan.Zero);
@@ -37,9 +35,8 @@ internal sealed class EvidenceBuilder
     public static string Id(double due, string suffix = "", string job = "j") =>
         $"{job}.{At(due).UtcDateTime:yyyyMMdd'T'HHmmss'Z'}{(suffix.Length == 0 ? "" : "." + suffix)}";
 
-    /// <summary>
-    /// A run without violations: the job is created at 1 s and runs at 10, 20 and 30 s. The run ends at 35 s.
-    /// </summary>
+    /// <summary>A run without violations: the job is created at 1 s and runs at 10, 20 and 30 s. The run ends at 35
+    /// s.</summary>
     public static EvidenceBuilder Clean(Func<ChaosJob, ChaosJob>? change = null)
     {
         var story = new EvidenceBuilder();
@@ -126,10 +123,8 @@ internal sealed class EvidenceBuilder
         return this;
     }
 
-    /// <summary>
-    /// Adds a run to the history only. A cancelled run also gets a kill request, which
-    /// <see cref="WithoutKillRequests"/> removes.
-    /// </summary>
+    /// <summary>Adds a run to the history only. A cancelled run also gets a kill request, which
+    /// <see cref="WithoutKillRequests"/> removes.</summary>
     public EvidenceBuilder WithHistoryRecord(
         double due,
         string? outcome,

@@ -4,10 +4,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Tests.Failover;
 
-/// <summary>
-/// Builds a failover round, with times in seconds after 08:00. The fault hits node a at 20.5 s, and the job "j" is due
-/// every second from 10 s to 30 s.
-/// </summary>
+/// <summary>Builds a failover round, with times in seconds after 08:00. The fault hits node a at 20.5 s, and the job
+/// "j" is due every second from 10 s to 30 s.</summary>
 internal sealed class RoundBuilder
 {
     public const double FaultSecond = 20.5;

@@ -6,10 +6,8 @@ namespace Dcron.Chaos.Checker;
 /// <summary>Checks the guarantees that API responses give to the client.</summary>
 internal static class ClientRules
 {
-    /// <summary>
-    /// After a pause, delete or edit is acknowledged, nothing that it forbids may start, except on nodes that the
-    /// response lists.
-    /// </summary>
+    /// <summary>After a pause, delete or edit is acknowledged, nothing that it forbids may start, except on nodes that
+    /// the response lists.</summary>
     public static IEnumerable<Violation> StartedAfterReply(EvidenceIndex file)
     {
         foreach (var start in file.Starts.Where(l => l.IsScheduled))
@@ -51,9 +49,8 @@ internal static class ClientRules
             $"the run {call.Execution} was acknowledged, and the history does not know it"
         );
 
-    /// <summary>
-    /// Requests with the same idempotency key must produce one run, and there must not be more runs than requests.
-    /// </summary>
+    /// <summary>Requests with the same idempotency key must produce one run, and there must not be more runs than
+    /// requests.</summary>
     public static IEnumerable<Violation> RunDuplicated(EvidenceIndex file)
     {
         var manual = file.Evidence.History.Where(e => e.Trigger == "manual").ToLookup(e => ExecutionName.GetJob(e.Id));
@@ -84,9 +81,8 @@ internal static class ClientRules
         }
     }
 
-    /// <summary>
-    /// After a kill is acknowledged, no attempt of the execution may start, except on nodes that the response lists.
-    /// </summary>
+    /// <summary>After a kill is acknowledged, no attempt of the execution may start, except on nodes that the response
+    /// lists.</summary>
     public static IEnumerable<Violation> StartedAfterKill(EvidenceIndex file) =>
         from call in file.Evidence.Calls
         where call is { Kind: CallKind.Kill, Acknowledged: true, Execution: not null }

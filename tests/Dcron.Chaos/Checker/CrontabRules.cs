@@ -2,10 +2,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>
-/// A watched line must start each due time at most once and from its node's own file. The history must have every
-/// start.
-/// </summary>
+/// <summary>A watched line must start each due time at most once and from its node's own file. The history must have
+/// every start.</summary>
 internal static class CrontabRules
 {
     // A line cannot set its retention. A long chaos run exceeds the default of 1,000 executions, which also counts

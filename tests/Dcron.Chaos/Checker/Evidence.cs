@@ -27,9 +27,8 @@ internal sealed record Evidence
 
     public IReadOnlyList<AccountedDue> Accounting { get; init; } = [];
 
-    /// <summary>
-    /// Planned start times of jobs with jitter, as Dcron reports them after the run for the job's final schedule.
-    /// </summary>
+    /// <summary>Planned start times of jobs with jitter, as Dcron reports them after the run for the job's final
+    /// schedule.</summary>
     public IReadOnlyDictionary<(string Job, DateTimeOffset Due), DateTimeOffset> StartTimes { get; init; } =
         new Dictionary<(string Job, DateTimeOffset Due), DateTimeOffset>();
 
@@ -53,9 +52,8 @@ internal sealed record Evidence
 
     public IReadOnlyList<IsolationProbe> Probes { get; init; } = [];
 
-    /// <summary>
-    /// Executions that were still unfinished after the settling period, with the states of their attempts.
-    /// </summary>
+    /// <summary>Executions that were still unfinished after the settling period, with the states of their
+    /// attempts.</summary>
     public IReadOnlyList<string> StillOpen { get; init; } = [];
 
     /// <summary>When the settling period began. Later due times are not checked.</summary>

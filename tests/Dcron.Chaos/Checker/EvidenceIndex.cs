@@ -53,10 +53,9 @@ internal sealed class EvidenceIndex
     public DateTimeOffset? FindEndTime(LedgerLine start) =>
         ends[(start.Execution, start.Node, start.Attempt)].FirstOrDefault(l => l.ProcessId == start.ProcessId)?.At;
 
-    /// <summary>
-    /// When the attempt stops counting as running: when it ends, its node dies or it is marked Lost. Dcron cannot know
-    /// whether it runs after that, so its slot is free. A command that must survive its node's process keeps its slot.
-    /// </summary>
+    /// <summary>When the attempt stops counting as running: when it ends, its node dies or it is marked Lost. Dcron
+    /// cannot know whether it runs after that, so its slot is free. A command that must survive its node's process
+    /// keeps its slot.</summary>
     public DateTimeOffset GetRunningUntil(LedgerLine start)
     {
         var record = FindAttempt(start);
@@ -68,11 +67,9 @@ internal sealed class EvidenceIndex
         return record is { Outcome: "Lost", FinishedAt: { } lost } && lost < until ? lost : until;
     }
 
-    /// <summary>
-    /// Whether a node died in the time range. A downed node exits only when it learns that it was downed, and its late
-    /// results then replace <c>Lost</c> in the history. An attempt may therefore have been Lost until the end of the
-    /// range.
-    /// </summary>
+    /// <summary>Whether a node died in the time range. A downed node exits only when it learns that it was downed, and
+    /// its late results then replace <c>Lost</c> in the history. An attempt may therefore have been Lost until the end
+    /// of the range.</summary>
     public bool DiedBetween(string node, DateTimeOffset from, DateTimeOffset to) =>
         deaths[node].Any(d => d >= from && d <= to);
 

@@ -2,14 +2,12 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>
-/// Checks dependent jobs. <see cref="LaunchRules.StartedTwice"/> covers duplicate runs for one due time.
-/// </summary>
+/// <summary>Checks dependent jobs. <see cref="LaunchRules.StartedTwice"/> covers duplicate runs for one due
+/// time.</summary>
 internal static class FollowRules
 {
-    /// <summary>
-    /// When its upstream jobs end with the required outcomes, a dependent job must run or be skipped with a reason.
-    /// </summary>
+    /// <summary>When its upstream jobs end with the required outcomes, a dependent job must run or be skipped with a
+    /// reason.</summary>
     public static IEnumerable<Violation> DependentRunMissing(EvidenceIndex file)
     {
         foreach (var job in file.Evidence.Jobs.Values.Where(j => j.After is not null))

@@ -2,10 +2,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>
-/// Checks that no job starves the others, and that health reports a stall. These are the only rules with a time limit.
-/// Time during another fault, or during recovery from one, does not count against the limit.
-/// </summary>
+/// <summary>Checks that no job starves the others, and that health reports a stall. These are the only rules with a
+/// time limit. Time during another fault, or during recovery from one, does not count against the limit.</summary>
 internal static class IsolationRules
 {
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);

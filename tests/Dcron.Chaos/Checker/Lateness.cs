@@ -3,9 +3,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>
-/// How late the first attempts of scheduled runs started, in milliseconds. This is reported, but is not a violation.
-/// </summary>
+/// <summary>How late the first attempts of scheduled runs started, in milliseconds. This is reported, but is not a
+/// violation.</summary>
 internal sealed record Lateness(int Count, double Median, double P99, double Max)
 {
     private static readonly TimeSpan PostFaultWindow = TimeSpan.FromSeconds(15);
@@ -13,9 +12,8 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
     /// <summary>The default of dcron.scheduler.arm-ahead.</summary>
     public static readonly TimeSpan ArmedAhead = TimeSpan.FromSeconds(15);
 
-    /// <summary>
-    /// Measures lateness separately for the steady state and for due times during or shortly after a fault.
-    /// </summary>
+    /// <summary>Measures lateness separately for the steady state and for due times during or shortly after a
+    /// fault.</summary>
     public static (Lateness Steady, Lateness InFaults) Measure(Evidence evidence)
     {
         var disturbed = GetMeasurableStarts(evidence)

@@ -7,10 +7,8 @@ internal static class LaunchRules
 {
     private static readonly TimeSpan ClockSlack = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// No attempt may start twice. An at-most-once job also must not have more first attempts than its node count, and
-    /// each retry must follow a failed attempt.
-    /// </summary>
+    /// <summary>No attempt may start twice. An at-most-once job also must not have more first attempts than its node
+    /// count, and each retry must follow a failed attempt.</summary>
     public static IEnumerable<Violation> StartedTwice(EvidenceIndex file)
     {
         foreach (var execution in file.StartsByExecution)

@@ -2,10 +2,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>
-/// Classifies Lost attempts by cause, using the ledger and the injected faults. Losses are reported, but are not
-/// violations.
-/// </summary>
+/// <summary>Classifies Lost attempts by cause, using the ledger and the injected faults. Losses are reported, but are
+/// not violations.</summary>
 internal static class Losses
 {
     // Dcron learns of a node's failure shortly after it happens.

@@ -9,10 +9,8 @@ internal static class OverlapRules
     private const string SkippedForOverlap = "overlap: ";
     private const string QueueFullSuffix = "and no more may wait";
 
-    /// <summary>
-    /// Executions of a job that forbids overlap must not run concurrently, whether its policy is skip, queue or
-    /// replace.
-    /// </summary>
+    /// <summary>Executions of a job that forbids overlap must not run concurrently, whether its policy is skip, queue
+    /// or replace.</summary>
     public static IEnumerable<Violation> Overlapped(EvidenceIndex file)
     {
         var mayBeForced = MayBeForced(file);
@@ -47,9 +45,8 @@ internal static class OverlapRules
         }
     }
 
-    /// <summary>
-    /// A due time may be skipped for overlap only by the skip policy, or by the queue policy when the queue is full.
-    /// </summary>
+    /// <summary>A due time may be skipped for overlap only by the skip policy, or by the queue policy when the queue is
+    /// full.</summary>
     public static IEnumerable<Violation> SkippedInsteadOfQueued(EvidenceIndex file) =>
         from entry in file.Evidence.Accounting
         where entry.Outcome == "Skipped" && entry.Reason.StartsWith(SkippedForOverlap, StringComparison.Ordinal)

@@ -5,10 +5,8 @@ namespace Dcron.Chaos.Checker;
 /// <summary>Checks that stopping a node does not record attempts as cancelled.</summary>
 internal static class StopRules
 {
-    /// <summary>
-    /// A started attempt may be Cancelled only by a client or by its overlap policy. An attempt that a stopping node
-    /// interrupts is Lost, as after a crash.
-    /// </summary>
+    /// <summary>A started attempt may be Cancelled only by a client or by its overlap policy. An attempt that a
+    /// stopping node interrupts is Lost, as after a crash.</summary>
     public static IEnumerable<Violation> CancelledWithoutRequest(EvidenceIndex file)
     {
         var killed = file

@@ -22,11 +22,9 @@ internal enum Exposure
     MachineLost,
 }
 
-/// <summary>
-/// Finds the <see cref="Exposure"/> of each command. A node can launch only while connected to a scheduler, so it
-/// counts as absent between two of its launches in the ledger. This avoids relying on the node status that Dcron
-/// reports.
-/// </summary>
+/// <summary>Finds the <see cref="Exposure"/> of each command. A node can launch only while connected to a scheduler, so
+/// it counts as absent between two of its launches in the ledger. This avoids relying on the node status that Dcron
+/// reports.</summary>
 internal sealed class Survival(EvidenceIndex file)
 {
     /// <summary>The default of dcron.executor.return-grace.</summary>
@@ -70,10 +68,8 @@ internal sealed class Survival(EvidenceIndex file)
     public bool WasKilledOrRestarted(LedgerLine start) =>
         HadFault(start, GetExposureWindow(start).Until, "kill", "restart");
 
-    /// <summary>
-    /// The history is written after the scheduler has the result, and much later during a store outage. Until then,
-    /// only the shim has the output.
-    /// </summary>
+    /// <summary>The history is written after the scheduler has the result, and much later during a store outage. Until
+    /// then, only the shim has the output.</summary>
     public bool MayHaveLostOutput(LedgerLine start) =>
         HadFault(start, GetExposureWindow(start).Until + ReturnGrace, "crash", "term", "roll");
 

@@ -2,10 +2,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Checker;
 
-/// <summary>
-/// Checks guarantee P11: a running command survives a crash or restart of its node's process, if the node is back
-/// within the return grace.
-/// </summary>
+/// <summary>Checks guarantee P11: a running command survives a crash or restart of its node's process, if the node is
+/// back within the return grace.</summary>
 internal static class SurvivalRules
 {
     /// <summary>The command must not be Lost, and the history must have its true exit code and output.</summary>

@@ -1,9 +1,7 @@
 namespace Dcron.Chaos.Checker;
 
-/// <summary>
-/// Checks the evidence of a run against Dcron's guarantees, without side effects. Only <see cref="IsolationRules"/>
-/// have a time limit.
-/// </summary>
+/// <summary>Checks the evidence of a run against Dcron's guarantees, without side effects. Only
+/// <see cref="IsolationRules"/> have a time limit.</summary>
 internal static class Verdict
 {
     /// <summary>The time resolution of the ledger, the kernel and the clocks.</summary>

@@ -2,10 +2,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Failover;
 
-/// <summary>
-/// The workload for failover measurements: jobs due every second, less frequent jobs, and jobs edited or created just
-/// before a fault.
-/// </summary>
+/// <summary>The workload for failover measurements: jobs due every second, less frequent jobs, and jobs edited or
+/// created just before a fault.</summary>
 internal static class FailoverJobs
 {
     private const int EditedCount = 3;

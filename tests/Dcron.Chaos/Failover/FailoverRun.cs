@@ -6,10 +6,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Failover;
 
-/// <summary>
-/// Repeatedly injects faults into a real cluster and measures each failover. Disposing it removes everything except the
-/// logs.
-/// </summary>
+/// <summary>Repeatedly injects faults into a real cluster and measures each failover. Disposing it removes everything
+/// except the logs.</summary>
 internal sealed class FailoverRun(FailoverOptions options, Action<string> say) : IAsyncDisposable
 {
     // Longer than arm-ahead (15 s), so all upcoming attempts are armed before the steady period begins.

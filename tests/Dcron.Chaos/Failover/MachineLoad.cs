@@ -16,9 +16,8 @@ internal sealed class MachineLoad
     /// <summary>If other programs use more cores than this, the measurements are unreliable.</summary>
     public const double MaxOtherCores = 0.1;
 
-    /// <summary>
-    /// The average number of cores in use: in total, and by programs that this process did not start.
-    /// </summary>
+    /// <summary>The average number of cores in use: in total, and by programs that this process did not
+    /// start.</summary>
     public (double All, double Others) GetAverageCores()
     {
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;

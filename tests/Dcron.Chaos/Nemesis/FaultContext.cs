@@ -13,9 +13,8 @@ internal sealed record ClockShift(string Node, DateTimeOffset From, DateTimeOffs
 /// <summary>Gives faults access to the system under test, and records their activity.</summary>
 internal sealed class FaultContext(Cluster cluster, IStore store, INetwork network, ApiClient api, EventLog log)
 {
-    /// <summary>
-    /// In storm mode, faults overlap and ended processes restart immediately, as under a service manager.
-    /// </summary>
+    /// <summary>In storm mode, faults overlap and ended processes restart immediately, as under a service
+    /// manager.</summary>
     public bool IsStorm { get; init; }
 
     /// <summary>Caps a fault's maximum duration at 10 s in storm mode.</summary>
@@ -29,9 +28,8 @@ internal sealed class FaultContext(Cluster cluster, IStore store, INetwork netwo
     /// <summary>The run's directory, where faults may keep files.</summary>
     public required string RunDirectory { get; init; }
 
-    /// <summary>
-    /// Held during a job-induced fault, and during a pause of all jobs, which would cancel out such a fault.
-    /// </summary>
+    /// <summary>Held during a job-induced fault, and during a pause of all jobs, which would cancel out such a
+    /// fault.</summary>
     public SemaphoreSlim JobFaultLock { get; } = new(1);
 
     public ApiClient Api => api;
@@ -106,10 +104,8 @@ internal sealed class FaultContext(Cluster cluster, IStore store, INetwork netwo
             shifts.Add(shift);
     }
 
-    /// <summary>
-    /// Reserves a node that no other fault is using, preferring the active scheduler half of the time. Null if all
-    /// nodes are reserved.
-    /// </summary>
+    /// <summary>Reserves a node that no other fault is using, preferring the active scheduler half of the time. Null if
+    /// all nodes are reserved.</summary>
     public async Task<DcronNode?> ReserveNodeAsync(
         Random random,
         CancellationToken stop,

@@ -1,8 +1,7 @@
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>
-/// Injects faults in a seeded random order, sometimes two at a time. In storm mode it does not wait for a fault to end.
-/// </summary>
+/// <summary>Injects faults in a seeded random order, sometimes two at a time. In storm mode it does not wait for a
+/// fault to end.</summary>
 internal sealed class FaultLoop(FaultContext arena, IReadOnlyList<Fault> faults, int seed)
 {
     private readonly Random random = new(seed);

@@ -5,10 +5,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>
-/// Runs one of the <see cref="JobFaults"/> on one executor: creates its jobs and a healthy job, and deletes them
-/// afterwards.
-/// </summary>
+/// <summary>Runs one of the <see cref="JobFaults"/> on one executor: creates its jobs and a healthy job, and deletes
+/// them afterwards.</summary>
 internal sealed class JobFaultRun(FaultContext arena, string kind, string node, string folder, CancellationToken stop)
 {
     private static readonly TimeSpan SetupTimeout = TimeSpan.FromSeconds(45);
@@ -66,9 +64,8 @@ internal sealed class JobFaultRun(FaultContext arena, string kind, string node, 
             async (i, _) => await PutAsync($"{kind}-{i}", document())
         );
 
-    /// <summary>
-    /// Returns false if too few hung attempts start in time, for example because another fault has isolated the node.
-    /// </summary>
+    /// <summary>Returns false if too few hung attempts start in time, for example because another fault has isolated
+    /// the node.</summary>
     public Task<bool> WaitForHungAttemptsAsync(int count) => WaitForStartsAsync(HungStartsFile, count);
 
     /// <summary>Waits for two more starts of the healthy job, because one may already be in progress.</summary>

@@ -3,9 +3,8 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Nemesis;
 
-/// <summary>
-/// Faults in which valid jobs overload one executor. Each ends with a probe, which <see cref="IsolationRules"/> checks.
-/// </summary>
+/// <summary>Faults in which valid jobs overload one executor. Each ends with a probe, which
+/// <see cref="IsolationRules"/> checks.</summary>
 internal static class JobFaults
 {
     /// <summary>The default of dcron.executor.max-running.</summary>

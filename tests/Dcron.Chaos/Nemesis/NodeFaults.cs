@@ -51,9 +51,8 @@ internal static class NodeFaults
             SignalAndWaitForExitAsync(arena, node, Signal.Terminate, random, 15, stop)
         );
 
-    /// <summary>
-    /// SIGUSR2, as systemctl restart sends it: the node exits, and leaves its commands to its successor.
-    /// </summary>
+    /// <summary>SIGUSR2, as systemctl restart sends it: the node exits, and leaves its commands to its
+    /// successor.</summary>
     public static Task RestartAsync(FaultContext arena, Random random, CancellationToken stop) =>
         WithNodeAsync(arena, random, stop, "restart", node =>
             SignalAndWaitForExitAsync(arena, node, Signal.User2, random, 1, stop)

@@ -7,9 +7,8 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>
-/// Sends API requests to the scheduler nodes in round-robin order, like a client with a list of endpoints.
-/// </summary>
+/// <summary>Sends API requests to the scheduler nodes in round-robin order, like a client with a list of
+/// endpoints.</summary>
 internal sealed class ApiClient(Cluster cluster) : IDisposable
 {
     private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(3);

@@ -5,10 +5,8 @@ using Dcron.Chaos.Topology;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>
-/// Polls for the nodes on which executions are armed, because the history records only where they ran. An execution
-/// that it misses counts as armed on the node that ran it.
-/// </summary>
+/// <summary>Polls for the nodes on which executions are armed, because the history records only where they ran. An
+/// execution that it misses counts as armed on the node that ran it.</summary>
 internal sealed class ArmedAttemptWatcher(Cluster cluster, HttpClient http)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);

@@ -10,9 +10,8 @@ internal sealed class Collector(ApiClient api)
     private static readonly TimeSpan AccountingWindow = TimeSpan.FromHours(2);
     private const string TimeFormat = "yyyy-MM-dd'T'HH:mm:ss'Z'";
 
-    /// <summary>
-    /// Returns all job names, and each unfinished execution as its ID followed by the states of its attempts.
-    /// </summary>
+    /// <summary>Returns all job names, and each unfinished execution as its ID followed by the states of its
+    /// attempts.</summary>
     public async Task<(IReadOnlySet<string> Names, IReadOnlyList<string> Open)> GetJobsAsync()
     {
         var names = new HashSet<string>();

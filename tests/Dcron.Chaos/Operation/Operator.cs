@@ -3,12 +3,10 @@ using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos.Operation;
 
-/// <summary>
-/// The simulated client. It creates the jobs, then edits, pauses, resumes, deletes, recreates, backfills, runs and
-/// kills them during the faults, and records every request. An unacknowledged request is retried, and the job then gets
-/// no requests for a while. The first request could still take effect late, which would make the job's later state
-/// unknown.
-/// </summary>
+/// <summary>The simulated client. It creates the jobs, then edits, pauses, resumes, deletes, recreates, backfills, runs
+/// and kills them during the faults, and records every request. An unacknowledged request is retried, and the job then
+/// gets no requests for a while. The first request could still take effect late, which would make the job's later state
+/// unknown.</summary>
 internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, int seed)
 {
     private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(700);
@@ -27,9 +25,8 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         await ForEachJobAsync(mix, PutAsync, stop);
     }
 
-    /// <summary>
-    /// Sends random requests until cancelled: sequentially for each job, and concurrently across jobs.
-    /// </summary>
+    /// <summary>Sends random requests until cancelled: sequentially for each job, and concurrently across
+    /// jobs.</summary>
     public async Task RunRandomActionsAsync(CancellationToken stop)
     {
         var underWay = new List<Task>();

@@ -18,10 +18,8 @@ internal sealed class Requests(ApiClient api, EventLog log)
         }
     }
 
-    /// <summary>
-    /// Retries until there is a definite response. <c>AtOnce</c> is false after a retry, when an earlier request may
-    /// still take effect.
-    /// </summary>
+    /// <summary>Retries until there is a definite response. <c>AtOnce</c> is false after a retry, when an earlier
+    /// request may still take effect.</summary>
     /// <exception cref="ChaosException">No definite response arrived in time, or the request is invalid.</exception>
     public async Task<(ClientCall Call, bool AtOnce)> SendWithRetryAsync(ClientRequest request, CancellationToken stop)
     {

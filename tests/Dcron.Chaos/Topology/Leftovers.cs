@@ -1,18 +1,16 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>
-/// Cleans up shims and commands, which outlive their nodes in separate sessions. They are identified by an environment
-/// variable inherited from the nodes. Its value is the run's private directory, so no other process matches.
-/// </summary>
+/// <summary>Cleans up shims and commands, which outlive their nodes in separate sessions. They are identified by an
+/// environment variable inherited from the nodes. Its value is the run's private directory, so no other process
+/// matches.</summary>
 internal static class Leftovers
 {
     public const string MarkerVariable = "CHAOS_SITE";
 
     private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>
-    /// Kills the run's processes and their children. Commands need not inherit the node's environment.
-    /// </summary>
+    /// <summary>Kills the run's processes and their children. Commands need not inherit the node's
+    /// environment.</summary>
     /// <returns>False if some processes are still running.</returns>
     public static Task<bool> KillAsync(string folder) => Wait.TryUntilAsync(KillTimeout, () =>
         {

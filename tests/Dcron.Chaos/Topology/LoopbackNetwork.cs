@@ -1,9 +1,7 @@
 namespace Dcron.Chaos.Topology;
 
-/// <summary>
-/// Runs plain processes on addresses in 127.0.0.0/8 when network namespaces are unavailable. It supports no network
-/// faults.
-/// </summary>
+/// <summary>Runs plain processes on addresses in 127.0.0.0/8 when network namespaces are unavailable. It supports no
+/// network faults.</summary>
 internal sealed class LoopbackNetwork : INetwork
 {
     private readonly int subnetOctet = Environment.ProcessId % 250;

@@ -20,9 +20,8 @@ internal interface INetwork : IAsyncDisposable
     /// <summary>Returns the IDs of the processes on the machine, or none if they cannot be determined.</summary>
     Task<IReadOnlyList<int>> GetProcessIdsAsync(Machine machine);
 
-    /// <summary>
-    /// Drops traffic from the first to the second machine of each pair, until the returned object is disposed.
-    /// </summary>
+    /// <summary>Drops traffic from the first to the second machine of each pair, until the returned object is
+    /// disposed.</summary>
     Task<IAsyncDisposable> CutAsync(IReadOnlyCollection<(Machine From, Machine To)> pairs);
 
     /// <summary>Drops a percentage of the packets sent to the machine, until the returned object is disposed.</summary>

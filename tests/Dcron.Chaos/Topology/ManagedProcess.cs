@@ -2,10 +2,8 @@ using System.Diagnostics;
 
 namespace Dcron.Chaos.Topology;
 
-/// <summary>
-/// Supervises one program like a service manager: it restarts after each exit, unless a fault holds it down. Its output
-/// goes to a file.
-/// </summary>
+/// <summary>Supervises one program like a service manager: it restarts after each exit, unless a fault holds it down.
+/// Its output goes to a file.</summary>
 internal sealed class ManagedProcess(
     string name,
     IReadOnlyList<string> command,

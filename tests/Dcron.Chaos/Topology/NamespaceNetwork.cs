@@ -2,10 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Chaos.Topology;
 
-/// <summary>
-/// One network namespace per machine, joined by a bridge. Drops are nft rules at the receiver, so the sender gets no
-/// error. Delays are tc queues at the sender. Names begin with <c>dcx</c> and the run's process ID.
-/// </summary>
+/// <summary>One network namespace per machine, joined by a bridge. Drops are nft rules at the receiver, so the sender
+/// gets no error. Delays are tc queues at the sender. Names begin with <c>dcx</c> and the run's process ID.</summary>
 internal sealed class NamespaceNetwork : INetwork
 {
     private const string Prefix = "dcx";
@@ -28,10 +26,8 @@ internal sealed class NamespaceNetwork : INetwork
 
     public bool UsesNamespaces => true;
 
-    /// <summary>
-    /// Creates the bridge and probes the kernel's capabilities. Logs the reason and returns null if namespaces are
-    /// unavailable.
-    /// </summary>
+    /// <summary>Creates the bridge and probes the kernel's capabilities. Logs the reason and returns null if namespaces
+    /// are unavailable.</summary>
     public static async Task<NamespaceNetwork?> TryCreateAsync(Action<string> log)
     {
         await RemoveLeftoversAsync();

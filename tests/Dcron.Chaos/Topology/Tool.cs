@@ -8,10 +8,8 @@ internal static partial class Tool
 {
     private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>
-    /// Runs a program to completion and returns its exit code and output. The output is null if the program is not
-    /// installed.
-    /// </summary>
+    /// <summary>Runs a program to completion and returns its exit code and output. The output is null if the program is
+    /// not installed.</summary>
     public static async Task<(int Code, string? Said)> TryRunAsync(
         string program,
         IEnumerable<string> arguments,

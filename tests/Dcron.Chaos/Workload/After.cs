@@ -24,9 +24,8 @@ internal sealed record After(string First, string? Second = null, string On = "s
             _ => outcome != "Skipped",
         };
 
-    /// <summary>
-    /// Whether the upstream outcomes trigger the job. A null outcome means that an upstream job has none yet.
-    /// </summary>
+    /// <summary>Whether the upstream outcomes trigger the job. A null outcome means that an upstream job has none
+    /// yet.</summary>
     public bool IsReady(IReadOnlyCollection<string?> outcomes) =>
         outcomes.Count(o => o is not null && IsTriggeredBy(o)) >= (All ? Parents.Count : 1);
 }

@@ -15,10 +15,8 @@ internal enum ExitBehavior
     FailsOften,
 }
 
-/// <summary>
-/// One job of the workload. Its policies are fixed for the whole run, and edits change only its schedule, work and
-/// description.
-/// </summary>
+/// <summary>One job of the workload. Its policies are fixed for the whole run, and edits change only its schedule, work
+/// and description.</summary>
 internal sealed record ChaosJob
 {
     /// <summary>The label by which jobs are paused together.</summary>
@@ -140,9 +138,8 @@ internal sealed record ChaosJob
             _ => 0,
         };
 
-    /// <summary>
-    /// The two lines that a command prints, just before it writes its start and its end to the ledger.
-    /// </summary>
+    /// <summary>The two lines that a command prints, just before it writes its start and its end to the
+    /// ledger.</summary>
     public static (string First, string Last) GetExpectedOutput(LedgerLine start) =>
         ($"start {start.Execution} {start.ProcessId}\n", $"end {start.ProcessId}\n");
 

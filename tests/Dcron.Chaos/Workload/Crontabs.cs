@@ -1,9 +1,7 @@
 namespace Dcron.Chaos.Workload;
 
-/// <summary>
-/// The crontabs watched by a linked executor and a member. Each has a per-node line and a once line, and is redeployed
-/// repeatedly.
-/// </summary>
+/// <summary>The crontabs watched by a linked executor and a member. Each has a per-node line and a once line, and is
+/// redeployed repeatedly.</summary>
 internal sealed class Crontabs(string folder)
 {
     public static readonly string[] Nodes = ["e1", "e2"];

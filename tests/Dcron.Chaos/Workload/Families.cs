@@ -57,10 +57,8 @@ internal static class Families
             },
         ];
 
-    /// <summary>
-    /// Commands that outlast a restart of their node: an upstream job with retries and no overlap, and dependent jobs
-    /// for success and failure.
-    /// </summary>
+    /// <summary>Commands that outlast a restart of their node: an upstream job with retries and no overlap, and
+    /// dependent jobs for success and failure.</summary>
     public static IReadOnlyList<ChaosJob> LongRunning(Random random) =>
         [
             CreateUpstreamJob(random, "span-a", Mix.CreateRandomSchedule(random, 20, 30), ExitBehavior.FailsOften) with

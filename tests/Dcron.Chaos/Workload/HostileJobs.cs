@@ -2,10 +2,8 @@ using System.Security.Cryptography;
 
 namespace Dcron.Chaos.Workload;
 
-/// <summary>
-/// Valid jobs that overload a node, and the healthy job that runs alongside them. They are not in the job mix, and
-/// write no ledger.
-/// </summary>
+/// <summary>Valid jobs that overload a node, and the healthy job that runs alongside them. They are not in the job mix,
+/// and write no ledger.</summary>
 internal static class HostileJobs
 {
     /// <summary>The name of the healthy job.</summary>
@@ -21,9 +19,8 @@ internal static class HostileJobs
     public static object Hung(string node, string starts, string gate) =>
         CreateShellJob(node, EverySecond, "allow", HangCommand, starts, gate);
 
-    /// <summary>
-    /// Like <see cref="Hung"/>, but holds at most one slot, so the slot reserve does not restrict it.
-    /// </summary>
+    /// <summary>Like <see cref="Hung"/>, but holds at most one slot, so the slot reserve does not restrict
+    /// it.</summary>
     public static object HungOnce(string node, string starts, string gate) =>
         CreateShellJob(node, "*/10 * * * * *", "skip", HangCommand, starts, gate);
 

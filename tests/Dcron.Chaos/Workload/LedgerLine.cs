@@ -24,9 +24,8 @@ internal sealed record LedgerLine(
 
     public DateTimeOffset Due => ExecutionName.GetDueTime(Execution);
 
-    /// <summary>
-    /// Whether a schedule triggered the run, directly or through an upstream job. False for a manual run.
-    /// </summary>
+    /// <summary>Whether a schedule triggered the run, directly or through an upstream job. False for a manual
+    /// run.</summary>
     public bool IsScheduled => ExecutionName.IsScheduled(Execution);
 
     public override string ToString() =>
@@ -52,18 +51,16 @@ internal sealed record LedgerLine(
     }
 }
 
-/// <summary>
-/// Formats and parses execution IDs such as <c>job.20261124T070000Z</c>. A manual run has a suffix as a third part.
-/// </summary>
+/// <summary>Formats and parses execution IDs such as <c>job.20261124T070000Z</c>. A manual run has a suffix as a third
+/// part.</summary>
 internal static class ExecutionName
 {
     public static string Format(string job, DateTimeOffset due) => $"{job}.{due.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}";
 
     public static string GetJob(string execution) => execution[..execution.IndexOf('.', StringComparison.Ordinal)];
 
-    /// <summary>
-    /// The due time and any suffix. A dependent job's execution inherits both from its upstream execution.
-    /// </summary>
+    /// <summary>The due time and any suffix. A dependent job's execution inherits both from its upstream
+    /// execution.</summary>
     public static string GetDueAndSuffix(string execution) =>
         execution[(execution.IndexOf('.', StringComparison.Ordinal) + 1)..];
 

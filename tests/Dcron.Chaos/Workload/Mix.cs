@@ -1,9 +1,7 @@
 namespace Dcron.Chaos.Workload;
 
-/// <summary>
-/// Generates the jobs of a run. Each job type has a weight and derives its parameters from the seed. Add new job types
-/// here, and their rules in the Checker directory.
-/// </summary>
+/// <summary>Generates the jobs of a run. Each job type has a weight and derives its parameters from the seed. Add new
+/// job types here, and their rules in the Checker directory.</summary>
 internal static class Mix
 {
     public const int Teams = 6;

@@ -14,10 +14,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>
-/// Serves one service on three ports: plaintext with v1alpha reflection, TLS with v1 reflection, and plaintext without
-/// reflection.
-/// </summary>
+/// <summary>Serves one service on three ports: plaintext with v1alpha reflection, TLS with v1 reflection, and plaintext
+/// without reflection.</summary>
 public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
 {
     private readonly ServerFolder folder = new();

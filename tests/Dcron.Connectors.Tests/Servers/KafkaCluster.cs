@@ -8,9 +8,8 @@ using Dcron.Connectors.Tests.Servers;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>
-/// librdkafka's mock cluster. It listens on loopback without TLS or SASL, and creates topics with four partitions.
-/// </summary>
+/// <summary>librdkafka's mock cluster. It listens on loopback without TLS or SASL, and creates topics with four
+/// partitions.</summary>
 public sealed class KafkaCluster : IDisposable
 {
     private readonly IAdminClient adminClient = new AdminClientBuilder([new("test.mock.num.brokers", "2")])
@@ -42,10 +41,8 @@ public sealed class KafkaCluster : IDisposable
         return consumer.Consume(Patience);
     }
 
-    /// <summary>
-    /// Makes the topic fail authorization. Calls librdkafka directly, because the .NET client does not expose the
-    /// mock's controls.
-    /// </summary>
+    /// <summary>Makes the topic fail authorization. Calls librdkafka directly, because the .NET client does not expose
+    /// the mock's controls.</summary>
     public void ForbidTopic(string topic)
     {
         var client = (SafeHandle)

@@ -5,10 +5,8 @@ using NATS.Client.Core;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>
-/// Debian's nats-server with JetStream. User <c>clerk</c> may not publish to <c>forbidden</c>, and user <c>writer</c>
-/// may not subscribe.
-/// </summary>
+/// <summary>Debian's nats-server with JetStream. User <c>clerk</c> may not publish to <c>forbidden</c>, and user
+/// <c>writer</c> may not subscribe.</summary>
 public sealed class NatsServer : IAsyncLifetime
 {
     public const string Program = "/usr/sbin/nats-server",

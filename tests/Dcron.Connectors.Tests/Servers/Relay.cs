@@ -4,9 +4,8 @@ using System.Text;
 
 namespace Dcron.Connectors.Tests.Servers;
 
-/// <summary>
-/// A TCP proxy for one client. It stops forwarding the client's data once that data contains a trigger text.
-/// </summary>
+/// <summary>A TCP proxy for one client. It stops forwarding the client's data once that data contains a trigger
+/// text.</summary>
 internal sealed class Relay : IAsyncDisposable
 {
     private readonly Socket listener = Ports.Reserve();

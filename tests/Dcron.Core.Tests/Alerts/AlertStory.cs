@@ -7,9 +7,8 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>
-/// Simulates alerting for one job, minute by minute, and records the messages that its channels receive.
-/// </summary>
+/// <summary>Simulates alerting for one job, minute by minute, and records the messages that its channels
+/// receive.</summary>
 internal sealed class AlertStory(params AlertChannel[] channels)
 {
     private static readonly HashSet<string> NoneInFlight = [];
@@ -42,9 +41,8 @@ internal sealed class AlertStory(params AlertChannel[] channels)
         return this;
     }
 
-    /// <summary>
-    /// Advances one minute per character: F is a failed run, S a successful one, K a killed one, and a dot no run.
-    /// </summary>
+    /// <summary>Advances one minute per character: F is a failed run, S a successful one, K a killed one, and a dot no
+    /// run.</summary>
     public AlertStory Play(string minutes)
     {
         foreach (var letter in minutes)

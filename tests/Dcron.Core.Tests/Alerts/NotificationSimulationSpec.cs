@@ -7,10 +7,8 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>
-/// Jobs fail, recover and flap, and are paused, edited, silenced and deleted, while the receiver has outages and the
-/// scheduler fails over. The channel has the default rate limit.
-/// </summary>
+/// <summary>Jobs fail, recover and flap, and are paused, edited, silenced and deleted, while the receiver has outages
+/// and the scheduler fails over. The channel has the default rate limit.</summary>
 public sealed class NotificationSimulationSpec
 {
     private const int JobCount = 30,

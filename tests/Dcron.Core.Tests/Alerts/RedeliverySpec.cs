@@ -5,10 +5,8 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>
-/// Messages that a pager receives after an outage, after rejecting notifications, or after a summary is resolved. The
-/// scheduler fails over every second.
-/// </summary>
+/// <summary>Messages that a pager receives after an outage, after rejecting notifications, or after a summary is
+/// resolved. The scheduler fails over every second.</summary>
 public sealed class RedeliverySpec
 {
     private static readonly HashSet<string> NoneInFlight = [];

@@ -7,9 +7,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Changes;
 
-/// <summary>
-/// JSON is written with single quotes here. A document without a schedule or work gets a default one.
-/// </summary>
+/// <summary>JSON is written with single quotes here. A document without a schedule or work gets a default
+/// one.</summary>
 public sealed class FieldRevertSpec
 {
     private const string Shell = "'work': {'kind': 'shell', 'command': ";

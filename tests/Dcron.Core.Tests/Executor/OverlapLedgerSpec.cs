@@ -265,9 +265,8 @@ public sealed class OverlapLedgerSpec
             StartAt = Second(seconds),
         };
 
-    /// <summary>
-    /// Drives a ledger through random steps: time passes, attempts finish and the scheduler acknowledges failures.
-    /// </summary>
+    /// <summary>Drives a ledger through random steps: time passes, attempts finish and the scheduler acknowledges
+    /// failures.</summary>
     private sealed class LedgerRun
     {
         private readonly ExecutorLedger ledger = new();

@@ -30,9 +30,8 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
 
     public static string JobOf(ArmedAttempt attempt) => attempt.Id.Execution.Job.Value;
 
-    /// <summary>
-    /// Arms a scheduled attempt that is due now, with the start deadline that the scheduler would set.
-    /// </summary>
+    /// <summary>Arms a scheduled attempt that is due now, with the start deadline that the scheduler would
+    /// set.</summary>
     public ArmedAttempt ArmScheduled(
         string job,
         string? url = null,

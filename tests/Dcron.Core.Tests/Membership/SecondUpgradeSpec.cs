@@ -3,10 +3,8 @@ using static Dcron.Core.Tests.Membership.MembershipStory;
 
 namespace Dcron.Core.Tests.Membership;
 
-/// <summary>
-/// A cluster that was rolled back to a release without a membership table is alive, although its table has no
-/// heartbeats.
-/// </summary>
+/// <summary>A cluster that was rolled back to a release without a membership table is alive, although its table has no
+/// heartbeats.</summary>
 public sealed class SecondUpgradeSpec
 {
     private static readonly ListedNode A = Node("a"),

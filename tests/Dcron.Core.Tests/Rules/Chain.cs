@@ -8,10 +8,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>
-/// Simulates dependent jobs, with immediate delivery of upstream results. The clock starts at the same time as that of
-/// <see cref="Story"/>.
-/// </summary>
+/// <summary>Simulates dependent jobs, with immediate delivery of upstream results. The clock starts at the same time as
+/// that of <see cref="Story"/>.</summary>
 internal sealed class Chain
 {
     private readonly Dictionary<JobId, JobState> jobs = [];
@@ -25,10 +23,8 @@ internal sealed class Chain
 
     public IEnumerable<JobState> Jobs => jobs.Values;
 
-    /// <summary>
-    /// Creates extract, transform, load and report. Extract runs every minute, and each other job depends on the
-    /// previous one.
-    /// </summary>
+    /// <summary>Creates extract, transform, load and report. Extract runs every minute, and each other job depends on
+    /// the previous one.</summary>
     public static Chain CreateFourStepPipeline()
     {
         var chain = new Chain();

@@ -264,9 +264,8 @@ public sealed class JoinsSpec
         Assert.Equal(2, Skips(story).Count());
     }
 
-    /// <summary>
-    /// Each due time runs at most once or is skipped, even if upstream results are reordered or duplicated.
-    /// </summary>
+    /// <summary>Each due time runs at most once or is skipped, even if upstream results are reordered or
+    /// duplicated.</summary>
     [Fact]
     public void Resolves_each_due_time_exactly_once_in_any_result_order()
     {

@@ -6,9 +6,8 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>
-/// The scheduler's part of overlap handling: arming ahead of unfinished executions, and deciding when no executor can.
-/// </summary>
+/// <summary>The scheduler's part of overlap handling: arming ahead of unfinished executions, and deciding when no
+/// executor can.</summary>
 public sealed class OverlapSpec
 {
     private static readonly JobDefinition EveryTenSeconds = Story.Definition("@every 10s");

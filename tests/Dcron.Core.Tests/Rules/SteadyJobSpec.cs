@@ -8,9 +8,8 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>
-/// Verifies that the fast path produces the same events and state as the general rules, step by step.
-/// </summary>
+/// <summary>Verifies that the fast path produces the same events and state as the general rules, step by
+/// step.</summary>
 public sealed class SteadyJobSpec
 {
     private static readonly string[] Schedules = ["* * * * * *", "@every 2s", "*/7 * * * * *"];

@@ -6,9 +6,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Rules;
 
-/// <summary>
-/// Shutting down a node, for an upgrade or after it was downed, affects a job no more than a crash does.
-/// </summary>
+/// <summary>Shutting down a node, for an upgrade or after it was downed, affects a job no more than a crash
+/// does.</summary>
 public sealed class StopsSpec
 {
     private static readonly JobDefinition EveryMinute = Story.Definition("@every 60s");

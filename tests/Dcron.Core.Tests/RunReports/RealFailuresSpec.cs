@@ -6,9 +6,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.RunReports;
 
-/// <summary>
-/// Cause extraction on the output of real programs. Failures/capture.sh has the command that produced each fixture.
-/// </summary>
+/// <summary>Cause extraction on the output of real programs. Failures/capture.sh has the command that produced each
+/// fixture.</summary>
 public sealed class RealFailuresSpec
 {
     private static readonly string FixtureDirectory = Path.Combine(

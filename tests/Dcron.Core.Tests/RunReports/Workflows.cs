@@ -8,9 +8,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.RunReports;
 
-/// <summary>
-/// Builds jobs from a compact notation: <c>a b:a c:a,b</c> is three jobs, with upstream jobs after the colon.
-/// </summary>
+/// <summary>Builds jobs from a compact notation: <c>a b:a c:a,b</c> is three jobs, with upstream jobs after the
+/// colon.</summary>
 internal static class Workflows
 {
     public const string Diamond = "top left:top right:top join:left,right";

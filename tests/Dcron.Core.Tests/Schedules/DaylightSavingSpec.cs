@@ -6,10 +6,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>
-/// Compares due times at clock changes with the readable table in <c>dst-golden.txt</c>. After an intended change,
-/// regenerate it by running this spec with DCRON_GOLDEN=write, and review the diff line by line.
-/// </summary>
+/// <summary>Compares due times at clock changes with the readable table in <c>dst-golden.txt</c>. After an intended
+/// change, regenerate it by running this spec with DCRON_GOLDEN=write, and review the diff line by line.</summary>
 public sealed class DaylightSavingSpec
 {
     private static readonly string[] Expressions =

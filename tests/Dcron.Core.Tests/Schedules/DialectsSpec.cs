@@ -10,9 +10,8 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>
-/// Other schedulers' expressions get a warning or an error, and following its advice gives their original meaning.
-/// </summary>
+/// <summary>Other schedulers' expressions get a warning or an error, and following its advice gives their original
+/// meaning.</summary>
 public sealed partial class DialectsSpec
 {
     private static readonly JobId Job = JobId.Parse("a");

@@ -1,9 +1,7 @@
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>
-/// Reference implementation of the clock change rules, independent of Cronos and the production code. It steps through
-/// UTC, reads the wall clock, and tracks the latest wall time so far.
-/// </summary>
+/// <summary>Reference implementation of the clock change rules, independent of Cronos and the production code. It steps
+/// through UTC, reads the wall clock, and tracks the latest wall time so far.</summary>
 internal static class DueTimesByBruteForce
 {
     /// <param name="matches">Whether a wall time satisfies the fields.</param>

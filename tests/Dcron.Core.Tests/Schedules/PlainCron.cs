@@ -1,9 +1,7 @@
 namespace Dcron.Core.Tests.Schedules;
 
-/// <summary>
-/// An independent, minimal parser for the golden file's cron expressions: numbers, lists, ranges, steps, wildcards and
-/// SUN.
-/// </summary>
+/// <summary>An independent, minimal parser for the golden file's cron expressions: numbers, lists, ranges, steps,
+/// wildcards and SUN.</summary>
 internal sealed record PlainCron(HashSet<int>[] Fields, bool Repeats)
 {
     private static readonly (int Low, int High)[] Bounds = [(0, 59), (0, 59), (0, 23), (1, 31), (1, 12), (0, 6)];

@@ -12,10 +12,8 @@ using SmtpServer.Storage;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// A real SMTP server on loopback that requires STARTTLS and a password. It accepts every recipient except <c>gone</c>
-/// and keeps the messages.
-/// </summary>
+/// <summary>A real SMTP server on loopback that requires STARTTLS and a password. It accepts every recipient except
+/// <c>gone</c> and keeps the messages.</summary>
 internal sealed class MailServer : IMessageStore, IUserAuthenticator, IMailboxFilter, IAsyncDisposable
 {
     public const string Password = "hush-of-the-mail";

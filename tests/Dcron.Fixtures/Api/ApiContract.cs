@@ -8,9 +8,8 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// Validates API responses against the OpenAPI document. Unlike a client, it also rejects undocumented properties.
-/// </summary>
+/// <summary>Validates API responses against the OpenAPI document. Unlike a client, it also rejects undocumented
+/// properties.</summary>
 internal sealed class ApiContract
 {
     private const string Id = "https://dcron.test/api";

@@ -109,9 +109,8 @@ internal sealed record BufferedResponse(
         return Json.GetProperty("detail").GetString()!;
     }
 
-    /// <summary>
-    /// Asserts that this is a 400 problem response that names the field, and returns the field's first error.
-    /// </summary>
+    /// <summary>Asserts that this is a 400 problem response that names the field, and returns the field's first
+    /// error.</summary>
     public string AssertField(string field, string kind = "invalid-document")
     {
         AssertProblem(400, kind);

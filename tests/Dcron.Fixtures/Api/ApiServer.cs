@@ -23,10 +23,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// A pooled Kestrel server with all API endpoints, because building them takes longer than most tests. Each test gets
-/// new services.
-/// </summary>
+/// <summary>A pooled Kestrel server with all API endpoints, because building them takes longer than most tests. Each
+/// test gets new services.</summary>
 internal sealed class ApiServer : IAsyncDisposable
 {
     private static readonly ConcurrentBag<ApiServer> Idle = [];

@@ -4,10 +4,8 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// Starts with one failed job each for the teams web and db. Test alerts are delivered immediately, except on the
-/// channel <c>broken</c>.
-/// </summary>
+/// <summary>Starts with one failed job each for the teams web and db. Test alerts are delivered immediately, except on
+/// the channel <c>broken</c>.</summary>
 internal sealed class FakeAlerts : IAlertClient
 {
     private static readonly AlertPolicy Policy = new(

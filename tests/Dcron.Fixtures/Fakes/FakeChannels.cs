@@ -8,10 +8,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// A node's real copy of the managed channels, with a scheduler that only applies the rules. It starts with the channel
-/// <c>ops</c>.
-/// </summary>
+/// <summary>A node's real copy of the managed channels, with a scheduler that only applies the rules. It starts with
+/// the channel <c>ops</c>.</summary>
 internal sealed class FakeChannels : IChannelClient, IDisposable
 {
     private static readonly Lazy<AlertSettings> Defaults = new(() => SettingsOf(""));

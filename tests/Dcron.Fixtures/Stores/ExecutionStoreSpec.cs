@@ -9,9 +9,8 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.Fixtures;
 
-/// <summary>
-/// Contract tests for every <see cref="IExecutionStore"/>. Each store's spec derives from this class.
-/// </summary>
+/// <summary>Contract tests for every <see cref="IExecutionStore"/>. Each store's spec derives from this
+/// class.</summary>
 public abstract class ExecutionStoreSpec : IAsyncLifetime
 {
     private static readonly CancellationToken Cancel = CancellationToken.None;
@@ -941,9 +940,8 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
             .Reverse()
             .ToList();
 
-    /// <summary>
-    /// Asserts the due times found, in minutes after noon, both in one page and with a page size of one.
-    /// </summary>
+    /// <summary>Asserts the due times found, in minutes after noon, both in one page and with a page size of
+    /// one.</summary>
     private async Task AssertFoundAsync(int[] minutes, ExecutionQuery query)
     {
         Assert.Equal(

@@ -8,10 +8,8 @@ using static Dcron.Fixtures.Deployment;
 
 namespace Dcron.Node.Tests.Containers;
 
-/// <summary>
-/// Parses the Kubernetes manifests and the Compose file strictly, and loads their exact arguments, variables and files
-/// with dcrond's configuration reader.
-/// </summary>
+/// <summary>Parses the Kubernetes manifests and the Compose file strictly, and loads their exact arguments, variables
+/// and files with dcrond's configuration reader.</summary>
 public sealed class ManifestsSpec
 {
     [Fact]

@@ -40,9 +40,8 @@ public sealed partial class CommandsInPagesSpec
         );
     }
 
-    /// <summary>
-    /// Checks names only, because inline commands may omit required arguments or use placeholders such as NAME.
-    /// </summary>
+    /// <summary>Checks names only, because inline commands may omit required arguments or use placeholders such as
+    /// NAME.</summary>
     [Fact]
     public void Every_dcron_command_and_option_in_the_text_exists() =>
         Page.AssertNone(

@@ -24,10 +24,8 @@ public sealed partial class HttpApiPageSpec : ApiSpec
     public void Documents_every_event_type() =>
         Assert.All(UpdateJson.EventTypeNames, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
 
-    /// <summary>
-    /// The OpenAPI document includes only endpoints with a description. See "Add an endpoint" in
-    /// docs/internals/contributing.md.
-    /// </summary>
+    /// <summary>The OpenAPI document includes only endpoints with a description. See "Add an endpoint" in
+    /// docs/internals/contributing.md.</summary>
     [Fact]
     public void Every_API_endpoint_has_a_description()
     {

@@ -5,9 +5,8 @@ using Dcron.Cli.Commands;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>
-/// Checks docs/reference/job.md against the OpenAPI schemas, which other tests check against the job parser.
-/// </summary>
+/// <summary>Checks docs/reference/job.md against the OpenAPI schemas, which other tests check against the job
+/// parser.</summary>
 public sealed partial class JobDocumentPageSpec : ApiSpec
 {
     private static readonly Page JobPage = Page.Load("docs/reference/job.md");
@@ -55,10 +54,8 @@ public sealed partial class JobDocumentPageSpec : ApiSpec
             );
     }
 
-    /// <summary>
-    /// Returns the fields with their defaults, nested ones as <c>retry.delay</c>. Fields specific to a kind of work are
-    /// documented separately.
-    /// </summary>
+    /// <summary>Returns the fields with their defaults, nested ones as <c>retry.delay</c>. Fields specific to a kind of
+    /// work are documented separately.</summary>
     private static IEnumerable<KeyValuePair<string, JsonNode?>> FieldsOf(JsonNode schema, string prefix) =>
         from property in schema["properties"]!.AsObject()
         where property.Key != "kind"

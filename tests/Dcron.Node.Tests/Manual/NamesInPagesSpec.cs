@@ -4,9 +4,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>
-/// Checks that the pages, headings, files, directories, specs and settings named in the documentation exist.
-/// </summary>
+/// <summary>Checks that the pages, headings, files, directories, specs and settings named in the documentation
+/// exist.</summary>
 public sealed partial class NamesInPagesSpec
 {
     private static readonly string[] Folders = ["src", "tests", "bench", "docs", "hocon", "packaging"];

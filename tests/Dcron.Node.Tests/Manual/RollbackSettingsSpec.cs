@@ -4,9 +4,8 @@ using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>
-/// An older release refuses a setting that it does not know, so the rollback steps must list each one.
-/// </summary>
+/// <summary>An older release refuses a setting that it does not know, so the rollback steps must list each
+/// one.</summary>
 public sealed class RollbackSettingsSpec
 {
     private const string Channel = "dcron.alerts.channels.NAME";

@@ -5,9 +5,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Node.Tests.Setup;
 
-/// <summary>
-/// Uses a fake systemctl. <c>./build.sh test cron</c> runs the same checks with real systemd, cron and cronie.
-/// </summary>
+/// <summary>Uses a fake systemctl. <c>./build.sh test cron</c> runs the same checks with real systemd, cron and
+/// cronie.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class SystemdServiceSpec : IDisposable
 {

@@ -6,9 +6,8 @@ using System.Text;
 
 namespace Dcron.Runners.Tests.Http;
 
-/// <summary>
-/// A loopback HTTP server that writes the test's raw response to each request and then closes the connection.
-/// </summary>
+/// <summary>A loopback HTTP server that writes the test's raw response to each request and then closes the
+/// connection.</summary>
 internal sealed class OneAnswerServer : IAsyncDisposable
 {
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);

@@ -4,10 +4,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Tests.Limits;
 
-/// <summary>
-/// Uses real rlimits. A plain directory fakes the cgroup, so these tests check its files but not the kernel's
-/// enforcement.
-/// </summary>
+/// <summary>Uses real rlimits. A plain directory fakes the cgroup, so these tests check its files but not the kernel's
+/// enforcement.</summary>
 public sealed class AttemptLimitsSpec : IDisposable
 {
     private const string CgroupSettings =

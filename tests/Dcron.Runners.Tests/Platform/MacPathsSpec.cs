@@ -10,10 +10,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>
-/// Tests the macOS code paths on any Unix: real processes with the host's constants but without the features that macOS
-/// lacks, and structs in the macOS layout.
-/// </summary>
+/// <summary>Tests the macOS code paths on any Unix: real processes with the host's constants but without the features
+/// that macOS lacks, and structs in the macOS layout.</summary>
 public sealed class MacPathsSpec
 {
     private static readonly Unix SimulatedMac = Unix.Current with

@@ -5,9 +5,8 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>
-/// Uses a C compiler to check the constants and struct layouts that Dcron passes to libc against the libc headers.
-/// </summary>
+/// <summary>Uses a C compiler to check the constants and struct layouts that Dcron passes to libc against the libc
+/// headers.</summary>
 [SystemTest]
 public sealed class UnixHeadersSpec
 {

@@ -7,9 +7,8 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Tests.Platform;
 
-/// <summary>
-/// Tests the text handling of Windows command lines and output. Dcron.System.Tests covers real processes.
-/// </summary>
+/// <summary>Tests the text handling of Windows command lines and output. Dcron.System.Tests covers real
+/// processes.</summary>
 public sealed class WindowsTextSpec
 {
     [Fact]

@@ -2,9 +2,8 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Runners.Tests.Policy;
 
-/// <summary>
-/// A proxy routes a gRPC call by its Host header, so a job that could set it would get around <c>allow.urls</c>.
-/// </summary>
+/// <summary>A proxy routes a gRPC call by its Host header, so a job that could set it would get around
+/// <c>allow.urls</c>.</summary>
 public sealed class GrpcHostHeaderSpec : IDisposable
 {
     private readonly ConfiguredNode node = new();

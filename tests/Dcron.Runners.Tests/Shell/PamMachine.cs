@@ -6,9 +6,8 @@ using Dcron.Runners.Shell.Pam;
 
 namespace Dcron.Runners.Tests.Shell;
 
-/// <summary>
-/// A runner whose PAM wrapper sees a temporary /etc/pam.d in a private mount namespace, and cannot raise a hard limit.
-/// </summary>
+/// <summary>A runner whose PAM wrapper sees a temporary /etc/pam.d in a private mount namespace, and cannot raise a
+/// hard limit.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class PamMachine : IDisposable
 {

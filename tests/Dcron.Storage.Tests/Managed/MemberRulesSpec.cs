@@ -3,10 +3,8 @@ using Dcron.Storage.Managed;
 
 namespace Dcron.Storage.Tests.Managed;
 
-/// <summary>
-/// Member notation: upper case is a voter and lower case a learner. The suffix '-' means unreachable, '!' revoked and
-/// '?' never started.
-/// </summary>
+/// <summary>Member notation: upper case is a voter and lower case a learner. The suffix '-' means unreachable, '!'
+/// revoked and '?' never started.</summary>
 public sealed class MemberRulesSpec
 {
     [Theory]

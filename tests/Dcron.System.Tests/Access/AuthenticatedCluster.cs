@@ -5,9 +5,8 @@ using Dcron.Core.Identity;
 
 namespace Dcron.SystemTests.Access;
 
-/// <summary>
-/// Two in-process nodes that require authentication. Requests go to the API-only node, so they cross the network.
-/// </summary>
+/// <summary>Two in-process nodes that require authentication. Requests go to the API-only node, so they cross the
+/// network.</summary>
 public sealed class AuthenticatedCluster : IAsyncLifetime
 {
     /// <summary>A secret value in the environment and stdin of every job.</summary>
@@ -28,9 +27,8 @@ public sealed class AuthenticatedCluster : IAsyncLifetime
 
     public string Endpoint => $"http://127.0.0.1:{ports[3]}";
 
-    /// <summary>
-    /// The endpoint of the scheduler node, which trusts the test as a proxy and serves metrics without authentication.
-    /// </summary>
+    /// <summary>The endpoint of the scheduler node, which trusts the test as a proxy and serves metrics without
+    /// authentication.</summary>
     public string SchedulerEndpoint => $"http://127.0.0.1:{ports[1]}";
 
     public IServiceProvider Services => ((InProcessNode)nodes[1].Run).Services;

@@ -19,9 +19,8 @@ namespace Dcron.SystemTests.Access;
 /// <param name="Text">The call's source text, used to check that every method is covered.</param>
 internal sealed record ClientRow(AllowedCallers Who, Func<IDcronClient, ExecutionId, Task<bool?>> Call, string Text);
 
-/// <summary>
-/// Every client method and its allowed callers. The client is a UI page's only access to the cluster.
-/// </summary>
+/// <summary>Every client method and its allowed callers. The client is a UI page's only access to the
+/// cluster.</summary>
 internal static class ClientRows
 {
     private static readonly CancellationToken None = CancellationToken.None;

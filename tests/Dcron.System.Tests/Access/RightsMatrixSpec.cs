@@ -16,11 +16,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.SystemTests.Access;
 
-/// <summary>
-/// Tests every role, unrestricted and limited to team web, through every interface, on a job of team web and one of
-/// team db. A permitted request must behave as it does for an administrator. Any other must be refused or not found,
-/// and leave the job unchanged.
-/// </summary>
+/// <summary>Tests every role, unrestricted and limited to team web, through every interface, on a job of team web and
+/// one of team db. A permitted request must behave as it does for an administrator. Any other must be refused or not
+/// found, and leave the job unchanged.</summary>
 [Collection(AuthenticatedCollection.Name)]
 public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
 {

@@ -3,11 +3,9 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// Four real nodes: <c>a</c> has all roles, <c>b</c> is a scheduler node without adoption, and <c>member</c> and
-/// <c>linked</c> are executors. Commands keep running through a handover, the crash of their node, and the loss of the
-/// last scheduler.
-/// </summary>
+/// <summary>Four real nodes: <c>a</c> has all roles, <c>b</c> is a scheduler node without adoption, and <c>member</c>
+/// and <c>linked</c> are executors. Commands keep running through a handover, the crash of their node, and the loss of
+/// the last scheduler.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class ClusterAdoptionSpec : IAsyncDisposable
 {

@@ -3,10 +3,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// Files that let a test control and observe commands from outside Dcron. A waiting command exits when the directory is
-/// deleted.
-/// </summary>
+/// <summary>Files that let a test control and observe commands from outside Dcron. A waiting command exits when the
+/// directory is deleted.</summary>
 internal sealed class Gates(string folder)
 {
     public string Folder => folder;
@@ -21,19 +19,16 @@ internal sealed class Gates(string folder)
     /// <summary>Shell code that opens a gate.</summary>
     public string OpenScript(string gate) => $": > '{PathOf(gate)}'";
 
-    /// <summary>
-    /// A command that prints before and after waiting at a gate. The gate defaults to the job's name.
-    /// </summary>
+    /// <summary>A command that prints before and after waiting at a gate. The gate defaults to the job's
+    /// name.</summary>
     public string Command(string job, int exitCode = 0, string? gate = null) =>
         $"echo before; {RecordStartScript(job)}; {WaitScript(gate ?? job)}; echo after; exit {exitCode}";
 
     /// <summary>A command that only SIGKILL ends.</summary>
     public string IgnoringSigterm(string job) => $"trap '' TERM; {Command(job)}";
 
-    /// <summary>
-    /// A command that exits at once but leaves a daemon, which waits at the gate, prints, and then opens
-    /// <c>JOB.wrote</c>.
-    /// </summary>
+    /// <summary>A command that exits at once but leaves a daemon, which waits at the gate, prints, and then opens
+    /// <c>JOB.wrote</c>.</summary>
     public string LeavingDaemon(string job) =>
         $"({WaitScript(job)}; echo late && {OpenScript(job + ".wrote")}) & {RecordStartScript(job)}";
 

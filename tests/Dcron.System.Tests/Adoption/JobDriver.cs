@@ -26,9 +26,8 @@ internal sealed class JobDriver(Func<string, string, Task<CliRun>> dcron, Func<s
 
     public string GetExecutionId(string job) => executions[job];
 
-    /// <summary>
-    /// Runs a CLI command, retrying while there is no scheduler or the scheduler does not know a new executor yet.
-    /// </summary>
+    /// <summary>Runs a CLI command, retrying while there is no scheduler or the scheduler does not know a new executor
+    /// yet.</summary>
     public async Task<CliRun> TryDcronAsync(string line, string input = "")
     {
         CliRun? run = null;

@@ -2,10 +2,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// A real executor as <c>dcrond join</c> sets it up, with the shortest return grace. Its scheduler runs in the test's
-/// process.
-/// </summary>
+/// <summary>A real executor as <c>dcrond join</c> sets it up, with the shortest return grace. Its scheduler runs in the
+/// test's process.</summary>
 public sealed class LateReturnSpec : IAsyncDisposable
 {
     private readonly Gates gates = new(Directory.CreateTempSubdirectory("dcron-late-").FullName);

@@ -2,10 +2,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// Even without adoption, the shim reads the output of commands and their daemons, so none gets SIGPIPE when its node
-/// exits.
-/// </summary>
+/// <summary>Even without adoption, the shim reads the output of commands and their daemons, so none gets SIGPIPE when
+/// its node exits.</summary>
 public sealed class OrphansWaitSpec
 {
     [Fact]

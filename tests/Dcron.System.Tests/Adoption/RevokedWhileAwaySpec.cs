@@ -2,9 +2,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// A real executor that is revoked between a crash and its next start. Its scheduler runs in the test's process.
-/// </summary>
+/// <summary>A real executor that is revoked between a crash and its next start. Its scheduler runs in the test's
+/// process.</summary>
 public sealed class RevokedWhileAwaySpec : IAsyncDisposable
 {
     private readonly ShimMachine machine = new();

@@ -35,9 +35,8 @@ internal sealed class ShimClient : IBootClock
 
     public RunnerSet Runners { get; }
 
-    /// <summary>
-    /// Drives the pings and the attach timeout, so that a slow machine cannot make a shim look frozen.
-    /// </summary>
+    /// <summary>Drives the pings and the attach timeout, so that a slow machine cannot make a shim look
+    /// frozen.</summary>
     public FakeTimeProvider Clock { get; } = new();
 
     /// <summary>How far messages are backdated. The shim counts the fence deadline from the last message.</summary>

@@ -10,10 +10,8 @@ using static Dcron.SystemTests.Adoption.ShimClient;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// Tests that every part of a command and its result passes through a real shim. The supervisor's specs cover the
-/// details.
-/// </summary>
+/// <summary>Tests that every part of a command and its result passes through a real shim. The supervisor's specs cover
+/// the details.</summary>
 public sealed class ShimCommandsSpec : IAsyncDisposable
 {
     private readonly ShimMachine machine = new();

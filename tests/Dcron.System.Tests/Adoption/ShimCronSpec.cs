@@ -7,10 +7,8 @@ using Dcron.Runners.Shell;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// Runs a watched crontab line under the real <c>dcrond shim</c> and <c>dcrond pam</c>, with a temporary /etc/pam.d in
-/// a private mount namespace.
-/// </summary>
+/// <summary>Runs a watched crontab line under the real <c>dcrond shim</c> and <c>dcrond pam</c>, with a temporary
+/// /etc/pam.d in a private mount namespace.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class ShimCronSpec : IAsyncDisposable
 {

@@ -6,10 +6,8 @@ using static Dcron.SystemTests.Adoption.ShimClient;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// Tests fencing: a real shim terminates commands that forbid overlap when their node stays down. The return grace is
-/// an hour, so it expires only through backdated messages, never because the machine is slow.
-/// </summary>
+/// <summary>Tests fencing: a real shim terminates commands that forbid overlap when their node stays down. The return
+/// grace is an hour, so it expires only through backdated messages, never because the machine is slow.</summary>
 public sealed class ShimFenceSpec : IAsyncDisposable
 {
     private static readonly TimeSpan Grace = TimeSpan.FromHours(1);

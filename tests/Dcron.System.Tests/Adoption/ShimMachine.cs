@@ -6,9 +6,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// A data directory with real <c>dcrond shim</c> processes. The test process simulates successive node processes.
-/// </summary>
+/// <summary>A data directory with real <c>dcrond shim</c> processes. The test process simulates successive node
+/// processes.</summary>
 internal sealed class ShimMachine : IAsyncDisposable
 {
     private readonly List<ShimClient> clients = [];
@@ -53,9 +52,8 @@ internal sealed class ShimMachine : IAsyncDisposable
         return clients[^1];
     }
 
-    /// <summary>
-    /// Starts a client and waits for its shim, which could otherwise start after the test and recreate the directory.
-    /// </summary>
+    /// <summary>Starts a client and waits for its shim, which could otherwise start after the test and recreate the
+    /// directory.</summary>
     public async Task<ShimClient> StartAsync()
     {
         var client = NewClient();

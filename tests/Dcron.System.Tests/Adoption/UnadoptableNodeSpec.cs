@@ -3,10 +3,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>
-/// A real node with <c>orphans = adopt</c> whose shim cannot listen, because a file occupies the socket directory's
-/// path.
-/// </summary>
+/// <summary>A real node with <c>orphans = adopt</c> whose shim cannot listen, because a file occupies the socket
+/// directory's path.</summary>
 public sealed class UnadoptableNodeSpec
 {
     [Fact]

@@ -192,10 +192,8 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         );
     }
 
-    /// <summary>
-    /// Waits for the first mail with this text. NotificationSimulationSpec checks under fake time that it is sent
-    /// within a minute.
-    /// </summary>
+    /// <summary>Waits for the first mail with this text. NotificationSimulationSpec checks under fake time that it is
+    /// sent within a minute.</summary>
     private async Task<MimeMessage> WaitForMailAsync(string cause)
     {
         MimeMessage? Find() =>

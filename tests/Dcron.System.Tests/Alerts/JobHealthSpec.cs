@@ -3,10 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>
-/// Tests that every view shows the same job health. The node is a separate process, because meters are shared within a
-/// process.
-/// </summary>
+/// <summary>Tests that every view shows the same job health. The node is a separate process, because meters are shared
+/// within a process.</summary>
 public sealed class JobHealthSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-health-").FullName;

@@ -19,10 +19,8 @@ internal sealed record InterfaceCall(
     Func<AuthenticatedCluster, string, JobId, Task<string>> SendAsync
 );
 
-/// <summary>
-/// Builds requests for the four interfaces. <c>JOB</c> is replaced with the job's name, and single quotes in bodies
-/// with double quotes.
-/// </summary>
+/// <summary>Builds requests for the four interfaces. <c>JOB</c> is replaced with the job's name, and single quotes in
+/// bodies with double quotes.</summary>
 internal static class Interfaces
 {
     public static InterfaceCall Native(string request, string? body = null) =>
@@ -34,10 +32,8 @@ internal static class Interfaces
     public static InterfaceCall Pbm(string line) =>
         Http("ops", "POST /api/ops", JsonSerializer.Serialize(new { line }));
 
-    /// <summary>
-    /// Calls a UI service in a scope like a Blazor circuit's. The job is read without authorization, because a page may
-    /// have loaded it before its labels changed.
-    /// </summary>
+    /// <summary>Calls a UI service in a scope like a Blazor circuit's. The job is read without authorization, because a
+    /// page may have loaded it before its labels changed.</summary>
     public static InterfaceCall InPage<TService>(Func<TService, JobView, Task<string>> act)
         where TService : notnull => new("ui", async (cluster, token, job) =>
         {

@@ -13,10 +13,8 @@ using static Dcron.SystemTests.Application.Interfaces;
 
 namespace Dcron.SystemTests.Application;
 
-/// <summary>
-/// Tests each rule through the API, Dkron API, pbm and UI, including dry runs. A row omits an interface only if it has
-/// no such request.
-/// </summary>
+/// <summary>Tests each rule through the API, Dkron API, pbm and UI, including dry runs. A row omits an interface only
+/// if it has no such request.</summary>
 [Collection(AuthenticatedCollection.Name)]
 public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
 {
@@ -404,9 +402,8 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
     /// <param name="Refusal">A pattern that every response must match.</param>
     private sealed record Rule(Role Role, string Team, string Refusal, InterfaceCall[] Calls)
     {
-        /// <summary>
-        /// The action that the audit log must record as denied for each interface. Null skips the check.
-        /// </summary>
+        /// <summary>The action that the audit log must record as denied for each interface. Null skips the
+        /// check.</summary>
         public string? DeniedAs { get; init; }
 
         /// <summary>Requests that an administrator sends before the test.</summary>

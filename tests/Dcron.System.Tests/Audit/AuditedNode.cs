@@ -25,9 +25,8 @@ public sealed class AuditedNode : IAsyncLifetime
 
     public string DataDirectory => Path.Combine(One.Directory, "data");
 
-    /// <summary>
-    /// A proxy address where nothing listens. The node's <c>no_proxy</c> exempts 127.0.0.1, but not 127.0.0.2.
-    /// </summary>
+    /// <summary>A proxy address where nothing listens. The node's <c>no_proxy</c> exempts 127.0.0.1, but not
+    /// 127.0.0.2.</summary>
     public string Proxy { get; } = $"127.0.0.1:{FreePorts.Next()}";
 
     public string AdminToken { get; private set; } = "";

@@ -9,10 +9,8 @@ using Dcron.SystemTests.Application;
 
 namespace Dcron.SystemTests.Cli;
 
-/// <summary>
-/// Tests repeated imports of a changing crontab into real nodes. Each test puts a unique word in its commands and
-/// names.
-/// </summary>
+/// <summary>Tests repeated imports of a changing crontab into real nodes. Each test puts a unique word in its commands
+/// and names.</summary>
 [Collection(AuthenticatedCollection.Name)]
 public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposable
 {

@@ -7,10 +7,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Configuration;
 
-/// <summary>
-/// Plants a marker in every secret setting and field, breaks the input in many ways, and searches every output for the
-/// marker.
-/// </summary>
+/// <summary>Plants a marker in every secret setting and field, breaks the input in many ways, and searches every output
+/// for the marker.</summary>
 public sealed class SecretMarkerSpec : IDisposable
 {
     private const string Marker = "hunter2";

@@ -35,9 +35,8 @@ internal sealed class MockKubernetes : IAsyncDisposable
         app.Run(HandleRequestAsync);
     }
 
-    /// <summary>
-    /// The pods to list. Null makes requests fail with 403, as if the service account lacked permission.
-    /// </summary>
+    /// <summary>The pods to list. Null makes requests fail with 403, as if the service account lacked
+    /// permission.</summary>
     public V1Pod[]? Pods { get; set; }
 
     /// <summary>Creates a running pod whose remoting port is on loopback.</summary>

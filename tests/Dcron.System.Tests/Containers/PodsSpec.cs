@@ -6,10 +6,8 @@ using static Dcron.Fixtures.Deployment;
 
 namespace Dcron.SystemTests.Containers;
 
-/// <summary>
-/// Runs the manifests' pods as real processes, with a mock Kubernetes API and an OTLP collector. It is one test,
-/// because processes are expensive to start.
-/// </summary>
+/// <summary>Runs the manifests' pods as real processes, with a mock Kubernetes API and an OTLP collector. It is one
+/// test, because processes are expensive to start.</summary>
 [Trait("tier", "release")]
 public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
 {

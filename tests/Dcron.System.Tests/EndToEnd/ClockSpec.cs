@@ -2,10 +2,8 @@ using System.Globalization;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// Shifts a real node's clock forward and back. Nothing may run early or twice, and every due time must be accounted
-/// for.
-/// </summary>
+/// <summary>Shifts a real node's clock forward and back. Nothing may run early or twice, and every due time must be
+/// accounted for.</summary>
 public sealed class ClockSpec
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

@@ -1,9 +1,7 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// The crontabs that Debian packages ship, as unpacked by <c>./build.sh deps</c>, and the expected result for each
-/// line.
-/// </summary>
+/// <summary>The crontabs that Debian packages ship, as unpacked by <c>./build.sh deps</c>, and the expected result for
+/// each line.</summary>
 internal static class DebianCrontabs
 {
     private const string SystemPath = "/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin";
@@ -109,9 +107,8 @@ internal static class DebianCrontabs
 
     public static bool IsDebian => File.Exists("/usr/bin/dpkg");
 
-    /// <summary>
-    /// Every file in etc/cron.d and every etc/crontab of the packages, by its path below <see cref="Folder"/>.
-    /// </summary>
+    /// <summary>Every file in etc/cron.d and every etc/crontab of the packages, by its path below
+    /// <see cref="Folder"/>.</summary>
     /// <exception cref="InvalidOperationException">A package is missing.</exception>
     public static IReadOnlyList<string> SystemFiles()
     {

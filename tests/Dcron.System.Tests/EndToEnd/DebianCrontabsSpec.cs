@@ -2,10 +2,8 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// Imports the crontabs of Debian's packages into a real node. The node has no executor, because these real commands
-/// must not run on the test machine.
-/// </summary>
+/// <summary>Imports the crontabs of Debian's packages into a real node. The node has no executor, because these real
+/// commands must not run on the test machine.</summary>
 public sealed class DebianCrontabsSpec : IAsyncLifetime
 {
     private OneNode node = null!;

@@ -1,8 +1,7 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// Real nodes on a real etcd: whichever processes are killed, no due time runs twice or goes unrecorded.
-/// </summary>
+/// <summary>Real nodes on a real etcd: whichever processes are killed, no due time runs twice or goes
+/// unrecorded.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class EtcdClusterSpec : IAsyncDisposable
 {
@@ -138,9 +137,8 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
         return killed;
     }
 
-    /// <summary>
-    /// Asserts that every due time that did not run is recorded as lost, and returns the nodes that lost them.
-    /// </summary>
+    /// <summary>Asserts that every due time that did not run is recorded as lost, and returns the nodes that lost
+    /// them.</summary>
     private async Task<List<string?>> AssertMissingRunsAreLostAsync(TestNode asked)
     {
         var unrun = await Runs.FindMissingRunsAsync(asked, () => cluster.AllLogs);

@@ -2,9 +2,8 @@ using Dcron.Testing.Servers;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// An etcd cluster of one or more real members, started with the helper from the persistence plugin's tests.
-/// </summary>
+/// <summary>An etcd cluster of one or more real members, started with the helper from the persistence plugin's
+/// tests.</summary>
 public sealed class EtcdServers : IAsyncDisposable
 {
     private readonly EtcdServer[] members;
@@ -46,9 +45,8 @@ public sealed class EtcdServers : IAsyncDisposable
 
     public Task KillAsync(int member) => members[member].KillAsync();
 
-    /// <summary>
-    /// Returns the leader's index. Waits if an election is in progress, which happens on a busy machine.
-    /// </summary>
+    /// <summary>Returns the leader's index. Waits if an election is in progress, which happens on a busy
+    /// machine.</summary>
     public async Task<int> WaitForLeaderAsync()
     {
         var leader = -1;

@@ -6,10 +6,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// Measures the bytes allocated and written per run on a real SQLite node. Unlike timings, bytes hardly depend on the
-/// machine. The bounds are generous, because at this rate background work weighs more than in <c>./build.sh bench</c>.
-/// </summary>
+/// <summary>Measures the bytes allocated and written per run on a real SQLite node. Unlike timings, bytes hardly depend
+/// on the machine. The bounds are generous, because at this rate background work weighs more than in <c>./build.sh
+/// bench</c>.</summary>
 [Trait("tier", "release")]
 public sealed class FireCostSpec
 {

@@ -2,10 +2,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// A node whose data directory is a small, full file system in a private mount namespace. One of its crontab lines
-/// frees the space.
-/// </summary>
+/// <summary>A node whose data directory is a small, full file system in a private mount namespace. One of its crontab
+/// lines frees the space.</summary>
 public sealed class FullDiskCrontabSpec : IAsyncDisposable
 {
     private const string MachineScript = """

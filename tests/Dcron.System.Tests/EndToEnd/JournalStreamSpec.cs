@@ -3,10 +3,8 @@ using System.Net.Sockets;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// A real node whose output is a socket, as under systemd. Its data directory is a file, so it logs its start and a
-/// fatal error, and exits.
-/// </summary>
+/// <summary>A real node whose output is a socket, as under systemd. Its data directory is a file, so it logs its start
+/// and a fatal error, and exits.</summary>
 public sealed class JournalStreamSpec : IDisposable
 {
     private const string OwnOutput = "/proc/$$/fd/1",

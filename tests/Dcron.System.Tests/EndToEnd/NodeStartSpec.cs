@@ -3,10 +3,8 @@ using System.Net.Sockets;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// A node that cannot start explains why in one sentence, and exits with the code listed in
-/// <c>docs/operate/node-maintenance.md</c>.
-/// </summary>
+/// <summary>A node that cannot start explains why in one sentence, and exits with the code listed in
+/// <c>docs/operate/node-maintenance.md</c>.</summary>
 public sealed class NodeStartSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-start-").FullName;

@@ -2,9 +2,8 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// One real node with <c>single.conf</c> and its own data directory, and helpers that run the CLI against it.
-/// </summary>
+/// <summary>One real node with <c>single.conf</c> and its own data directory, and helpers that run the CLI against
+/// it.</summary>
 public sealed class OneNode : IAsyncLifetime
 {
     public const string Name = "only";
@@ -109,9 +108,8 @@ public sealed class OneNode : IAsyncLifetime
         return await WaitForResultAsync(id);
     }
 
-    /// <summary>
-    /// Waits until the execution has an outcome and its history is written, and returns it from the API.
-    /// </summary>
+    /// <summary>Waits until the execution has an outcome and its history is written, and returns it from the
+    /// API.</summary>
     public async Task<JsonElement> WaitForResultAsync(string execution)
     {
         JsonElement shown = default;

@@ -3,10 +3,9 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// Three real nodes on PostgreSQL, with a job that is due every second. Whatever happens to the active scheduler, no
-/// due time runs twice and none disappears. To test a feature across a failover, add a step here.
-/// </summary>
+/// <summary>Three real nodes on PostgreSQL, with a job that is due every second. Whatever happens to the active
+/// scheduler, no due time runs twice and none disappears. To test a feature across a failover, add a step
+/// here.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifetime
 {

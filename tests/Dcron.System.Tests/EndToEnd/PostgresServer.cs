@@ -3,10 +3,8 @@ using Npgsql;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// A PostgreSQL server on a free loopback port, with a temporary directory. It stops when it is disposed or the test
-/// process dies.
-/// </summary>
+/// <summary>A PostgreSQL server on a free loopback port, with a temporary directory. It stops when it is disposed or
+/// the test process dies.</summary>
 public sealed class PostgresServer : IAsyncDisposable
 {
     public const string Password = "a-test's \"password\"; with=marks";

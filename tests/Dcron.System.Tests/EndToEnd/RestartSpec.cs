@@ -2,9 +2,8 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// Restarts one node. Its state must survive, and every due time of the downtime must be accounted for.
-/// </summary>
+/// <summary>Restarts one node. Its state must survive, and every due time of the downtime must be accounted
+/// for.</summary>
 public sealed class RestartSpec
 {
     [Theory]

@@ -4,10 +4,8 @@ using Dcron.SystemTests.RunReports;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// Features whose state must survive the restarts of <see cref="RestartSpec"/>. Each step returns a check to run after
-/// the restart.
-/// </summary>
+/// <summary>Features whose state must survive the restarts of <see cref="RestartSpec"/>. Each step returns a check to
+/// run after the restart.</summary>
 internal static class RestartSteps
 {
     /// <summary>Exit code lists decide the outcome and the retries, and the real exit code is kept.</summary>
@@ -159,9 +157,8 @@ internal static class RestartSteps
             );
     }
 
-    /// <summary>
-    /// Queued reruns are in the memory of one node. A restart cancels them, and the report offers them again.
-    /// </summary>
+    /// <summary>Queued reruns are in the memory of one node. A restart cancels them, and the report offers them
+    /// again.</summary>
     public static async Task<Func<Task>> QueuedRerunsAsync(OneNode node, bool killed)
     {
         var labels = new { team = "repair" };
@@ -224,9 +221,8 @@ internal static class RestartSteps
             node.Process.UntilResponseContainsAsync("/api/night?when=1h&format=text&label=team%3Drepair", counts);
     }
 
-    /// <summary>
-    /// Makes the job <c>extract</c> fail, so that <c>load</c> is skipped. Returns the failed execution's ID.
-    /// </summary>
+    /// <summary>Makes the job <c>extract</c> fail, so that <c>load</c> is skipped. Returns the failed execution's
+    /// ID.</summary>
     public static async Task<string> FailUpstreamAsync(TestNode node)
     {
         await node.PutJobAsync(

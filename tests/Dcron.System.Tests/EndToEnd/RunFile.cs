@@ -39,10 +39,8 @@ public sealed class RunFile(string path)
         }
     }
 
-    /// <summary>
-    /// Compares the file with the API's accounting: every due time from the first to the last run must have run once or
-    /// be explained. Returns the accounting entries of those that did not run.
-    /// </summary>
+    /// <summary>Compares the file with the API's accounting: every due time from the first to the last run must have
+    /// run once or be explained. Returns the accounting entries of those that did not run.</summary>
     public async Task<IReadOnlyList<JsonElement>> FindMissingRunsAsync(TestNode asked, Func<string> evidence)
     {
         var lines = Read();

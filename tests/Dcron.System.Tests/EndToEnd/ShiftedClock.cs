@@ -2,10 +2,8 @@ using System.Globalization;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// Shifts the wall clock of a running process, but not its monotonic clocks. Needs libfaketime (<c>./build.sh
-/// deps</c>).
-/// </summary>
+/// <summary>Shifts the wall clock of a running process, but not its monotonic clocks. Needs libfaketime (<c>./build.sh
+/// deps</c>).</summary>
 internal sealed class ShiftedClock
 {
     private readonly string file;

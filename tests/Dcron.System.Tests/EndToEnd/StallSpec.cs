@@ -2,9 +2,8 @@ using Dcron.SystemTests.Ui;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// A scheduler process and a linked executor whose only slot is held by a hung job. The settings only shorten waits.
-/// </summary>
+/// <summary>A scheduler process and a linked executor whose only slot is held by a hung job. The settings only shorten
+/// waits.</summary>
 public sealed class StallSpec : IAsyncDisposable
 {
     private const string Finding =

@@ -5,14 +5,12 @@ namespace Dcron.SystemTests.EndToEnd;
 /// <summary>Three real nodes (or two) with one store, on loopback.</summary>
 public sealed class ThreeNodes : IAsyncDisposable
 {
-    /// <summary>
-    /// For specs that wait until a new scheduler has planned runs. Tests of guarantee P3 need the default.
-    /// </summary>
+    /// <summary>For specs that wait until a new scheduler has planned runs. Tests of guarantee P3 need the
+    /// default.</summary>
     public const string ShortArmAheadSetting = "dcron.scheduler.arm-ahead=3s";
 
-    /// <summary>
-    /// Longer than <see cref="ShortArmAheadSetting"/>: a run that is due this long after a fault was planned after it.
-    /// </summary>
+    /// <summary>Longer than <see cref="ShortArmAheadSetting"/>: a run that is due this long after a fault was planned
+    /// after it.</summary>
     public static readonly TimeSpan BeyondArmAhead = TimeSpan.FromSeconds(5);
 
     // On a busy machine, a new scheduler may be slow to find the nodes.

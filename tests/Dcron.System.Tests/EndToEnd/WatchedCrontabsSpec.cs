@@ -6,10 +6,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>
-/// A scheduler process and a linked executor process, each with a watched crontab. It is one test, because startup is
-/// slow.
-/// </summary>
+/// <summary>A scheduler process and a linked executor process, each with a watched crontab. It is one test, because
+/// startup is slow.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class WatchedCrontabsSpec : IAsyncDisposable
 {

@@ -6,10 +6,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Lists;
 
-/// <summary>
-/// Applies random changes, scheduler crashes and restarts to a real node. Every list from the read model must match the
-/// jobs fetched by name, including their revision and pause state.
-/// </summary>
+/// <summary>Applies random changes, scheduler crashes and restarts to a real node. Every list from the read model must
+/// match the jobs fetched by name, including their revision and pause state.</summary>
 public sealed class ListsAgreeSpec : IAsyncLifetime
 {
     private const int JobNameCount = 24;

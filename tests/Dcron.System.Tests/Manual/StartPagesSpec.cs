@@ -3,10 +3,8 @@ using static Dcron.SystemTests.Manual.Transcript;
 
 namespace Dcron.SystemTests.Manual;
 
-/// <summary>
-/// Runs the commands of the Start pages unmodified, with the real programs, and compares their output with what the
-/// pages show.
-/// </summary>
+/// <summary>Runs the commands of the Start pages unmodified, with the real programs, and compares their output with
+/// what the pages show.</summary>
 public sealed class StartPagesSpec
 {
     private const string FirstJob = "docs/start/first-job.md";

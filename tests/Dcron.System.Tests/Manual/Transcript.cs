@@ -2,18 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.SystemTests.Manual;
 
-/// <summary>
-/// Parses the commands of a tutorial. An <c>sh</c> block is one step. In a <c>console</c> block, each line with a
-/// <c>$</c> prompt is a step, followed by its output. A line of three dots marks omitted output.
-/// </summary>
+/// <summary>Parses the commands of a tutorial. An <c>sh</c> block is one step. In a <c>console</c> block, each line
+/// with a <c>$</c> prompt is a step, followed by its output. A line of three dots marks omitted output.</summary>
 internal static partial class Transcript
 {
     /// <summary>A marker for the line before a block that the tests cannot run.</summary>
     public const string NeedsSeveralMachines = "<!-- needs several machines -->";
 
-    /// <summary>
-    /// Fails the test if a block is neither a step nor marked, so that no block is silently untested.
-    /// </summary>
+    /// <summary>Fails the test if a block is neither a step nor marked, so that no block is silently
+    /// untested.</summary>
     public static IReadOnlyList<Step> ParseSteps(Page page)
     {
         var unmarked = page with { Text = MarkedBlock().Replace(page.Text, "") };
@@ -37,10 +34,8 @@ internal static partial class Transcript
             select new Step(page.Path, lines[0], [.. lines.Skip(1).Where(line => line != "...")]);
     }
 
-    /// <summary>
-    /// Masks values that vary between runs: times, IDs, tokens, terms, column widths, and the choice between the
-    /// standbys n2 and n3.
-    /// </summary>
+    /// <summary>Masks values that vary between runs: times, IDs, tokens, terms, column widths, and the choice between
+    /// the standbys n2 and n3.</summary>
     private static string Normalize(string line) =>
         string.Join(' ', VaryingValue().Replace(line, "*").Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
@@ -65,10 +60,8 @@ internal static partial class Transcript
     /// <param name="Shown">The lines of output that the page shows.</param>
     public sealed record Step(string Page, string Commands, IReadOnlyList<string> Shown)
     {
-        /// <summary>
-        /// The shown lines that the real output lacks. Order is ignored, because a pipe mixes output and errors
-        /// differently from a terminal.
-        /// </summary>
+        /// <summary>The shown lines that the real output lacks. Order is ignored, because a pipe mixes output and
+        /// errors differently from a terminal.</summary>
         public IEnumerable<string> MissingFrom(string output)
         {
             var real = output.Split('\n').Select(Normalize).ToList();

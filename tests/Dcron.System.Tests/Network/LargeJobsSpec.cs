@@ -6,10 +6,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>
-/// A scheduler, a member with the executor and API roles, and a linked executor. It is one test, because startup is
-/// slow.
-/// </summary>
+/// <summary>A scheduler, a member with the executor and API roles, and a linked executor. It is one test, because
+/// startup is slow.</summary>
 [Collection(ClustersCollection.Name)]
 [Trait("tier", "release")]
 public sealed class LargeJobsSpec : IAsyncDisposable

@@ -4,10 +4,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>
-/// Two scheduler processes and two executor processes, one of which has only the first scheduler as its seed. It is one
-/// test, because startup is slow.
-/// </summary>
+/// <summary>Two scheduler processes and two executor processes, one of which has only the first scheduler as its seed.
+/// It is one test, because startup is slow.</summary>
 [Collection(ClustersCollection.Name)]
 public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposable
 {

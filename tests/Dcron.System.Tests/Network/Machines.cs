@@ -16,10 +16,8 @@ internal sealed record Machine(string Name, string Address, string NetworkNamesp
         ["ip", "netns", "exec", NetworkNamespace, "env", $"HOME={Home}", $"XDG_CONFIG_HOME={Home}"];
 }
 
-/// <summary>
-/// Simulated machines on one network bridge. Needs root. The bridge has its own namespace, because Chromium aborts the
-/// requests of concurrent UI tests whenever an address of the host changes.
-/// </summary>
+/// <summary>Simulated machines on one network bridge. Needs root. The bridge has its own namespace, because Chromium
+/// aborts the requests of concurrent UI tests whenever an address of the host changes.</summary>
 internal sealed partial class Machines : IAsyncDisposable
 {
     // Part of the range that is reserved for network tests.

@@ -5,9 +5,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Network;
 
-/// <summary>
-/// Three machines that share only a network, and form a cluster on managed etcd through init, invite and join.
-/// </summary>
+/// <summary>Three machines that share only a network, and form a cluster on managed etcd through init, invite and
+/// join.</summary>
 [Trait("tier", "release")]
 public sealed class ThreeMachinesSpec : IAsyncDisposable
 {

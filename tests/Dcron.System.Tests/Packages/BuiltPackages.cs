@@ -2,10 +2,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>
-/// The output of Dcron.Pack, which runs once for all tests. Set DCRON_PACKED to reuse existing output, such as
-/// <c>artifacts</c>.
-/// </summary>
+/// <summary>The output of Dcron.Pack, which runs once for all tests. Set DCRON_PACKED to reuse existing output, such as
+/// <c>artifacts</c>.</summary>
 internal static class BuiltPackages
 {
     private static readonly Lazy<Task<string>> Folder = new(PackAsync);

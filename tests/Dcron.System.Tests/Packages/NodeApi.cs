@@ -4,10 +4,8 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>
-/// An API client for a node on loopback. An error response throws <see cref="HttpRequestException"/> with the response
-/// body.
-/// </summary>
+/// <summary>An API client for a node on loopback. An error response throws <see cref="HttpRequestException"/> with the
+/// response body.</summary>
 internal sealed record NodeApi(int Port)
 {
     private static readonly HttpClient PlainHttpClient = new(new SocketsHttpHandler { UseProxy = false });

@@ -3,9 +3,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages;
 
-/// <summary>
-/// Runs test-deps.sh with a PATH of stubs that only record their calls, so it cannot install or change anything.
-/// </summary>
+/// <summary>Runs test-deps.sh with a PATH of stubs that only record their calls, so it cannot install or change
+/// anything.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class TestDepsSpec : IDisposable
 {

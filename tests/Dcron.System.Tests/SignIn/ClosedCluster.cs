@@ -19,10 +19,9 @@ namespace Dcron.SystemTests.SignIn;
 [CollectionDefinition(ClosedCluster.Name)]
 public sealed class AuthenticatedClusterCollection : ICollectionFixture<ClosedCluster>;
 
-/// <summary>
-/// Two in-process nodes, set up by <c>init</c> and <c>join</c>, with all sign-in methods enabled. The second is
-/// API-only and configured for a reverse proxy. The teams web and db each have one failed job and one deleted job.
-/// </summary>
+/// <summary>Two in-process nodes, set up by <c>init</c> and <c>join</c>, with all sign-in methods enabled. The second
+/// is API-only and configured for a reverse proxy. The teams web and db each have one failed job and one deleted
+/// job.</summary>
 public sealed class ClosedCluster : IAsyncLifetime
 {
     public const string Name = "Sign-in";

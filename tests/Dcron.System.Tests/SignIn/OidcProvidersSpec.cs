@@ -13,9 +13,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>
-/// Key rotation, and the documented peculiarities of Entra ID, AD FS, Keycloak and Dex, against a scripted provider.
-/// </summary>
+/// <summary>Key rotation, and the documented peculiarities of Entra ID, AD FS, Keycloak and Dex, against a scripted
+/// provider.</summary>
 public sealed class OidcProvidersSpec : IAsyncLifetime
 {
     private const string Client = "dcron",

@@ -16,9 +16,8 @@ using static OpenIddict.Server.OpenIddictServerEvents;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>
-/// An OpenID Connect provider that requires PKCE and the client secret. Its clients and users are hard-coded.
-/// </summary>
+/// <summary>An OpenID Connect provider that requires PKCE and the client secret. Its clients and users are
+/// hard-coded.</summary>
 public sealed class OpenIddictServer(int port) : IAsyncDisposable
 {
     public const string Client = "dcron";

@@ -5,10 +5,8 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.SignIn;
 
-/// <summary>
-/// An HTTP client that keeps cookies and follows no redirects. Each has its own loopback address, because sign-in
-/// failures are counted per address.
-/// </summary>
+/// <summary>An HTTP client that keeps cookies and follows no redirects. Each has its own loopback address, because
+/// sign-in failures are counted per address.</summary>
 public sealed class Visitor : IDisposable
 {
     private static int count = 1;

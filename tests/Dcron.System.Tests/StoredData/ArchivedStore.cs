@@ -12,10 +12,8 @@ using Npgsql;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// A store in its own directory, which can be archived to a zip file and restored. This base class serves SQLite, whose
-/// files are in the data directory.
-/// </summary>
+/// <summary>A store in its own directory, which can be archived to a zip file and restored. This base class serves
+/// SQLite, whose files are in the data directory.</summary>
 internal class ArchivedStore : IAsyncDisposable
 {
     public const string KeyFolder = "channel-keys";
@@ -61,10 +59,8 @@ internal class ArchivedStore : IAsyncDisposable
         await LoadAsync();
     }
 
-    /// <summary>
-    /// Archives the store without the directories that a node recreates. A zip file cannot hold a socket, so each
-    /// becomes an empty file.
-    /// </summary>
+    /// <summary>Archives the store without the directories that a node recreates. A zip file cannot hold a socket, so
+    /// each becomes an empty file.</summary>
     public async Task PackAsync(string file)
     {
         await SaveAsync();

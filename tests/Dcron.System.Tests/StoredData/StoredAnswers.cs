@@ -2,10 +2,8 @@ using System.Text.Json;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// A node's API responses by path, recorded with the archived store. Later versions must return the same, but may add
-/// fields.
-/// </summary>
+/// <summary>A node's API responses by path, recorded with the archived store. Later versions must return the same, but
+/// may add fields.</summary>
 internal sealed class StoredAnswers(IReadOnlyDictionary<string, JsonElement> byPath)
 {
     // Fields that change over time, which the comparison ignores at any depth.

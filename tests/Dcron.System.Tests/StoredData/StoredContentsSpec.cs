@@ -17,9 +17,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// Checks that the archived stores from format 2 on contain the data that <see cref="StoredDataSpec"/> claims to read.
-/// </summary>
+/// <summary>Checks that the archived stores from format 2 on contain the data that <see cref="StoredDataSpec"/> claims
+/// to read.</summary>
 public sealed class StoredContentsSpec(SharedPostgres postgres)
 {
     private static readonly string[] Partitions =

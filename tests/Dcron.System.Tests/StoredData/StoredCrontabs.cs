@@ -6,17 +6,14 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// A watched crontab, from format 3 on: the jobs of its lines in the store, and the node's own files in
-/// <see cref="Folder"/>.
-/// </summary>
+/// <summary>A watched crontab, from format 3 on: the jobs of its lines in the store, and the node's own files in
+/// <see cref="Folder"/>.</summary>
 internal static class StoredCrontabs
 {
     public const string Folder = StoredJobs.Node + ".crontabs";
 
-    /// <summary>
-    /// Job names are hashes of this path and the user, so neither can change. All tests write the same content.
-    /// </summary>
+    /// <summary>Job names are hashes of this path and the user, so neither can change. All tests write the same
+    /// content.</summary>
     private const string Crontab = "/tmp/dcron-stored-data.crontab";
 
     // The writer runs offline on 2 June at 10:00, and the reader runs on 4 June.
@@ -90,10 +87,8 @@ internal static class StoredCrontabs
         return names;
     }
 
-    /// <summary>
-    /// Restarts the killed node with its cluster port taken, and kills it again when one result is in its outbox and
-    /// one line is running.
-    /// </summary>
+    /// <summary>Restarts the killed node with its cluster port taken, and kills it again when one result is in its
+    /// outbox and one line is running.</summary>
     public static async Task RunOfflineAsync(TestNode node, ArchivedStore store, ShiftedClock clock)
     {
         using var occupant = new TcpListener(IPAddress.Loopback, node.Port);

@@ -5,17 +5,13 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// Fills a store of each kind using a released node, kills the node while it is working, and archives the data. Run by
-/// <c>make.sh</c>.
-/// </summary>
+/// <summary>Fills a store of each kind using a released node, kills the node while it is working, and archives the
+/// data. Run by <c>make.sh</c>.</summary>
 [Collection(nameof(StoredDataMaker))]
 public sealed class StoredDataMaker(SharedPostgres postgres)
 {
-    /// <summary>
-    /// Outside the tests' port range, because the archive records the writer's ports and the reading node connects to
-    /// them.
-    /// </summary>
+    /// <summary>Outside the tests' port range, because the archive records the writer's ports and the reading node
+    /// connects to them.</summary>
     public const int FirstPort = 7931;
 
     private const int BurstSize = 60;

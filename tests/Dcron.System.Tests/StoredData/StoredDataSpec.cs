@@ -4,10 +4,8 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// Checks that this version reads all data of a released version that was killed while working, and resumes the work.
-/// See the README in this directory.
-/// </summary>
+/// <summary>Checks that this version reads all data of a released version that was killed while working, and resumes
+/// the work. See the README in this directory.</summary>
 public sealed class StoredDataSpec(SharedPostgres postgres)
 {
     public static TheoryData<string, string> Stores =>

@@ -9,9 +9,8 @@ internal static class StoredFeatures
 {
     public const int Partitions = 2;
 
-    /// <summary>
-    /// The pauses in <see cref="DefineAsync"/> make each partition reach this many events exactly once.
-    /// </summary>
+    /// <summary>The pauses in <see cref="DefineAsync"/> make each partition reach this many events exactly
+    /// once.</summary>
     public const int SnapshotAfterEvents = 1700;
 
     /// <summary>The job whose runs are stored as compressed history.</summary>

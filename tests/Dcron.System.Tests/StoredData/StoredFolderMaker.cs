@@ -9,9 +9,8 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// Archives the data directory that a release's <c>dcrond init</c> and running node create. Run by <c>make.sh</c>.
-/// </summary>
+/// <summary>Archives the data directory that a release's <c>dcrond init</c> and running node create. Run by
+/// <c>make.sh</c>.</summary>
 [Collection(nameof(StoredDataMaker))]
 public sealed class StoredFolderMaker : IAsyncDisposable
 {

@@ -3,9 +3,8 @@ using static Dcron.SystemTests.StoredData.StoredDataMaker;
 
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// Writes and verifies the data that release 0.3.0 added to a store, except for <see cref="StoredCrontabs"/>.
-/// </summary>
+/// <summary>Writes and verifies the data that release 0.3.0 added to a store, except for
+/// <see cref="StoredCrontabs"/>.</summary>
 internal static class StoredFormat3
 {
     public const string MarkedJob = "repaired",
@@ -14,9 +13,8 @@ internal static class StoredFormat3
         SmtpPassword = "mail-password",
         SecretInput = "open-sesame";
 
-    /// <summary>
-    /// The time on the reading node's clock. The real time would expire the silences and undo records.
-    /// </summary>
+    /// <summary>The time on the reading node's clock. The real time would expire the silences and undo
+    /// records.</summary>
     public static readonly DateTimeOffset ReadAt = WrittenAt.AddDays(2);
 
     /// <summary>Jobs that never run, and together have every field that needs format 3.</summary>
@@ -104,9 +102,8 @@ internal static class StoredFormat3
             await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
     }
 
-    /// <summary>
-    /// Runs last, so that no snapshot covers the mark-succeeded event and the edit is among the recent changes.
-    /// </summary>
+    /// <summary>Runs last, so that no snapshot covers the mark-succeeded event and the edit is among the recent
+    /// changes.</summary>
     public static async Task WriteFinalEntriesAsync(TestNode node)
     {
         await SendAsync(

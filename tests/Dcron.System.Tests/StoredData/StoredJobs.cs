@@ -1,9 +1,7 @@
 namespace Dcron.SystemTests.StoredData;
 
-/// <summary>
-/// The jobs and calendars of an archived store, covering every kind of stored data. <c>&lt;node&gt;</c> is replaced by
-/// the node's own URL.
-/// </summary>
+/// <summary>The jobs and calendars of an archived store, covering every kind of stored data. <c>&lt;node&gt;</c> is
+/// replaced by the node's own URL.</summary>
 internal static class StoredJobs
 {
     /// <summary>Created with <c>PUT /api/calendars/{name}</c>.</summary>
@@ -15,9 +13,8 @@ internal static class StoredJobs
         ["freeze"] = """{"blackout":true,"appliesTo":{"labels":{"team":"billing"}},"dates":["2030-12-31"]}""",
     };
 
-    /// <summary>
-    /// Jobs with no unfinished runs when the store is archived. Created with <c>PUT /api/jobs/{name}</c>.
-    /// </summary>
+    /// <summary>Jobs with no unfinished runs when the store is archived. Created with <c>PUT
+    /// /api/jobs/{name}</c>.</summary>
     public static readonly IReadOnlyDictionary<string, string> Settled = new Dictionary<string, string>
     {
         ["full"] = """

@@ -1,18 +1,15 @@
 namespace Dcron.SystemTests.Trust;
 
-/// <summary>
-/// A SQLite node with one job that first ran unauthenticated, and was restarted with the same arguments after
-/// <c>init</c>.
-/// </summary>
+/// <summary>A SQLite node with one job that first ran unauthenticated, and was restarted with the same arguments after
+/// <c>init</c>.</summary>
 public sealed class FirstNode : IAsyncLifetime
 {
     internal TestMachine Machine { get; } = new("first");
 
     public string Token { get; private set; } = "";
 
-    /// <summary>
-    /// The errors that <c>init</c> and <c>dcron node invite</c> printed while the node ran unauthenticated.
-    /// </summary>
+    /// <summary>The errors that <c>init</c> and <c>dcron node invite</c> printed while the node ran
+    /// unauthenticated.</summary>
     public string ErrorsWhileUnauthenticated { get; private set; } = "";
 
     public async ValueTask InitializeAsync()

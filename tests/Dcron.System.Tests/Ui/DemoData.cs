@@ -12,11 +12,9 @@ using Dcron.Storage.Sql;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>
-/// A fictional shop's jobs, for the browser tests and the manual's screenshots: six teams, a week of seeded history and
-/// one incident. The incident runs live: the order database refuses connections, which fails two jobs and blocks a
-/// workflow.
-/// </summary>
+/// <summary>A fictional shop's jobs, for the browser tests and the manual's screenshots: six teams, a week of seeded
+/// history and one incident. The incident runs live: the order database refuses connections, which fails two jobs and
+/// blocks a workflow.</summary>
 internal sealed class DemoData(string directory, DateTimeOffset now)
 {
     private const int MaxRunsPerJob = 170;

@@ -3,10 +3,8 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>
-/// Simulates a slow connection: the browser's messages are held back from the moment a dialog appears until the test
-/// has used it.
-/// </summary>
+/// <summary>Simulates a slow connection: the browser's messages are held back from the moment a dialog appears until
+/// the test has used it.</summary>
 [Collection(UiCollection.Name)]
 public sealed class DialogFocusSpec(UiCluster ui)
 {

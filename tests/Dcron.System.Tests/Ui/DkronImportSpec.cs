@@ -4,9 +4,8 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>
-/// Imports jobs from a running Dkron in the web UI. A Dcron node simulates Dkron through its <c>/v1</c> API.
-/// </summary>
+/// <summary>Imports jobs from a running Dkron in the web UI. A Dcron node simulates Dkron through its <c>/v1</c>
+/// API.</summary>
 [Collection(UiCollection.Name)]
 public sealed class DkronImportSpec(UiCluster ui)
 {

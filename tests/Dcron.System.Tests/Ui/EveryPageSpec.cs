@@ -3,9 +3,8 @@ using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>
-/// Checks that every page renders without errors and is accessible, in both themes and at desktop and phone sizes.
-/// </summary>
+/// <summary>Checks that every page renders without errors and is accessible, in both themes and at desktop and phone
+/// sizes.</summary>
 [Collection(UiCollection.Name)]
 public sealed class EveryPageSpec(UiCluster ui)
 {

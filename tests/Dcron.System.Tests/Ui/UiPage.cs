@@ -13,19 +13,16 @@ public sealed class UiPage : IAsyncDisposable
     // happens occasionally on a busy machine.
     private const string StaleEventError = "There is no event handler associated with this event";
 
-    /// <summary>
-    /// Records mouse events, to diagnose a click that was lost because the page changed between press and release.
-    /// </summary>
+    /// <summary>Records mouse events, to diagnose a click that was lost because the page changed between press and
+    /// release.</summary>
     internal const string RecordMouseEvents = """
         window.mouseEvents = [];
         for (const type of ['mousedown', 'mouseup', 'click'])
           addEventListener(type, e => mouseEvents.push(`${type} on ${e.target.tagName} ${e.target.textContent.slice(0, 40)}`), true);
         """;
 
-    /// <summary>
-    /// Without this, axe would measure contrast while colours are still changing, and each click would wait for an
-    /// animation.
-    /// </summary>
+    /// <summary>Without this, axe would measure contrast while colours are still changing, and each click would wait
+    /// for an animation.</summary>
     internal const string DisableTransitions = """
         const still = new CSSStyleSheet();
         still.replaceSync('*, ::before, ::after { transition: none !important; animation-duration: 0s !important; animation-delay: 0s !important; }');
@@ -68,9 +65,8 @@ public sealed class UiPage : IAsyncDisposable
         return sent;
     }
 
-    /// <summary>
-    /// Navigates within the circuit, as a link does, and waits for text that the previous page did not contain.
-    /// </summary>
+    /// <summary>Navigates within the circuit, as a link does, and waits for text that the previous page did not
+    /// contain.</summary>
     public async Task NavigateInAppAsync(string address, string text)
     {
         await Page.EvaluateAsync("address => Blazor.navigateTo(address)", address);
@@ -162,10 +158,8 @@ public sealed class UiPage : IAsyncDisposable
         await Page.GetByLabel(label).Last.PressAsync("Enter");
     }
 
-    /// <summary>
-    /// Asserts that Tab reaches every clickable element. Exempt are charts, whose data is also shown elsewhere, and the
-    /// year view, which uses the arrow keys.
-    /// </summary>
+    /// <summary>Asserts that Tab reaches every clickable element. Exempt are charts, whose data is also shown
+    /// elsewhere, and the year view, which uses the arrow keys.</summary>
     public async Task AssertKeyboardReachableAsync() =>
         Assert.Empty(
             await Page.EvaluateAsync<string[]>(
@@ -235,9 +229,8 @@ public sealed class UiPage : IAsyncDisposable
         await AssertFocusIsVisibleAsync();
     }
 
-    /// <summary>
-    /// Asserts that axe finds nothing. It checks only visible elements, so the error banners are shown first.
-    /// </summary>
+    /// <summary>Asserts that axe finds nothing. It checks only visible elements, so the error banners are shown
+    /// first.</summary>
     public async Task AssertAccessibleAsync()
     {
         // For speed, load axe once per document and request details only for violations.
@@ -258,9 +251,8 @@ public sealed class UiPage : IAsyncDisposable
         Assert.True(serious.Length == 0, $"{Page.Url}\n{string.Join("\n", serious)}");
     }
 
-    /// <summary>
-    /// Asserts that keyboard focus is visible: an outline on each link and button, and a border on each field.
-    /// </summary>
+    /// <summary>Asserts that keyboard focus is visible: an outline on each link and button, and a border on each
+    /// field.</summary>
     public async Task AssertFocusIsVisibleAsync()
     {
         // Suppress the dialog's focus trap. The node would move the focus back later, possibly while the test types

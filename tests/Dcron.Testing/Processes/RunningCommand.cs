@@ -64,9 +64,8 @@ public sealed class RunningCommand : INodeRun
         return WaitForExitAsync();
     }
 
-    /// <summary>
-    /// Waits for the exit and for the end of the output, which a leftover child process may hold open.
-    /// </summary>
+    /// <summary>Waits for the exit and for the end of the output, which a leftover child process may hold
+    /// open.</summary>
     public async Task<ProcessResult> WaitForExitAsync(TimeSpan? within = null)
     {
         try

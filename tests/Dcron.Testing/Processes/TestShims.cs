@@ -2,10 +2,9 @@ using System.Diagnostics;
 
 namespace Dcron.Testing.Processes;
 
-/// <summary>
-/// Tracks the shims of one test's nodes, on Linux only. A shim that outlives its killed node is no longer the test's
-/// descendant, so it is identified by an inherited variable. Disposing kills the shims and their commands.
-/// </summary>
+/// <summary>Tracks the shims of one test's nodes, on Linux only. A shim that outlives its killed node is no longer the
+/// test's descendant, so it is identified by an inherited variable. Disposing kills the shims and their
+/// commands.</summary>
 public sealed class TestShims : IAsyncDisposable
 {
     public const string Variable = "TEST_SHIM_OWNER";

@@ -65,9 +65,8 @@ public sealed class Certificates : IDisposable
         return made;
     }
 
-    /// <summary>
-    /// Creates a client certificate signed by an intermediate CA. The certificate file contains both.
-    /// </summary>
+    /// <summary>Creates a client certificate signed by an intermediate CA. The certificate file contains
+    /// both.</summary>
     public async Task<(string Certificate, string Key)> CreateClientCertificateAsync()
     {
         await File.WriteAllTextAsync(PathOf("may-sign"), "basicConstraints=critical,CA:TRUE\n");

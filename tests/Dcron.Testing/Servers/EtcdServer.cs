@@ -4,9 +4,8 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Testing.Servers;
 
-/// <summary>
-/// One etcd process on loopback, with its data in a temporary directory. It can be killed, frozen and restarted.
-/// </summary>
+/// <summary>One etcd process on loopback, with its data in a temporary directory. It can be killed, frozen and
+/// restarted.</summary>
 public sealed partial class EtcdServer : IAsyncDisposable
 {
     private const int SigKill = 9;

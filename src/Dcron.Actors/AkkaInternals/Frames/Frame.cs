@@ -39,9 +39,7 @@ internal abstract record Content(string Name)
     /// <summary>An Akka message that every node sends, with no command or payload.</summary>
     public sealed record Routine(string Name) : Content(Name);
 
-    /// <summary>
-    /// Any other message: one that stops or creates actors, hands over a singleton, wraps another message, or is
-    /// unknown.
-    /// </summary>
+    /// <summary>Any other message: one that stops or creates actors, hands over a singleton, wraps another message, or
+    /// is unknown.</summary>
     public sealed record Other(string Name) : Content(Name);
 }

@@ -5,10 +5,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Executor.Copies;
 
-/// <summary>
-/// Logs the start, the output and the end of each run of <c>dcrond --crontab</c>, where the log is the main interface.
-/// Thread-safe.
-/// </summary>
+/// <summary>Logs the start, the output and the end of each run of <c>dcrond --crontab</c>, where the log is the main
+/// interface. Thread-safe.</summary>
 internal sealed partial class LineLog(ILogger log)
 {
     // Docker splits longer lines, which would break the JSON.

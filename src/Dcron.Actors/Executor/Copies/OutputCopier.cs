@@ -5,10 +5,8 @@ using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Executor.Copies;
 
-/// <summary>
-/// Finishes the streamed copies of an ended attempt's output and makes the remaining ones. If a copy fails, the history
-/// keeps the output and the reason, regardless of the job's settings.
-/// </summary>
+/// <summary>Finishes the streamed copies of an ended attempt's output and makes the remaining ones. If a copy fails,
+/// the history keeps the output and the reason, regardless of the job's settings.</summary>
 internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, SystemLog systemLog)
 {
     /// <summary>The attempt counts as running until its output has been copied.</summary>
@@ -45,10 +43,9 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         };
     }
 
-    /// <summary>
-    /// Returns the output for the history if an earlier process of this node made the copies. The shim reports the
-    /// results of file copies. Other copies are not repeated, and their failures appear only in that process's log.
-    /// </summary>
+    /// <summary>Returns the output for the history if an earlier process of this node made the copies. The shim reports
+    /// the results of file copies. Other copies are not repeated, and their failures appear only in that process's
+    /// log.</summary>
     public static OutputBuffer GetHistoryOutputAfterEarlierCopy(
         ArmedAttempt attempt,
         OutputBuffer output,

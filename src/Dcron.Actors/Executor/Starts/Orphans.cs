@@ -4,10 +4,8 @@ using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>
-/// Watches commands that an earlier process of this node started and that cannot be adopted from a shim. Their exit
-/// codes are unknowable, so it only polls until they end.
-/// </summary>
+/// <summary>Watches commands that an earlier process of this node started and that cannot be adopted from a shim. Their
+/// exit codes are unknowable, so it only polls until they end.</summary>
 internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<OrphanEnded> onOrphanEnded) : IDisposable
 {
     public static readonly TimeSpan KillGrace = TimeSpan.FromSeconds(10);

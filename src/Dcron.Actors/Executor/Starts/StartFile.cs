@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>
-/// The contents of a start ledger: the processes that wrote it since the last boot, and their unacknowledged attempts.
-/// </summary>
+/// <summary>The contents of a start ledger: the processes that wrote it since the last boot, and their unacknowledged
+/// attempts.</summary>
 internal sealed class StartFile(string currentBootId)
 {
     /// <summary>Older processes are forgotten, because their armed attempts were settled long ago.</summary>

@@ -1,10 +1,8 @@
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>
-/// Records in a file which attempts this process has started, so that its successor knows after a crash. Each line is
-/// written before the attempt starts, without fsync, so it survives a process crash but not a machine crash. A lock
-/// file excludes a second process of the same node.
-/// </summary>
+/// <summary>Records in a file which attempts this process has started, so that its successor knows after a crash. Each
+/// line is written before the attempt starts, without fsync, so it survives a process crash but not a machine crash. A
+/// lock file excludes a second process of the same node.</summary>
 internal sealed class StartLedger : IDisposable
 {
     /// <summary>The file is compacted when it has this many lines and most are settled.</summary>
@@ -88,9 +86,8 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    /// <summary>
-    /// Records attempts that are about to start. Returns false if they must not. See <see cref="MayStartAttempts"/>.
-    /// </summary>
+    /// <summary>Records attempts that are about to start. Returns false if they must not. See
+    /// <see cref="MayStartAttempts"/>.</summary>
     public bool TryRecordStarts(IReadOnlyList<DueStart> due)
     {
         lock (gate)
@@ -145,9 +142,8 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    /// <summary>
-    /// Marks a result as acknowledged by the scheduler and the history. Buffered until the next write.
-    /// </summary>
+    /// <summary>Marks a result as acknowledged by the scheduler and the history. Buffered until the next
+    /// write.</summary>
     public void RecordSettled(AttemptId id)
     {
         lock (gate)

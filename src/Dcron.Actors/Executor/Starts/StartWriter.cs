@@ -2,10 +2,8 @@ using System.Buffers.Text;
 
 namespace Dcron.Actors.Executor.Starts;
 
-/// <summary>
-/// Buffers the lines that <see cref="StartLines"/> parses. It avoids string allocations, because thousands of due
-/// attempts may be waiting for it.
-/// </summary>
+/// <summary>Buffers the lines that <see cref="StartLines"/> parses. It avoids string allocations, because thousands of
+/// due attempts may be waiting for it.</summary>
 internal sealed class StartWriter
 {
     private const int MaxDigits = 20;

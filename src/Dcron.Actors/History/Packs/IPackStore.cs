@@ -3,10 +3,8 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// Stores packs, and may be used by several nodes concurrently. Due times are in Unix seconds, and ranges are
-/// inclusive.
-/// </summary>
+/// <summary>Stores packs, and may be used by several nodes concurrently. Due times are in Unix seconds, and ranges are
+/// inclusive.</summary>
 public interface IPackStore
 {
     /// <summary>etcd allows 128 conditions per transaction.</summary>
@@ -38,10 +36,8 @@ public interface IPackStore
     Task<long?> FindEvictionCutoffAsync(CancellationToken cancel);
 }
 
-/// <summary>
-/// A store with one row per attempt and skip, plus the queries that <see cref="PackedHistory"/> needs. Its results
-/// exclude packs.
-/// </summary>
+/// <summary>A store with one row per attempt and skip, plus the queries that <see cref="PackedHistory"/> needs. Its
+/// results exclude packs.</summary>
 public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
 {
     IPackStore Packs { get; }
@@ -49,9 +45,8 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     /// <summary>The sort order of a search's results.</summary>
     IComparer<ExecutionId> GetSortOrder(ExecutionQuery query);
 
-    /// <summary>
-    /// Like <see cref="IExecutionStore.SearchAsync"/>, but matches an execution if any attempt has a requested outcome.
-    /// </summary>
+    /// <summary>Like <see cref="IExecutionStore.SearchAsync"/>, but matches an execution if any attempt has a requested
+    /// outcome.</summary>
     Task<Page<RecordedExecution>> SearchCandidatesAsync(
         ExecutionQuery query,
         ExecutionId? startAfter,
@@ -100,10 +95,8 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
         CancellationToken cancel
     );
 
-    /// <summary>
-    /// For each given job that has skips, returns their count and the time of the oldest decision, in Unix
-    /// milliseconds.
-    /// </summary>
+    /// <summary>For each given job that has skips, returns their count and the time of the oldest decision, in Unix
+    /// milliseconds.</summary>
     Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(
         IReadOnlyCollection<JobId> jobs,
         CancellationToken cancel

@@ -14,28 +14,23 @@ public sealed record Pack(int Shelf, long FirstDueTime, long LastDueTime, long I
     /// <summary>Assigned by the store, and changed by every write.</summary>
     public long Version { get; init; }
 
-    /// <summary>
-    /// Time is divided into 256 s slices, and no pack spans two. One key range therefore has all packs for a due time.
-    /// </summary>
+    /// <summary>Time is divided into 256 s slices, and no pack spans two. One key range therefore has all packs for a
+    /// due time.</summary>
     public static long SliceStart(long due) => due & ~0xFFL;
 
     public static long SliceEnd(long due) => due | 0xFF;
 }
 
-/// <summary>
-/// A shelf is a numbered group of packs: one per job hash bucket, one for the log, and one per bucket for trim marks.
-/// The numbers are part of the storage format.
-/// </summary>
+/// <summary>A shelf is a numbered group of packs: one per job hash bucket, one for the log, and one per bucket for trim
+/// marks. The numbers are part of the storage format.</summary>
 public static class Shelves
 {
-    /// <summary>
-    /// A query for one job reads only one bucket, and a query for all jobs needs one request per bucket.
-    /// </summary>
+    /// <summary>A query for one job reads only one bucket, and a query for all jobs needs one request per
+    /// bucket.</summary>
     public const int BucketCount = 256;
 
-    /// <summary>
-    /// The shelf with the results of all jobs in arrival order, until there are enough to sort into buckets.
-    /// </summary>
+    /// <summary>The shelf with the results of all jobs in arrival order, until there are enough to sort into
+    /// buckets.</summary>
     public const int LogShelf = BucketCount;
 
     public const int Count = (2 * BucketCount) + 1;

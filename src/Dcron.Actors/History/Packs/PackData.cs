@@ -2,10 +2,8 @@ using System.IO.Compression;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// The storage format of a pack: a format byte, the write order, the uncompressed length, and the Brotli-compressed
-/// entries.
-/// </summary>
+/// <summary>The storage format of a pack: a format byte, the write order, the uncompressed length, and the
+/// Brotli-compressed entries.</summary>
 internal static class PackData
 {
     /// <summary>Fits in an etcd request even if incompressible, and mostly avoids the large object heap.</summary>

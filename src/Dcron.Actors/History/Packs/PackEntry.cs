@@ -1,15 +1,11 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// The storage format of one result in a pack. Entries are self-contained, so they move between packs without decoding.
-/// Redundancy is left to compression.
-/// </summary>
-/// <remarks>
-/// Layout: the lengths of the entry, job name and node name (two bytes each); flags with trigger, second within the
-/// slice, and bucket (one byte each); both names; then zigzag varints. These are the revision, the exit code, four
-/// millisecond offsets (planned and intended start from the due time, actual from intended start, finish from actual
-/// start), and optionally CPU milliseconds and memory bytes.
-/// </remarks>
+/// <summary>The storage format of one result in a pack. Entries are self-contained, so they move between packs without
+/// decoding. Redundancy is left to compression.</summary>
+/// <remarks>Layout: the lengths of the entry, job name and node name (two bytes each); flags with trigger, second
+/// within the slice, and bucket (one byte each); both names; then zigzag varints. These are the revision, the exit
+/// code, four millisecond offsets (planned and intended start from the due time, actual from intended start, finish
+/// from actual start), and optionally CPU milliseconds and memory bytes.</remarks>
 internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart)
 {
     public const int MaxLength = 2_048;
@@ -24,9 +20,8 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
 
     public ReadOnlySpan<byte> Bytes { get; } = bytes[..BinaryPrimitives.ReadUInt16LittleEndian(bytes)];
 
-    /// <summary>
-    /// A tombstone invalidates earlier entries, because a later record of the attempt is stored in a row.
-    /// </summary>
+    /// <summary>A tombstone invalidates earlier entries, because a later record of the attempt is stored in a
+    /// row.</summary>
     public bool IsTombstone => (Bytes[6] & TombstoneFlag) != 0;
 
     public long DueUnixSeconds => sliceStart + Bytes[7];
@@ -39,10 +34,8 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
     public ReadOnlySpan<byte> NodeNameUtf8 =>
         Bytes.Slice(HeaderLength + JobNameUtf8.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
 
-    /// <summary>
-    /// Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. The packs must then
-    /// record which one is later.
-    /// </summary>
+    /// <summary>Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. The packs
+    /// must then record which one is later.</summary>
     public static bool MaySupersedePackedResult(AttemptRecord record) =>
         record
             is {
@@ -56,9 +49,8 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
     /// <summary>False if the record can be packed, which costs the store almost nothing.</summary>
     public static bool NeedsRow(AttemptRecord record) => !(MaySupersedePackedResult(record) && IsPackable(record));
 
-    /// <summary>
-    /// Whether an entry can represent the whole record, given that <see cref="MaySupersedePackedResult"/> is true.
-    /// </summary>
+    /// <summary>Whether an entry can represent the whole record, given that <see cref="MaySupersedePackedResult"/> is
+    /// true.</summary>
     public static bool IsPackable(AttemptRecord record) =>
         record
             is {

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// Appends each write to the log as one pack, regardless of its jobs. Every read must scan the log, so it is
-/// periodically folded, meaning sorted into one pack per bucket.
-/// </summary>
+/// <summary>Appends each write to the log as one pack, regardless of its jobs. Every read must scan the log, so it is
+/// periodically folded, meaning sorted into one pack per bucket.</summary>
 internal sealed class PackLog(IPackStore store, TimeProvider clock)
 {
     /// <summary>About 100,000 results, or 400 per bucket.</summary>

@@ -6,10 +6,8 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     private const int JobsPerTransaction = 20;
     private const int MaxSweepAttempts = 5;
 
-    /// <summary>
-    /// A sweep that rewrites more of the log than this triggers a fold. Otherwise, with short retention, every bucket's
-    /// sweep would rewrite the whole log.
-    /// </summary>
+    /// <summary>A sweep that rewrites more of the log than this triggers a fold. Otherwise, with short retention, every
+    /// bucket's sweep would rewrite the whole log.</summary>
     private const int MaxRewrittenLogBytes = 64 * 1024;
 
     // Trimming a job scans its bucket, which then gets a cooldown that limits trimming to 5% of a core. Below about 8

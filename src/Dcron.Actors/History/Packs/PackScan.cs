@@ -9,9 +9,8 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
 {
     private readonly PackedNames names = new(jobs);
 
-    /// <summary>
-    /// Results by bucket, due time and job, buffered while unread packs may hold more entries for them.
-    /// </summary>
+    /// <summary>Results by bucket, due time and job, buffered while unread packs may hold more entries for
+    /// them.</summary>
     private readonly SortedList<long, Dictionary<int, PackedResult>>?[] bufferedResultsByBucket = new SortedList<
         long,
         Dictionary<int, PackedResult>

@@ -2,11 +2,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// A store's history, as rows plus packs, which hold simple successful results under high load. Queries behave as if
-/// every result had a row. Packing does no lookup, so an attempt may be in several packs and a row. Readers then choose
-/// the record that an upsert would have kept.
-/// </summary>
+/// <summary>A store's history, as rows plus packs, which hold simple successful results under high load. Queries behave
+/// as if every result had a row. Packing does no lookup, so an attempt may be in several packs and a row. Readers then
+/// choose the record that an upsert would have kept.</summary>
 public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecutionStore, IAsyncDisposable
 {
     /// <summary>Under high load, the horizon stays between one and two of these margins ahead of the results.</summary>

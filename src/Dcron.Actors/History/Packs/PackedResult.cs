@@ -18,9 +18,8 @@ internal sealed class PackedResult
     public required long FinishedAtUnixMs { get; init; }
     public required ResourceUsage? Usage { get; init; }
 
-    /// <summary>
-    /// The previously read entry of the same execution, from another node or a duplicate. Usually null.
-    /// </summary>
+    /// <summary>The previously read entry of the same execution, from another node or a duplicate. Usually
+    /// null.</summary>
     public PackedResult? PreviousEntry { get; set; }
 
     public ExecutionId Id => ExecutionId.Scheduled(Job, DateTimeOffset.FromUnixTimeSeconds(DueUnixSeconds));

@@ -50,9 +50,8 @@ public sealed class PackingRule(int thresholdPerSecond, Func<Task<bool>> checkAl
         }
     }
 
-    /// <summary>
-    /// Counts a write's packable results and decides whether to pack. It never waits for other nodes.
-    /// </summary>
+    /// <summary>Counts a write's packable results and decides whether to pack. It never waits for other
+    /// nodes.</summary>
     internal bool ShouldPack(int results, bool hasPacks)
     {
         if (clock.GetElapsedTime(windowStart).TotalSeconds >= WindowSeconds)

@@ -11,10 +11,8 @@ internal readonly record struct Retention(int MaxExecutions, long DueCutoffUnixS
             : new(policy.Keep, long.MinValue, long.MinValue);
 }
 
-/// <summary>
-/// Decides which of a job's entries to remove from packs. Most are only counted, as one bit each, and an entry is
-/// decoded only if necessary.
-/// </summary>
+/// <summary>Decides which of a job's entries to remove from packs. Most are only counted, as one bit each, and an entry
+/// is decoded only if necessary.</summary>
 internal sealed class SweptJob(JobId job, Retention retention)
 {
     private readonly Dictionary<long, ulong> dueTimeBitmap = [];

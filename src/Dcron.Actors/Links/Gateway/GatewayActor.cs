@@ -7,11 +7,10 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Links.Gateway;
 
-/// <summary>
-/// Accepts connections from linked executors, on every scheduler node at /user/hub. It has a copy of the executor
-/// registry, confirms the leases of registered executors, relays their messages, and reports their connectivity to the
-/// scheduler. It makes no decisions: after a crash, its connections close and all state is sent again.
-/// </summary>
+/// <summary>Accepts connections from linked executors, on every scheduler node at /user/hub. It has a copy of the
+/// executor registry, confirms the leases of registered executors, relays their messages, and reports their
+/// connectivity to the scheduler. It makes no decisions: after a crash, its connections close and all state is sent
+/// again.</summary>
 internal sealed class GatewayActor : UntypedActor
 {
     /// <summary>This many link requests of maximum size fit in one message.</summary>

@@ -4,10 +4,8 @@ using Dcron.Actors.Protocol;
 namespace Dcron.Actors.Links.Gateway;
 
 /// <summary>Confirms the execution leases of linked executors.</summary>
-/// <remarks>
-/// The registry confirms the executor, and the membership table confirms this node, so one verdict serves all
-/// executors.
-/// </remarks>
+/// <remarks>The registry confirms the executor, and the membership table confirms this node, so one verdict serves all
+/// executors.</remarks>
 internal sealed class LeaseResponder(
     Incarnation ownIncarnation,
     RegistryReplica replica,

@@ -4,10 +4,8 @@ using Dcron.Actors.Remoting;
 
 namespace Dcron.Actors.Links.Uplinks;
 
-/// <summary>
-/// A linked executor's handle for one scheduler node, across reconnects. Messages sent while disconnected are lost, as
-/// in remoting.
-/// </summary>
+/// <summary>A linked executor's handle for one scheduler node, across reconnects. Messages sent while disconnected are
+/// lost, as in remoting.</summary>
 internal sealed class GatewayEndpoint(ActorSystem system, string address)
 {
     private readonly ActorPath rootPath = new RootActorPath(

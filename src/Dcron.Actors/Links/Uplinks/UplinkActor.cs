@@ -7,10 +7,8 @@ using Dcron.Actors.Remoting;
 
 namespace Dcron.Actors.Links.Uplinks;
 
-/// <summary>
-/// The executor's side of a link. It keeps a connection to every scheduler node and passes incoming messages to the
-/// executor. It holds the process's ticket, so the node shuts down if this actor crashes.
-/// </summary>
+/// <summary>The executor's side of a link. It keeps a connection to every scheduler node and passes incoming messages
+/// to the executor. It holds the process's ticket, so the node shuts down if this actor crashes.</summary>
 internal sealed class UplinkActor : UntypedActor
 {
     private const int WarnEverySeconds = 30;

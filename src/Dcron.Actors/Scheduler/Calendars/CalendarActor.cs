@@ -5,11 +5,9 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler.Calendars;
 
-/// <summary>
-/// Stores the cluster's calendars. It handles one change at a time: it persists the change, sends it until every
-/// partition has persisted it too, and then replies. Planning does not depend on this actor, because partitions use
-/// their own copies.
-/// </summary>
+/// <summary>Stores the cluster's calendars. It handles one change at a time: it persists the change, sends it until
+/// every partition has persisted it too, and then replies. Planning does not depend on this actor, because partitions
+/// use their own copies.</summary>
 internal sealed class CalendarActor(
     long term,
     IReadOnlyList<IActorRef> partitions,

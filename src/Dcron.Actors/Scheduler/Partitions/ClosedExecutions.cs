@@ -2,12 +2,10 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// A bounded cache of the latest ended executions with all their attempts, which are complete only here until the
-/// history has recorded them. An execution with one attempt is recorded atomically, and is kept for a minute. One with
-/// several may be recorded in parts, and is kept until the history is confirmed to have all of it. Rebuilt during
-/// recovery from the snapshot and later events.
-/// </summary>
+/// <summary>A bounded cache of the latest ended executions with all their attempts, which are complete only here until
+/// the history has recorded them. An execution with one attempt is recorded atomically, and is kept for a minute. One
+/// with several may be recorded in parts, and is kept until the history is confirmed to have all of it. Rebuilt during
+/// recovery from the snapshot and later events.</summary>
 internal sealed class ClosedExecutions
 {
     public const int MaxCachedExecutions = 2000;

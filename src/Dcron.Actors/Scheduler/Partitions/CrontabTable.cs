@@ -2,10 +2,8 @@ using LineKey = (string Schedule, string Command);
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// The crontab lines that connected nodes have declared to a partition, with indexes of the affected jobs. Not durable,
-/// because the jobs are, and nodes declare their lines again in each session.
-/// </summary>
+/// <summary>The crontab lines that connected nodes have declared to a partition, with indexes of the affected jobs. Not
+/// durable, because the jobs are, and nodes declare their lines again in each session.</summary>
 internal sealed class CrontabTable(JobTable jobs)
 {
     private readonly Dictionary<string, WatchingNode> nodes = [];

@@ -82,9 +82,8 @@ internal sealed class DeletedJobs(TimeSpan retention)
         return (page.DrainToImmutable(), false);
     }
 
-    /// <summary>
-    /// One entry per deletion, oldest first, so that a release that keeps one per name ends up with the latest.
-    /// </summary>
+    /// <summary>One entry per deletion, oldest first, so that a release that keeps one per name ends up with the
+    /// latest.</summary>
     public ImmutableArray<DeletedJob> Snapshot(DateTimeOffset now) =>
         [
             .. deletionsByTime

@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// The side effects of a durable event: orders to executors, history records and updates for subscribers.
-/// </summary>
+/// <summary>The side effects of a durable event: orders to executors, history records and updates for
+/// subscribers.</summary>
 internal static class Effects
 {
     /// <param name="job">The job after the decision that produced the event.</param>

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Replies to a pause, edit, delete or calendar change. Each is held until the executors confirm its revocations, or
-/// until its deadline.
-/// </summary>
+/// <summary>Replies to a pause, edit, delete or calendar change. Each is held until the executors confirm its
+/// revocations, or until its deadline.</summary>
 internal sealed class HeldReplies
 {
     private readonly List<HeldReply> pendingReplies = [];

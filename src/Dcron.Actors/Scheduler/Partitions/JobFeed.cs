@@ -12,10 +12,8 @@ internal sealed record ProjectionSubscribed(
     long AwaitedChangeNumber
 );
 
-/// <summary>
-/// Streams a partition's jobs to the projections of API nodes: first all jobs, then batches of changes. It works in
-/// small parts, so that it never delays due jobs, and costs nothing without subscribers.
-/// </summary>
+/// <summary>Streams a partition's jobs to the projections of API nodes: first all jobs, then batches of changes. It
+/// works in small parts, so that it never delays due jobs, and costs nothing without subscribers.</summary>
 internal sealed class JobFeed(int partitionIndex)
 {
     public static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(500);
@@ -84,9 +82,8 @@ internal sealed class JobFeed(int partitionIndex)
         listener.AwaitedChangeNumber = Math.Max(listener.AwaitedChangeNumber, request.AwaitedChangeNumber);
     }
 
-    /// <summary>
-    /// Sends one part of the pending updates. Call it only when all of the partition's state is durable.
-    /// </summary>
+    /// <summary>Sends one part of the pending updates. Call it only when all of the partition's state is
+    /// durable.</summary>
     /// <returns>Whether more is ready to be sent at once.</returns>
     public bool SendUpdates(Partition partition, long term, DateTimeOffset now, IActorRef self)
     {

@@ -67,9 +67,8 @@ internal sealed class JobTable
 
     public SteadyJob? FindFastPathJob(JobId id) => fastPathJobs.TryGetValue(id, out var job) ? job : null;
 
-    /// <summary>
-    /// Moves the job to the fast path, where it stays until the rules change it. Null if it does not qualify.
-    /// </summary>
+    /// <summary>Moves the job to the fast path, where it stays until the rules change it. Null if it does not
+    /// qualify.</summary>
     public SteadyJob? TryEnterFastPath(JobId id, PlanningContext context)
     {
         if (FindFastPathJob(id) is { } known)

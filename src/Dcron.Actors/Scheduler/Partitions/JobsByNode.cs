@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Finds the jobs on a node during one round. When many nodes change at once, as in a failover, it builds an index
-/// instead of scanning all jobs for each node. A permanent index would slow down every run.
-/// </summary>
+/// <summary>Finds the jobs on a node during one round. When many nodes change at once, as in a failover, it builds an
+/// index instead of scanning all jobs for each node. A permanent index would slow down every run.</summary>
 internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
 {
     /// <summary>Building the index costs about this many scans.</summary>
@@ -12,9 +10,8 @@ internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
     private Dictionary<Incarnation, HashSet<JobId>>? jobsByProcess;
     private int lookupCount;
 
-    /// <summary>
-    /// Jobs with an unfinished attempt on the process. Call it before this round's orders for that process are dropped.
-    /// </summary>
+    /// <summary>Jobs with an unfinished attempt on the process. Call it before this round's orders for that process are
+    /// dropped.</summary>
     public List<JobState> GetJobsOnProcess(Incarnation on)
     {
         if (++lookupCount <= ScansBeforeIndexing)

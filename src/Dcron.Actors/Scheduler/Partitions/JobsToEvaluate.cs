@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Partition to the alerts actor: jobs whose durable events need an alert evaluation. Successes are not reported.
-/// </summary>
+/// <summary>Partition to the alerts actor: jobs whose durable events need an alert evaluation. Successes are not
+/// reported.</summary>
 internal sealed record JobsToEvaluate(List<(JobId Job, RunFailure? Setback)> Jobs) : INoSerializationVerificationNeeded
 {
     /// <summary>Null if no job needs an evaluation.</summary>

@@ -1,8 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// The executors known to a partition. Buffers the orders for each until the round that produced them is durable.
-/// </summary>
+/// <summary>The executors known to a partition. Buffers the orders for each until the round that produced them is
+/// durable.</summary>
 internal sealed class KnownNodes
 {
     private readonly Dictionary<Incarnation, ExecutorEntry> entries = [];
@@ -14,10 +13,8 @@ internal sealed class KnownNodes
     private HashSet<string> drainedNodeNames = [];
     private HashSet<Incarnation>? processesWithoutLedger;
 
-    /// <summary>
-    /// Number of executors that have not sent this partition their ledger yet. Null until the set of executors is
-    /// known.
-    /// </summary>
+    /// <summary>Number of executors that have not sent this partition their ledger yet. Null until the set of executors
+    /// is known.</summary>
     public int? MissingLedgerCount => processesWithoutLedger?.Count;
 
     /// <summary>A live view of the nodes that can accept new work, sorted by name.</summary>
@@ -26,10 +23,8 @@ internal sealed class KnownNodes
     public void ExpectLedgersFrom(IEnumerable<Incarnation> processes) =>
         processesWithoutLedger = [.. processes.Where(process => !entries.ContainsKey(process))];
 
-    /// <summary>
-    /// A superset of the jobs that this round placed on the process. Disarm orders count, because an attempt planned
-    /// and revoked in one decision is never armed.
-    /// </summary>
+    /// <summary>A superset of the jobs that this round placed on the process. Disarm orders count, because an attempt
+    /// planned and revoked in one decision is never armed.</summary>
     public IEnumerable<JobId> GetJobsWithPendingOrders(Incarnation on)
     {
         foreach (var order in entries.GetValueOrDefault(on)?.PendingOrders ?? [])
@@ -131,9 +126,8 @@ internal sealed class KnownNodes
             ?? on;
     }
 
-    /// <summary>
-    /// Buffers an order. It is dropped if the process is unknown, because its ledger will later show what is missing.
-    /// </summary>
+    /// <summary>Buffers an order. It is dropped if the process is unknown, because its ledger will later show what is
+    /// missing.</summary>
     public void QueueOrder(Incarnation to, Order order)
     {
         if (!entries.TryGetValue(to, out var entry))

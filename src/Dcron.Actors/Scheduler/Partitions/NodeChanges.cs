@@ -3,10 +3,8 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Applies the arrivals, ledgers, drains and departures of executors during one round.</summary>
 internal sealed class NodeChanges(Partition partition, PartitionRound round)
 {
-    /// <summary>
-    /// While more executors than this have yet to report, jobs waiting for a node are retried every second instead of
-    /// in every round.
-    /// </summary>
+    /// <summary>While more executors than this have yet to report, jobs waiting for a node are retried every second
+    /// instead of in every round.</summary>
     private const int MaxMissingLedgersForEagerPlanning = 50;
 
     private readonly JobsByNode jobsByNode = new(partition.Jobs, partition.Nodes);

@@ -1,10 +1,8 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Records which executors were available to a partition, for later queries. A change does not trigger a journal write,
-/// but is saved with the next events, since earlier decisions did not depend on it. A successor observes any lost
-/// change again.
-/// </summary>
+/// <summary>Records which executors were available to a partition, for later queries. A change does not trigger a
+/// journal write, but is saved with the next events, since earlier decisions did not depend on it. A successor observes
+/// any lost change again.</summary>
 internal sealed class NodeRoster
 {
     private readonly Dictionary<string, RosterChange> lastChangeByNode = new();

@@ -1,10 +1,8 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Applies <see cref="OutcomeCheck"/> to all jobs of a partition, and keeps the problems that persist. The delay
-/// prevents false alarms from a failover, a clock jump or a report in flight. Not durable: a successor finds the
-/// problems again.
-/// </summary>
+/// <summary>Applies <see cref="OutcomeCheck"/> to all jobs of a partition, and keeps the problems that persist. The
+/// delay prevents false alarms from a failover, a clock jump or a report in flight. Not durable: a successor finds the
+/// problems again.</summary>
 internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 {
     private readonly StallTimes stallThresholds = new(partition.Settings.StallThreshold);

@@ -6,10 +6,8 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// The state of a partition, and the components that own parts of it. Only a <see cref="PartitionRound"/> and recovery
-/// change it.
-/// </summary>
+/// <summary>The state of a partition, and the components that own parts of it. Only a <see cref="PartitionRound"/> and
+/// recovery change it.</summary>
 internal sealed class Partition(
     DcronSettings settings,
     ILoggingAdapter log,
@@ -21,10 +19,8 @@ internal sealed class Partition(
 
     public int Index { get; } = index;
 
-    /// <summary>
-    /// Sequence number of its first journal entry in this term. Identifies messages meant for an earlier start, which
-    /// are ignored.
-    /// </summary>
+    /// <summary>Sequence number of its first journal entry in this term. Identifies messages meant for an earlier
+    /// start, which are ignored.</summary>
     public long StartSequenceNr { get; set; }
 
     public DcronSettings Settings { get; } = settings;
@@ -50,10 +46,8 @@ internal sealed class Partition(
     /// <summary>Start times of the attempts reported as running. Not durable, because ledgers restore it.</summary>
     public Dictionary<AttemptId, DateTimeOffset> AttemptStartTimes { get; } = [];
 
-    /// <summary>
-    /// Records that the history still needs: attempts that ended without a known start, and skipped due times. They are
-    /// derived from events and kept in snapshots. Resending them after a recovery is harmless.
-    /// </summary>
+    /// <summary>Records that the history still needs: attempts that ended without a known start, and skipped due times.
+    /// They are derived from events and kept in snapshots. Resending them after a recovery is harmless.</summary>
     public HistoryOutbox HistoryOutbox { get; } = new();
 
     public ClosedExecutions ClosedExecutions { get; } = new();
@@ -63,9 +57,8 @@ internal sealed class Partition(
     /// <summary>Results that still need an external notification.</summary>
     public PendingNotifications Notifications { get; } = new();
 
-    /// <summary>
-    /// The latest revocation number of each attempt being revoked, to recognize answers to earlier revocations.
-    /// </summary>
+    /// <summary>The latest revocation number of each attempt being revoked, to recognize answers to earlier
+    /// revocations.</summary>
     public Dictionary<AttemptId, long> RevocationNumbers { get; } = [];
 
     /// <summary>When this scheduler took over.</summary>
@@ -183,9 +176,8 @@ internal sealed class Partition(
 
     public bool HasStarted(AttemptId id) => AttemptStartTimes.ContainsKey(id);
 
-    /// <summary>
-    /// Builds the journal entry for the events, including the state that must be durable no later than they are.
-    /// </summary>
+    /// <summary>Builds the journal entry for the events, including the state that must be durable no later than they
+    /// are.</summary>
     public PartitionEvents CreateJournalEntry(ImmutableArray<JobEvent> events) =>
         new(events)
         {

@@ -11,11 +11,9 @@ using Dcron.Actors.Wire.Journal;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Owns one partition of the jobs and is the only writer of their events. Its supervisor restarts it from the journal
-/// after each failed write. It works in rounds: messages that arrive during a journal write are batched into the next
-/// one. No order, reply or update is sent before it is durable.
-/// </summary>
+/// <summary>Owns one partition of the jobs and is the only writer of their events. Its supervisor restarts it from the
+/// journal after each failed write. It works in rounds: messages that arrive during a journal write are batched into
+/// the next one. No order, reply or update is sent before it is durable.</summary>
 internal sealed class PartitionActor : UntypedPersistentActor
 {
     /// <summary>Keeps a journal entry well below the stores' size limits.</summary>

@@ -20,9 +20,8 @@ internal sealed class PartitionAdoption(
     /// <inheritdoc cref="UncertainNodes.IsAwaited"/>
     public bool IsAwaitingReturn(Incarnation on) => awaitedProcesses.IsAwaited(on);
 
-    /// <summary>
-    /// Until when a departed process's attempts stay open for a successor to adopt. Null if they are not awaited.
-    /// </summary>
+    /// <summary>Until when a departed process's attempts stay open for a successor to adopt. Null if they are not
+    /// awaited.</summary>
     public DateTimeOffset? GetAdoptionDeadline(Incarnation on) =>
         awaitedProcesses.GetDeadline(on) is { } until && ReturnGraces.GetGracePeriod(on) > TimeSpan.Zero ? until : null;
 

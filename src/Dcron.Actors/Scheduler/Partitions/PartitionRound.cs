@@ -37,20 +37,16 @@ internal sealed class PartitionRound
 
     public List<JobEvent> Events { get; } = [];
 
-    /// <summary>
-    /// Persisted after the events. If it is lost, the calendars are resent, and applying them again is idempotent.
-    /// </summary>
+    /// <summary>Persisted after the events. If it is lost, the calendars are resent, and applying them again is
+    /// idempotent.</summary>
     public CalendarEntry? CalendarChanges { get; private set; }
 
-    /// <summary>
-    /// Rules to persist, or null if unchanged. They follow the events, so that a partial write causes the rules to be
-    /// applied again.
-    /// </summary>
+    /// <summary>Rules to persist, or null if unchanged. They follow the events, so that a partial write causes the
+    /// rules to be applied again.</summary>
     public PauseRules? NewPauseRules { get; private set; }
 
-    /// <summary>
-    /// Messages for the scheduler, or for other partitions through it, to send once the events are durable.
-    /// </summary>
+    /// <summary>Messages for the scheduler, or for other partitions through it, to send once the events are
+    /// durable.</summary>
     public IReadOnlyList<object> MessagesToScheduler => messagesToScheduler;
 
     /// <summary>The slot report to send once the round is durable, if any.</summary>
@@ -151,10 +147,8 @@ internal sealed class PartitionRound
     /// <inheritdoc cref="CrontabReconciler.ReviewConflictsAndAbandonedJobs"/>
     public void ReviewCrontabs() => partition.CrontabReconciler.ReviewConflictsAndAbandonedJobs(this);
 
-    /// <summary>
-    /// Runs after the round's messages. Plans waiting jobs on new nodes, and marks attempts as lost if their node did
-    /// not return in time.
-    /// </summary>
+    /// <summary>Runs after the round's messages. Plans waiting jobs on new nodes, and marks attempts as lost if their
+    /// node did not return in time.</summary>
     public void ProcessNodeWaits()
     {
         nodeChanges?.PlanWaitingJobs();
@@ -190,9 +184,8 @@ internal sealed class PartitionRound
         return revoking.Count > 0;
     }
 
-    /// <summary>
-    /// Sends the round's orders and replies, and returns its updates. Call it once the events are durable.
-    /// </summary>
+    /// <summary>Sends the round's orders and replies, and returns its updates. Call it once the events are
+    /// durable.</summary>
     public List<Update> SendOrdersAndReplies(IActorRef self)
     {
         partition.Nodes.SendOrders(self);
@@ -346,9 +339,8 @@ internal sealed class PartitionRound
             RunRebootJob(job.Name);
     }
 
-    /// <summary>
-    /// Applies the pause rules to every job, and replies once the affected armed attempts are revoked.
-    /// </summary>
+    /// <summary>Applies the pause rules to every job, and replies once the affected armed attempts are
+    /// revoked.</summary>
     private void HandleApplyPauses(ApplyPauses request)
     {
         if (request.Rules.Version > partition.PauseRules.Version)

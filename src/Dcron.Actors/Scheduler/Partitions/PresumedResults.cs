@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Results that the scheduler presumed without a report, kept to distinguish a late result from a duplicate. Bounded
-/// and not durable.
-/// </summary>
+/// <summary>Results that the scheduler presumed without a report, kept to distinguish a late result from a duplicate.
+/// Bounded and not durable.</summary>
 internal sealed class PresumedResults
 {
     private const int MaxResults = 1000;

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Jobs whose rules threw an exception. Each is left unchanged and is not evaluated until it is updated, so that it
-/// cannot stop other jobs. Not durable: a job that fails again after a failover is quarantined again.
-/// </summary>
+/// <summary>Jobs whose rules threw an exception. Each is left unchanged and is not evaluated until it is updated, so
+/// that it cannot stop other jobs. Not durable: a job that fails again after a failover is quarantined again.</summary>
 internal sealed class Quarantine(ILoggingAdapter log)
 {
     private readonly Dictionary<JobId, string> reasonsByJob = [];

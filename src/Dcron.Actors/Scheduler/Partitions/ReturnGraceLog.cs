@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Logs the start and the end of the wait for a node once. Each partition waits separately, so all of them share one
-/// instance.
-/// </summary>
+/// <summary>Logs the start and the end of the wait for a node once. Each partition waits separately, so all of them
+/// share one instance.</summary>
 internal sealed class ReturnGraceLog
 {
     private const int MaxDeduplicationEntries = 20_000;

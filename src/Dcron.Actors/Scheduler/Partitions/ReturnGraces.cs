@@ -45,10 +45,8 @@ internal sealed class ReturnGraces
     public void CancelGracePeriod(AdoptingProcess record) =>
         ApplyAndMarkUnsaved(record with { ReturnGrace = TimeSpan.Zero }, isUrgent: true);
 
-    /// <summary>
-    /// Drops a departed process without open attempts. This needs no journal entry, because a record without attempts
-    /// has no effect.
-    /// </summary>
+    /// <summary>Drops a departed process without open attempts. This needs no journal entry, because a record without
+    /// attempts has no effect.</summary>
     public void RemoveProcess(Incarnation process)
     {
         // Keep an unsaved cancellation, whose process has already been removed from the records.
@@ -73,10 +71,8 @@ internal sealed class ReturnGraces
         return taken;
     }
 
-    /// <summary>
-    /// Also drops disconnected processes without open attempts. One that is still alive reports again before it gets
-    /// work.
-    /// </summary>
+    /// <summary>Also drops disconnected processes without open attempts. One that is still alive reports again before
+    /// it gets work.</summary>
     public ImmutableArray<AdoptingProcess> Snapshot(KnownNodes nodes, JobTable jobs)
     {
         var absent = recordsByProcess.Keys.Where(process => !nodes.ContainsProcess(process)).ToHashSet();

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Tracks the parent results that dependent jobs have not acknowledged, and which are in flight. Can be rebuilt from
-/// the job states.
-/// </summary>
+/// <summary>Tracks the parent results that dependent jobs have not acknowledged, and which are in flight. Can be
+/// rebuilt from the job states.</summary>
 internal sealed class UndeliveredEnds
 {
     private static readonly TimeSpan AckTimeout = TimeSpan.FromSeconds(2);
@@ -25,10 +23,8 @@ internal sealed class UndeliveredEnds
     public void Acknowledge(ParentResultsAcknowledged answer) =>
         inFlightDeliveries.Remove((answer.Parent, answer.Dependent));
 
-    /// <summary>
-    /// Returns the messages to send now. Each has all of a dependent job's unacknowledged results, so that a lost
-    /// message leaves no gap.
-    /// </summary>
+    /// <summary>Returns the messages to send now. Each has all of a dependent job's unacknowledged results, so that a
+    /// lost message leaves no gap.</summary>
     public List<ParentResults> TakeMessagesToSend(JobTable jobs, DateTimeOffset now)
     {
         if (NextResendAt is { } at && now.HasReached(at, AckTimeout))

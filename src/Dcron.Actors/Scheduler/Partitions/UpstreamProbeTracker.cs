@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// Tracks the jobs that wait for a parent, and when to ask whether its result will still come. Can be rebuilt from the
-/// job states.
-/// </summary>
+/// <summary>Tracks the jobs that wait for a parent, and when to ask whether its result will still come. Can be rebuilt
+/// from the job states.</summary>
 internal sealed class UpstreamProbeTracker
 {
     // The other parents usually finish a moment later, which makes a probe unnecessary.

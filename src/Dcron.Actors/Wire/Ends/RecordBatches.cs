@@ -2,10 +2,8 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Ends;
 
-/// <summary>
-/// Serializes <see cref="Proto.RecordAttempts"/> through one reused Protobuf object. Four new objects per record on
-/// each side would be half of all allocations for sending a result to another node's history.
-/// </summary>
+/// <summary>Serializes <see cref="Proto.RecordAttempts"/> through one reused Protobuf object. Four new objects per
+/// record on each side would be half of all allocations for sending a result to another node's history.</summary>
 internal static class RecordBatches
 {
     private const uint SenderFieldTag = (Proto.RecordAttempts.FromFieldNumber << 3) | (int)WireFormat.WireType.Fixed64;

@@ -4,11 +4,9 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>
-/// Serializes a partition's journal entries and snapshots event by event and job by job, to avoid a second copy of
-/// thousands of them in memory. Large ones are compressed and prefixed with a zero byte. No Protobuf message starts
-/// with zero, so a release without compression rejects them.
-/// </summary>
+/// <summary>Serializes a partition's journal entries and snapshots event by event and job by job, to avoid a second
+/// copy of thousands of them in memory. Large ones are compressed and prefixed with a zero byte. No Protobuf message
+/// starts with zero, so a release without compression rejects them.</summary>
 internal static class PartitionEntries
 {
     public const int MinEventsToCompress = 200;

@@ -2,10 +2,8 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Journal;
 
-/// <summary>
-/// Reuses three Protobuf messages for the three events of a routine run, which saves a dozen allocations per run. A
-/// returned message is valid until the next call.
-/// </summary>
+/// <summary>Reuses three Protobuf messages for the three events of a routine run, which saves a dozen allocations per
+/// run. A returned message is valid until the next call.</summary>
 internal sealed class RoutineEventMapper
 {
     private Proto.JobEvent? reusedPlannedEvent;

@@ -2,10 +2,8 @@ using static Dcron.Core.Primitives.DisplayText;
 
 namespace Dcron.Api.Native.Bulk;
 
-/// <summary>
-/// Builds a job export. A plain export has only job documents, so every release and other tools can read it; notes list
-/// what it omits. A full export starts with the calendars and includes each job's pause.
-/// </summary>
+/// <summary>Builds a job export. A plain export has only job documents, so every release and other tools can read it;
+/// notes list what it omits. A full export starts with the calendars and includes each job's pause.</summary>
 internal static class JobsExport
 {
     public static async Task<ExportedJobs> CreateAsync(

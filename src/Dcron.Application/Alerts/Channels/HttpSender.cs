@@ -5,10 +5,8 @@ using Dcron.Application.Webhooks;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>
-/// Sends notification requests. A receipt omits the URL and the response body, which may contain secrets, except for an
-/// error code.
-/// </summary>
+/// <summary>Sends notification requests. A receipt omits the URL and the response body, which may contain secrets,
+/// except for an error code.</summary>
 public sealed class HttpSender(TimeProvider clock) : IDisposable
 {
     private const string ContentTypeHeader = "Content-Type";

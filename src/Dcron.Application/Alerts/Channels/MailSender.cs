@@ -73,9 +73,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
         }
     }
 
-    /// <summary>
-    /// The argument of EHLO. RFC 5321, 2.3.5, allows only a fully qualified name or an address literal.
-    /// </summary>
+    /// <summary>The argument of EHLO. RFC 5321, 2.3.5, allows only a fully qualified name or an address
+    /// literal.</summary>
     internal static string GetHeloName(string configured, string hostName, IPAddress local)
     {
         if (configured.Length > 0)
@@ -195,10 +194,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
     private sealed class NoRecipientException()
         : SmtpCommandException(SmtpErrorCode.MessageNotAccepted, SmtpStatusCode.TransactionFailed, "No recipients");
 
-    /// <summary>
-    /// The timeout of an SMTP session. It is extended when the last byte of the message is sent, just before the
-    /// terminating dot.
-    /// </summary>
+    /// <summary>The timeout of an SMTP session. It is extended when the last byte of the message is sent, just before
+    /// the terminating dot.</summary>
     private sealed class Deadline : ITransferProgress, IDisposable
     {
         private readonly CancellationTokenSource timeoutSource,

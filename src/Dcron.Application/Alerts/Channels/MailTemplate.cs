@@ -2,10 +2,8 @@ using static System.Net.WebUtility;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>
-/// Renders a notification as HTML email. Styles are inline because mail clients drop others, and they suit both light
-/// and dark backgrounds.
-/// </summary>
+/// <summary>Renders a notification as HTML email. Styles are inline because mail clients drop others, and they suit
+/// both light and dark backgrounds.</summary>
 internal static class MailTemplate
 {
     public static string RenderHtml(Notification notification) =>

@@ -3,10 +3,8 @@ using MailKit.Net.Smtp;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>
-/// Makes the replies of one SMTP session safe to show. It also records the refusal of an AUTH command, because MailKit
-/// discards a 534 reply, and any reply after which the server disconnects.
-/// </summary>
+/// <summary>Makes the replies of one SMTP session safe to show. It also records the refusal of an AUTH command, because
+/// MailKit discards a 534 reply, and any reply after which the server disconnects.</summary>
 internal sealed partial class SmtpReplies(string user, string password) : IProtocolLogger
 {
     private const int MaxReplyBytes = 4096;
@@ -29,9 +27,8 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
             secrets.AddRange(ToBase64($"user={user}\u0001auth=Bearer {token}\u0001\u0001"), token);
     }
 
-    /// <summary>
-    /// Returns one line without credentials. A server may quote the command that it rejects, whole or truncated.
-    /// </summary>
+    /// <summary>Returns one line without credentials. A server may quote the command that it rejects, whole or
+    /// truncated.</summary>
     public string Sanitize(string text)
     {
         var masked = secrets.Aggregate(text, (rest, secret) =>

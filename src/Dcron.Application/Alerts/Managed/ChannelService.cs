@@ -8,9 +8,8 @@ namespace Dcron.Application.Alerts.Managed;
 
 public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, ImmutableArray<string> UnconfirmedNodes);
 
-/// <summary>
-/// Lists notification channels and edits the managed ones. Credentials are encrypted here and never returned.
-/// </summary>
+/// <summary>Lists notification channels and edits the managed ones. Credentials are encrypted here and never
+/// returned.</summary>
 public sealed class ChannelService(
     CallerContext access,
     IChannelClient client,

@@ -5,9 +5,8 @@ namespace Dcron.Runners.Shell.Cron;
 /// <summary>Pipes one message to sendmail.</summary>
 internal static class MailDelivery
 {
-    /// <summary>
-    /// How long an attempt's result waits for sendmail, so that a failure can be added to its output.
-    /// </summary>
+    /// <summary>How long an attempt's result waits for sendmail, so that a failure can be added to its
+    /// output.</summary>
     public static readonly TimeSpan MaxResultDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>Long, because some sendmail programs have no queue and talk directly to a slow server.</summary>

@@ -2,11 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace Dcron.Runners.Shell.Pam;
 
-/// <summary>
-/// A C function that takes integers and pointers, on 64-bit Linux. The runtime binds a LibraryImport on its first call,
-/// which allocates. These functions are bound in advance and share one stub, so after the first call none of them
-/// allocates.
-/// </summary>
+/// <summary>A C function that takes integers and pointers, on 64-bit Linux. The runtime binds a LibraryImport on its
+/// first call, which allocates. These functions are bound in advance and share one stub, so after the first call none
+/// of them allocates.</summary>
 internal readonly unsafe struct NativeFunction(nint address)
 {
     public static NativeFunction FromLibC(string name) => FromLibrary(NativeLibrary.GetMainProgramHandle(), name);

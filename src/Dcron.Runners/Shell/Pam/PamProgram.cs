@@ -3,11 +3,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Pam;
 
-/// <summary>
-/// The <c>dcrond pam</c> process, which is the parent of one command and holds its PAM session. PAM modules modify the
-/// calling process, so neither the node nor the shim can call them. It shares the command's standard streams and talks
-/// to its shim on descriptor <see cref="ChannelDescriptor"/>.
-/// </summary>
+/// <summary>The <c>dcrond pam</c> process, which is the parent of one command and holds its PAM session. PAM modules
+/// modify the calling process, so neither the node nor the shim can call them. It shares the command's standard streams
+/// and talks to its shim on descriptor <see cref="ChannelDescriptor"/>.</summary>
 public static unsafe class PamProgram
 {
     public const string SubcommandName = "pam";
@@ -17,20 +15,16 @@ public static unsafe class PamProgram
     internal const string DcronServiceName = "dcron-cron",
         DefaultServiceName = "other";
 
-    /// <summary>
-    /// Descriptors up to this one are reserved while the runtime starts, so that PAM modules find free ones under a low
-    /// nofile limit.
-    /// </summary>
+    /// <summary>Descriptors up to this one are reserved while the runtime starts, so that PAM modules find free ones
+    /// under a low nofile limit.</summary>
     internal const int LastReservedDescriptor = 15;
 
     /// <summary>Set by the shim. Without it, <see cref="ChannelDescriptor"/> is one of the runtime's
     /// descriptors.</summary>
     internal const string MarkerVariableName = "DCRON_PAM_WRAPPER";
 
-    /// <summary>
-    /// Must run on the main thread, the only one that pam_loginuid can modify. Returns only if the process was not
-    /// started by a shim.
-    /// </summary>
+    /// <summary>Must run on the main thread, the only one that pam_loginuid can modify. Returns only if the process was
+    /// not started by a shim.</summary>
     [SupportedOSPlatform("linux")]
     public static int Run()
     {

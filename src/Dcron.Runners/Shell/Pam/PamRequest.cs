@@ -17,14 +17,12 @@ internal enum PamUse
 /// <param name="WrapperCommandLine">The wrapper's command line.</param>
 internal sealed record PamRequest(ImmutableArray<string> WrapperCommandLine, Account Account, PamUse PamMode)
 {
-    /// <summary>
-    /// A <see cref="TextBlock"/> of variables that PAM's variables override. The launch's variables override both.
-    /// </summary>
+    /// <summary>A <see cref="TextBlock"/> of variables that PAM's variables override. The launch's variables override
+    /// both.</summary>
     public ReadOnlyMemory<byte> InheritedEnvironment { get; init; }
 
-    /// <summary>
-    /// Used if the user cannot enter the working directory. If empty, the command fails to start instead.
-    /// </summary>
+    /// <summary>Used if the user cannot enter the working directory. If empty, the command fails to start
+    /// instead.</summary>
     public string FallbackDirectory { get; init; } = "";
 
     /// <param name="account">The job's account, or null for the node's.</param>
@@ -50,10 +48,9 @@ internal sealed record PamRequest(ImmutableArray<string> WrapperCommandLine, Acc
         return new(wrapper, account ?? CronEnvironment.GetNodeAccount(), PamUse.Required);
     }
 
-    /// <summary>
-    /// Encodes four length-prefixed <see cref="TextBlock"/>s, which the wrapper passes unchanged to the C library. Only
-    /// ever append strings and blocks, because an upgrade replaces the wrapper under a running shim.
-    /// </summary>
+    /// <summary>Encodes four length-prefixed <see cref="TextBlock"/>s, which the wrapper passes unchanged to the C
+    /// library. Only ever append strings and blocks, because an upgrade replaces the wrapper under a running
+    /// shim.</summary>
     public byte[] Encode(Launch launch)
     {
         ReadOnlyMemory<byte>[] blocks =
@@ -81,10 +78,8 @@ internal sealed record PamRequest(ImmutableArray<string> WrapperCommandLine, Acc
     }
 }
 
-/// <summary>
-/// The kind of a wrapper report. A report is this kind, a value and the data length as 32-bit integers, followed by the
-/// data.
-/// </summary>
+/// <summary>The kind of a wrapper report. A report is this kind, a value and the data length as 32-bit integers,
+/// followed by the data.</summary>
 internal enum PamReport
 {
     /// <summary>The data is the name of the PAM service.</summary>

@@ -6,12 +6,10 @@ using static Dcron.Runners.Shell.Pam.NativeFunction;
 namespace Dcron.Runners.Shell.Pam;
 
 /// <summary>Opens a PAM session, forks the command, waits for it and closes the session.</summary>
-/// <remarks>
-/// pam_limits may leave this process far above its own memory and file limits, and without CAP_SYS_RESOURCE it cannot
-/// raise them again. The runtime and posix_spawn fail in that state, but fork does not. So the methods marked
+/// <remarks>pam_limits may leave this process far above its own memory and file limits, and without CAP_SYS_RESOURCE it
+/// cannot raise them again. The runtime and posix_spawn fail in that state, but fork does not. So the methods marked
 /// <see cref="Precompiled"/> must not need the runtime: they call only each other and a <see cref="NativeFunction"/>,
-/// and never allocate or throw. That also makes them safe in the forked child.
-/// </remarks>
+/// and never allocate or throw. That also makes them safe in the forked child.</remarks>
 internal sealed unsafe class PamSession
 {
     // Bypasses ReadyToRun code, which binds its calls lazily.

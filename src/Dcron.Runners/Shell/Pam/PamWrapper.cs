@@ -2,10 +2,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Pam;
 
-/// <summary>
-/// Starts a command through <see cref="PamProgram"/> and reads its reports. The command leads a session of its own, so
-/// that signals, limits and usage do not involve the wrapper.
-/// </summary>
+/// <summary>Starts a command through <see cref="PamProgram"/> and reads its reports. The command leads a session of its
+/// own, so that signals, limits and usage do not involve the wrapper.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild process, NetworkStream channel)
 {

@@ -79,9 +79,8 @@ internal sealed class HeldCommand
         return explained.ToProto(Key, at, usage);
     }
 
-    /// <summary>
-    /// Builds a result for a command whose report failed. The output is omitted, because it may be the cause.
-    /// </summary>
+    /// <summary>Builds a result for a command whose report failed. The output is omitted, because it may be the
+    /// cause.</summary>
     public Ended CreateFallbackResult(Exception fault)
     {
         isOutputDropped = true;
@@ -118,9 +117,8 @@ internal sealed class HeldCommand
         SendUpdates(node);
     }
 
-    /// <summary>
-    /// Sends the changes since the last report. Most commands end before their first report, so they send only one.
-    /// </summary>
+    /// <summary>Sends the changes since the last report. Most commands end before their first report, so they send only
+    /// one.</summary>
     public void SendUpdates(ShimChannel node)
     {
         if (Result is null && !hasReportedPid && pid != 0 && ProcessIdentity.Find(pid) is { } process)

@@ -3,10 +3,8 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// Length-prefixed frames between a node and a shim. Sending never blocks, even if the other process is frozen: a
-/// thread writes whatever has accumulated. Any thread may send, and one thread receives.
-/// </summary>
+/// <summary>Length-prefixed frames between a node and a shim. Sending never blocks, even if the other process is
+/// frozen: a thread writes whatever has accumulated. Any thread may send, and one thread receives.</summary>
 internal sealed class ShimChannel
 {
     private const int BufferSize = 16 * 1024;
@@ -67,9 +65,8 @@ internal sealed class ShimChannel
         }
     }
 
-    /// <summary>
-    /// Blocks until a frame arrives. Returns null if the peer closed the channel, died or sent invalid data.
-    /// </summary>
+    /// <summary>Blocks until a frame arrives. Returns null if the peer closed the channel, died or sent invalid
+    /// data.</summary>
     public Frame? Receive()
     {
         try

@@ -50,9 +50,8 @@ public sealed class ShimCommand
 
     internal Action<int>? OnProcessStarted { get; init; }
 
-    /// <summary>
-    /// Waits for the result and forwards stop requests to the shim. Never completes after the node has detached.
-    /// </summary>
+    /// <summary>Waits for the result and forwards stop requests to the shim. Never completes after the node has
+    /// detached.</summary>
     public async Task<RunEnd> WaitForResultAsync(Run run, CancellationToken stop)
     {
         using var stopping = stop.Register(() =>

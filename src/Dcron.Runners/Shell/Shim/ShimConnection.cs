@@ -10,10 +10,8 @@ namespace Dcron.Runners.Shell.Shim;
 /// otherwise run unsupervised.</summary>
 internal sealed class ShimConnection(ShimChannel channel, Action killShim, string node, TimeProvider clock)
 {
-    /// <summary>
-    /// Unanswered pings after which a shim is considered frozen. It is a count and not a timeout, because the whole
-    /// machine may have been paused.
-    /// </summary>
+    /// <summary>Unanswered pings after which a shim is considered frozen. It is a count and not a timeout, because the
+    /// whole machine may have been paused.</summary>
     public const int MaxUnansweredPings = 60;
 
     /// <summary>Unanswered pings after which new commands go to another shim.</summary>
@@ -39,9 +37,8 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
     public bool HasSystemdScope { get; init; }
 
-    /// <summary>
-    /// Whether the node's next process can attach to the shim, which then keeps each result until the node releases it.
-    /// </summary>
+    /// <summary>Whether the node's next process can attach to the shim, which then keeps each result until the node
+    /// releases it.</summary>
     public bool IsListening { get; set; }
 
     public Incarnation OwnerIncarnation { get; private set; }
@@ -58,9 +55,8 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         }
     }
 
-    /// <summary>
-    /// Whether a command started by this node is running or a ping is unanswered, so that the shim must stay monitored.
-    /// </summary>
+    /// <summary>Whether a command started by this node is running or a ping is unanswered, so that the shim must stay
+    /// monitored.</summary>
     public bool IsBusy
     {
         get

@@ -3,9 +3,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// The <c>dcrond shim</c> process. It talks to the node that started it over standard input and output.
-/// </summary>
+/// <summary>The <c>dcrond shim</c> process. It talks to the node that started it over standard input and
+/// output.</summary>
 public static class ShimProgram
 {
     public const string Verb = "shim";

@@ -2,9 +2,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// The socket on which a shim waits for the next process of its node. Its name identifies the shim's process.
-/// </summary>
+/// <summary>The socket on which a shim waits for the next process of its node. Its name identifies the shim's
+/// process.</summary>
 internal sealed record ShimSocket(string Folder, ProcessIdentity ShimProcess)
 {
     private const string Extension = ".sock";
@@ -34,9 +33,8 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity ShimProcess)
                 ),
             ];
 
-    /// <summary>
-    /// Whether the peer runs as this process's user. Outside Linux, only the directory's mode restricts access.
-    /// </summary>
+    /// <summary>Whether the peer runs as this process's user. Outside Linux, only the directory's mode restricts
+    /// access.</summary>
     public static bool IsSameUser(Socket connected) =>
         !OperatingSystem.IsLinux() || PeerCredentials.GetUserId(connected) == LibC.geteuid();
 

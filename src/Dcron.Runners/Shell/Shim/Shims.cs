@@ -5,11 +5,9 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// The shims of one executor process: its own, which starts all its commands, and its predecessors' until their results
-/// are acknowledged. A shim is never upgraded or reconfigured, because each executor process starts a new one.
-/// Thread-safe.
-/// </summary>
+/// <summary>The shims of one executor process: its own, which starts all its commands, and its predecessors' until
+/// their results are acknowledged. A shim is never upgraded or reconfigured, because each executor process starts a new
+/// one. Thread-safe.</summary>
 public sealed class Shims
 {
     private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(1);
@@ -81,9 +79,8 @@ public sealed class Shims
             return unacknowledgedCommands.TryGetValue(id, out var command) && !command.HasEnded;
     }
 
-    /// <summary>
-    /// Stops the commands of a node that will not return. The node process must already have detached.
-    /// </summary>
+    /// <summary>Stops the commands of a node that will not return. The node process must already have
+    /// detached.</summary>
     public static void TerminateAll(string socketFolder)
     {
         foreach (var socket in ShimSocket.FindAll(socketFolder))
@@ -104,10 +101,8 @@ public sealed class Shims
         return sockets.Count(socket => socket.ShimProcess.IsAlive);
     }
 
-    /// <summary>
-    /// Attaches to the shims of earlier processes and starts a new one. The caller must hold the lock of the node's
-    /// start ledger.
-    /// </summary>
+    /// <summary>Attaches to the shims of earlier processes and starts a new one. The caller must hold the lock of the
+    /// node's start ledger.</summary>
     public async Task OpenAsync()
     {
         string?[] folders = [options.SocketFolder, options.FallbackSocketFolder?.FindExistingPath()];
@@ -123,14 +118,12 @@ public sealed class Shims
         TryGetOrStartShim(out _);
     }
 
-    /// <summary>
-    /// Returns the running and ended commands of earlier processes. Later calls return an empty list.
-    /// </summary>
+    /// <summary>Returns the running and ended commands of earlier processes. Later calls return an empty
+    /// list.</summary>
     public IReadOnlyList<ShimCommand> TakeAdoptedCommands() => Interlocked.Exchange(ref adoptedCommands, []);
 
-    /// <summary>
-    /// Reports that the scheduler has confirmed the adoption, so the shims need not fence the commands.
-    /// </summary>
+    /// <summary>Reports that the scheduler has confirmed the adoption, so the shims need not fence the
+    /// commands.</summary>
     public void ConfirmAdoption() =>
         GetConnections().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
 
@@ -145,9 +138,8 @@ public sealed class Shims
         }
     }
 
-    /// <summary>
-    /// Lets the shims drop acknowledged results, and detaches from earlier shims that hold nothing else.
-    /// </summary>
+    /// <summary>Lets the shims drop acknowledged results, and detaches from earlier shims that hold nothing
+    /// else.</summary>
     public void ReleaseAcknowledgedResults()
     {
         lock (gate)

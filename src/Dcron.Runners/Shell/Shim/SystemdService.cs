@@ -2,18 +2,14 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>
-/// The systemd service whose main process is this node. By default, systemd kills everything in its cgroup when it
-/// stops.
-/// </summary>
+/// <summary>The systemd service whose main process is this node. By default, systemd kills everything in its cgroup
+/// when it stops.</summary>
 internal sealed record SystemdService(string Unit, bool IsUserUnit)
 {
     private static readonly string[] ProgramSearchFolders = ["/usr/bin", "/bin"];
 
-    /// <summary>
-    /// Returns null if systemd did not start this process directly. Descendants inherit its variables, so a node
-    /// started by a job does not count.
-    /// </summary>
+    /// <summary>Returns null if systemd did not start this process directly. Descendants inherit its variables, so a
+    /// node started by a job does not count.</summary>
     public static SystemdService? FindCurrent() =>
         OperatingSystem.IsLinux() && Directory.Exists("/run/systemd/system") && IsMainProcess()
             ? FindInCgroupLines(File.ReadLines("/proc/self/cgroup"))

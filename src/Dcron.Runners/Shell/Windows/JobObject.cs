@@ -3,10 +3,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>
-/// The Windows equivalent of a Unix session: a process and all its descendants, including orphans that a tree walk
-/// would miss. Disposing it kills nothing.
-/// </summary>
+/// <summary>The Windows equivalent of a Unix session: a process and all its descendants, including orphans that a tree
+/// walk would miss. Disposing it kills nothing.</summary>
 public sealed class JobObject(SafeHandle handle) : IDisposable
 {
     public const int KilledExitCode = -1;

@@ -4,11 +4,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>
-/// A Windows process in a <see cref="JobObject"/>. Windows has no graceful termination, so terminating kills it.
-/// <c>Process</c> is unsuitable because it cannot start a process suspended, and its pipes block two pool threads for
-/// the whole run.
-/// </summary>
+/// <summary>A Windows process in a <see cref="JobObject"/>. Windows has no graceful termination, so terminating kills
+/// it. <c>Process</c> is unsuitable because it cannot start a process suspended, and its pipes block two pool threads
+/// for the whole run.</summary>
 internal sealed class WindowsChild : ChildProcess
 {
     private const int PipeBufferBytes = 64 * 1024;

@@ -2,9 +2,8 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Windows;
 
-/// <summary>
-/// Resolves programs and builds command lines on Windows, where each process parses its own command line.
-/// </summary>
+/// <summary>Resolves programs and builds command lines on Windows, where each process parses its own command
+/// line.</summary>
 internal static class WindowsCommand
 {
     private static readonly string[] ExecutableExtensions = [".com", ".exe", ".bat", ".cmd"];
@@ -37,9 +36,8 @@ internal static class WindowsCommand
             );
     }
 
-    /// <summary>
-    /// Returns the verbatim arguments for the shell, or null if it takes <c>-c</c> like a Unix shell.
-    /// </summary>
+    /// <summary>Returns the verbatim arguments for the shell, or null if it takes <c>-c</c> like a Unix
+    /// shell.</summary>
     /// <exception cref="CannotStartException">The shell would not run the command as specified.</exception>
     public static string? GetRawShellArguments(string shell, string command, bool hasArguments, string node)
     {

@@ -6,9 +6,8 @@ using static Dcron.Actors.Tests.Simulation.Guarantee;
 
 namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-/// <summary>
-/// Guarantee: each due time up to the cursor has exactly one record: an ended execution, an open execution or a skip.
-/// </summary>
+/// <summary>Guarantee: each due time up to the cursor has exactly one record: an ended execution, an open execution or
+/// a skip.</summary>
 internal sealed class AccountingChecker(JournalReader journal)
 {
     public void CheckJobs(JobTable jobs)

@@ -5,10 +5,8 @@ using static Dcron.Actors.Tests.Simulation.Guarantee;
 
 namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-/// <summary>
-/// Guarantee: a command under a shim keeps its real outcome if its node returns in time, and overlaps no other run even
-/// after it is recorded as lost.
-/// </summary>
+/// <summary>Guarantee: a command under a shim keeps its real outcome if its node returns in time, and overlaps no other
+/// run even after it is recorded as lost.</summary>
 internal sealed class AdoptionChecker(JournalReader journal)
 {
     private readonly Dictionary<AttemptId, Outcome?> expectedOutcomes = [];
@@ -34,15 +32,12 @@ internal sealed class AdoptionChecker(JournalReader journal)
             expectedOutcomes[id] = outcome;
     }
 
-    /// <summary>
-    /// Allows the attempt to be lost, because its node returned late, lost its machine, or returned without adoption.
-    /// </summary>
+    /// <summary>Allows the attempt to be lost, because its node returned late, lost its machine, or returned without
+    /// adoption.</summary>
     public void AllowLoss(AttemptId id) => expectedOutcomes.Remove(id);
 
-    /// <summary>
-    /// Allows the attempt to overlap, as documented: its node was removed while alive, downed by an operator, or
-    /// returned without its start ledger.
-    /// </summary>
+    /// <summary>Allows the attempt to overlap, as documented: its node was removed while alive, downed by an operator,
+    /// or returned without its start ledger.</summary>
     public void AllowOverlap(AttemptId id)
     {
         AllowLoss(id);

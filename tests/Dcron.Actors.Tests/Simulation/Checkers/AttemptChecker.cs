@@ -6,10 +6,8 @@ using static Dcron.Actors.Tests.Simulation.Guarantee;
 
 namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-/// <summary>
-/// Guarantees: an attempt starts at most once and on its own node, an execution is retried only after a failure, and a
-/// killed execution is not retried.
-/// </summary>
+/// <summary>Guarantees: an attempt starts at most once and on its own node, an execution is retried only after a
+/// failure, and a killed execution is not retried.</summary>
 internal sealed class AttemptChecker(JournalReader journal)
 {
     private readonly Dictionary<AttemptId, NodeInfo> startedOn = [];

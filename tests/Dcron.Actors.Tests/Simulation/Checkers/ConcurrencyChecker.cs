@@ -6,10 +6,8 @@ using static Dcron.Actors.Tests.Simulation.Guarantee;
 
 namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-/// <summary>
-/// Guarantees: a job that forbids overlap never runs two executions at once, and the running attempts of the pool never
-/// exceed its concurrency limit.
-/// </summary>
+/// <summary>Guarantees: a job that forbids overlap never runs two executions at once, and the running attempts of the
+/// pool never exceed its concurrency limit.</summary>
 internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker adoption)
 {
     private readonly Dictionary<AttemptId, ArmedAttempt> runningAttempts = [];
@@ -23,10 +21,9 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
 
     public void RecordStopped(AttemptId id) => runningAttempts.Remove(id);
 
-    /// <summary>
-    /// Whether the queue of a waiting attempt is moving: since the given time, an execution of its job or an earlier
-    /// one under the same limit has ended. An execution takes at most three attempts plus their retry delays.
-    /// </summary>
+    /// <summary>Whether the queue of a waiting attempt is moving: since the given time, an execution of its job or an
+    /// earlier one under the same limit has ended. An execution takes at most three attempts plus their retry
+    /// delays.</summary>
     public bool IsQueueMoving(OpenAttempt waiting, DateTimeOffset since) =>
         journal
             .Events.OfType<JobEvent.ExecutionEnded>()

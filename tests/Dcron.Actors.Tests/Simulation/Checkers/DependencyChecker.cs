@@ -5,10 +5,8 @@ using static Dcron.Actors.Tests.Simulation.Guarantee;
 
 namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-/// <summary>
-/// Guarantee: each dependent job records each upstream result once, and its due time ran once, was skipped or is
-/// waiting.
-/// </summary>
+/// <summary>Guarantee: each dependent job records each upstream result once, and its due time ran once, was skipped or
+/// is waiting.</summary>
 internal sealed class DependencyChecker(JournalReader journal)
 {
     public void CheckDependents(JobTable jobs)

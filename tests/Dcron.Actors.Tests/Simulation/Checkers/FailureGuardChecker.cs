@@ -4,10 +4,8 @@ using static Dcron.Actors.Tests.Simulation.Guarantee;
 
 namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-/// <summary>
-/// Guarantee: a job with pauseAfterFailures never places more executions than it has failures left, and is paused at
-/// the last failure.
-/// </summary>
+/// <summary>Guarantee: a job with pauseAfterFailures never places more executions than it has failures left, and is
+/// paused at the last failure.</summary>
 internal sealed class FailureGuardChecker(JournalReader journal)
 {
     /// <returns>How often the guard paused a job.</returns>

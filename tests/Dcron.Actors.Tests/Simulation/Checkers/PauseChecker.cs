@@ -6,9 +6,8 @@ using static Dcron.Actors.Tests.Simulation.Guarantee;
 
 namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-/// <summary>
-/// Guarantee: once all nodes have confirmed a pause or a pause rule, no scheduled attempt of a paused job starts.
-/// </summary>
+/// <summary>Guarantee: once all nodes have confirmed a pause or a pause rule, no scheduled attempt of a paused job
+/// starts.</summary>
 internal sealed class PauseChecker(JournalReader journal)
 {
     private readonly HashSet<JobId> pausedJobs = [];

@@ -6,9 +6,8 @@ using static Dcron.Actors.Tests.Simulation.Guarantee;
 
 namespace Dcron.Actors.Tests.Simulation.Checkers;
 
-/// <summary>
-/// Guarantee: once all nodes have confirmed an edit or a deletion, no attempt of an older revision starts.
-/// </summary>
+/// <summary>Guarantee: once all nodes have confirmed an edit or a deletion, no attempt of an older revision
+/// starts.</summary>
 internal sealed class RevisionChecker(JournalReader journal)
 {
     private readonly Dictionary<JobId, long> minRevision = [];

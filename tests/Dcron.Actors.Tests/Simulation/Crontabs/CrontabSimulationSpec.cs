@@ -4,10 +4,8 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>
-/// Per-node and <c>once</c> lines under seeded edits, pauses, crashes, power cuts, network partitions, lost replies and
-/// failovers.
-/// </summary>
+/// <summary>Per-node and <c>once</c> lines under seeded edits, pauses, crashes, power cuts, network partitions, lost
+/// replies and failovers.</summary>
 [Collection(nameof(SchedulingSpec))]
 public sealed class CrontabSimulationSpec
 {

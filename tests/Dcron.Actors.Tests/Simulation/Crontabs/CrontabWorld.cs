@@ -8,10 +8,8 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>
-/// Machines with watched crontabs and a scheduler, in one thread. At every start it checks that nothing runs twice
-/// (P1), and that nothing runs after its pause was acknowledged (P5).
-/// </summary>
+/// <summary>Machines with watched crontabs and a scheduler, in one thread. At every start it checks that nothing runs
+/// twice (P1), and that nothing runs after its pause was acknowledged (P5).</summary>
 internal sealed class CrontabWorld : IDisposable
 {
     public static readonly DateTimeOffset Origin = new(2026, 3, 2, 10, 0, 0, TimeSpan.Zero);

@@ -4,10 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>
-/// An earlier release would treat a watched line as an ordinary job, so the storage format must be upgraded before a
-/// line is stored.
-/// </summary>
+/// <summary>An earlier release would treat a watched line as an ordinary job, so the storage format must be upgraded
+/// before a line is stored.</summary>
 public sealed class HeldBackFormatSpec : IFormatMark
 {
     private StoreFormat format = StoreFormat.V2;

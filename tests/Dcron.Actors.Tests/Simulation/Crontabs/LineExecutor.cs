@@ -8,10 +8,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>
-/// One of a machine's two executors, with its link. It uses the real ledger, and its commands survive a process
-/// restart.
-/// </summary>
+/// <summary>One of a machine's two executors, with its link. It uses the real ledger, and its commands survive a
+/// process restart.</summary>
 internal sealed class LineExecutor
 {
     private readonly Machine machine;

@@ -12,9 +12,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>
-/// A machine that watches a crontab, with the real local planner and sync protocol and an in-memory disk.
-/// </summary>
+/// <summary>A machine that watches a crontab, with the real local planner and sync protocol and an in-memory
+/// disk.</summary>
 internal sealed class Machine(string name, CrontabWorld world)
 {
     /// <summary>Small, so that a backlog needs several reports.</summary>
@@ -51,10 +50,8 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public bool IsDiskFull { get; set; }
 
-    /// <summary>
-    /// The reason why the crontab is rejected, or null if it is valid. Takes effect with the next
-    /// <see cref="WriteCrontab"/>.
-    /// </summary>
+    /// <summary>The reason why the crontab is rejected, or null if it is valid. Takes effect with the next
+    /// <see cref="WriteCrontab"/>.</summary>
     public string? CrontabError { get; set; }
 
     /// <summary>A command that replaces the command of every line, or null for no override.</summary>

@@ -2,10 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
-/// <summary>
-/// Renders docs/reference/metrics.md from the calls that create instruments. It reads the source because no single
-/// process has every instrument: they depend on the node's roles, store and certificate.
-/// </summary>
+/// <summary>Renders docs/reference/metrics.md from the calls that create instruments. It reads the source because no
+/// single process has every instrument: they depend on the node's roles, store and certificate.</summary>
 internal static partial class MetricsPage
 {
     private const string Introduction = """

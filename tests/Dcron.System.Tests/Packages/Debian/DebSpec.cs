@@ -3,9 +3,8 @@ using static Dcron.SystemTests.Packages.Debian.DebSteps;
 
 namespace Dcron.SystemTests.Packages.Debian;
 
-/// <summary>
-/// Each test covers the whole lifecycle of one machine, because an installation is too slow to repeat per assertion.
-/// </summary>
+/// <summary>Each test covers the whole lifecycle of one machine, because an installation is too slow to repeat per
+/// assertion.</summary>
 public sealed class DebSpec
 {
     [Fact]

@@ -185,10 +185,8 @@ internal static class DebSteps
         Assert.Equal("1", await machine.RunScriptAsync(CountVersionsCommand));
     }
 
-    /// <summary>
-    /// The running node is an older release, which SIGUSR2 and SIGHUP would kill. Its unit is given the signal handling
-    /// of the packaged unit.
-    /// </summary>
+    /// <summary>The running node is an older release, which SIGUSR2 and SIGHUP would kill. Its unit is given the signal
+    /// handling of the packaged unit.</summary>
     public static async Task AssertUnitDoesNotKillOlderReleaseAsync(Sandbox machine, string restartCommand)
     {
         var node = await machine.RunScriptAsync(

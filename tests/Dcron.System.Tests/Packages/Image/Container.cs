@@ -4,9 +4,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Image;
 
-/// <summary>
-/// Runs the image under runc, with a read-only root, a volume, /app, no capabilities and only a loopback network.
-/// </summary>
+/// <summary>Runs the image under runc, with a read-only root, a volume, /app, no capabilities and only a loopback
+/// network.</summary>
 internal sealed class Container : IAsyncDisposable
 {
     private const UnixFileMode FullAccess = (UnixFileMode)0b111_111_111;

@@ -4,10 +4,8 @@ namespace Dcron.SystemTests.Packages.NuGet;
 
 internal static class ConsumerProject
 {
-    /// <summary>
-    /// Runs dotnet in a project outside the repository, with its own NuGet cache, so that no package from an earlier
-    /// run is reused.
-    /// </summary>
+    /// <summary>Runs dotnet in a project outside the repository, with its own NuGet cache, so that no package from an
+    /// earlier run is reused.</summary>
     public static Task<string> DotnetAsync(Scratch scratch, params string[] arguments) =>
         new Command("dotnet", arguments)
         {

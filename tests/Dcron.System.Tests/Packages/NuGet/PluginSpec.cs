@@ -37,9 +37,8 @@ public sealed partial class PluginSpec
         Assert.All((string[])["description", "authors", "tags"], name => Assert.NotEqual("", fields[name].Single()));
     }
 
-    /// <summary>
-    /// Targets .NET 8, because no other test runs that build of the library. It rolls forward to the installed runtime.
-    /// </summary>
+    /// <summary>Targets .NET 8, because no other test runs that build of the library. It rolls forward to the installed
+    /// runtime.</summary>
     [Fact]
     public async Task The_readme_examples_work_in_a_new_project()
     {

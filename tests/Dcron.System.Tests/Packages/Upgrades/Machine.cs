@@ -75,9 +75,8 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
                 [.. NodeSettings, .. store.Settings, .. settings]
             );
 
-    /// <summary>
-    /// Runs <c>init</c> or <c>join</c>, and returns its output. The node gets its name as the tag <c>name</c>.
-    /// </summary>
+    /// <summary>Runs <c>init</c> or <c>join</c>, and returns its output. The node gets its name as the tag
+    /// <c>name</c>.</summary>
     public Task<string> SetUpAsync(string release, string[] verb, string[] settings)
     {
         string[] etcd =
@@ -143,9 +142,8 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
             doctor => all.All(doctor.CombinedOutput.Contains)
         );
 
-    /// <summary>
-    /// Retries until the request succeeds, for example after a failover. The request must be safe to repeat.
-    /// </summary>
+    /// <summary>Retries until the request succeeds, for example after a failover. The request must be safe to
+    /// repeat.</summary>
     public Task<string> SendAsync(HttpMethod method, string path, string? json = null) =>
         Until.SeenAsync($"{name} to answer {method} {path}", () => Api.SendAsync(method, path, json), _ => true);
 

@@ -2,9 +2,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>
-/// The node of an earlier release, built from the repository's history and kept in the <see cref="TestCache"/>.
-/// </summary>
+/// <summary>The node of an earlier release, built from the repository's history and kept in the
+/// <see cref="TestCache"/>.</summary>
 internal sealed class OldRelease
 {
     // Disables analysis and documentation, so that a newer SDK's warning or a new advisory cannot break the build of a
@@ -34,9 +33,8 @@ internal sealed class OldRelease
 
     private string Commit { get; }
 
-    /// <summary>
-    /// Returns the directory with a framework-dependent dcrond. Skips the test if the clone lacks the commit.
-    /// </summary>
+    /// <summary>Returns the directory with a framework-dependent dcrond. Skips the test if the clone lacks the
+    /// commit.</summary>
     public async Task<string> GetDirectoryAsync()
     {
         var folder = await built.Value;

@@ -6,10 +6,8 @@ public sealed class RollingUpgradeOnEtcdSpec() : RollingUpgrade(Store.Etcd, with
 [Trait("tier", "release")]
 public sealed class RollingUpgradeOnPostgreSqlSpec() : RollingUpgrade(Store.PostgreSql, withExecutor: false);
 
-/// <summary>
-/// Upgrades a running cluster of the first release, with jobs due every second. It is one test, because each node start
-/// takes seconds.
-/// </summary>
+/// <summary>Upgrades a running cluster of the first release, with jobs due every second. It is one test, because each
+/// node start takes seconds.</summary>
 public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLifetime
 {
     // Makes current nodes compress the history as soon as the storage format allows it.

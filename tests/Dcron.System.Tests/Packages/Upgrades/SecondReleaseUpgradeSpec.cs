@@ -1,8 +1,7 @@
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>
-/// The rolling upgrade from release 0.2.0 on managed etcd, and the rollback with <c>keep-way-back</c>.
-/// </summary>
+/// <summary>The rolling upgrade from release 0.2.0 on managed etcd, and the rollback with
+/// <c>keep-way-back</c>.</summary>
 [Trait("tier", "release")]
 public sealed class SecondReleaseUpgradeSpec : IAsyncDisposable
 {

@@ -3,9 +3,8 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>
-/// Jobs that append a line to one file on each run, as evidence that is independent of the cluster's own records.
-/// </summary>
+/// <summary>Jobs that append a line to one file on each run, as evidence that is independent of the cluster's own
+/// records.</summary>
 internal sealed class Ticks : IDisposable
 {
     public const string EachSecond = """{"schedule": "* * * * * *"}""";

@@ -2,10 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>
-/// A cluster as <c>init</c> and <c>join</c> set it up: TLS, tokens, etcd and a linked executor. It runs the jobs of
-/// <see cref="Ticks"/>.
-/// </summary>
+/// <summary>A cluster as <c>init</c> and <c>join</c> set it up: TLS, tokens, etcd and a linked executor. It runs the
+/// jobs of <see cref="Ticks"/>.</summary>
 internal sealed class TlsCluster : IAsyncDisposable
 {
     // A short arm-ahead makes each scheduler plan runs. Frequent snapshots and history compression make each release
@@ -66,9 +64,8 @@ internal sealed class TlsCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Waits until all nodes are up and the store has all its voters. Only then may the next node stop.
-    /// </summary>
+    /// <summary>Waits until all nodes are up and the store has all its voters. Only then may the next node
+    /// stop.</summary>
     public async Task UntilHealthyAsync()
     {
         await Until.SeenAsync(
@@ -88,10 +85,8 @@ internal sealed class TlsCluster : IAsyncDisposable
         );
     }
 
-    /// <summary>
-    /// Through each given node, saves a job, runs it to a failure on the linked executor, and reads the results of all
-    /// earlier steps.
-    /// </summary>
+    /// <summary>Through each given node, saves a job, runs it to a failure on the linked executor, and reads the
+    /// results of all earlier steps.</summary>
     public async Task AssertWorksAsync(Machine scheduler, params Machine[] asked)
     {
         foreach (var machine in asked)
@@ -139,9 +134,8 @@ internal sealed class TlsCluster : IAsyncDisposable
         return $"{JsonNode.Parse(await asked.Api.SendAsync(HttpMethod.Post, $"/api/jobs/{job}/run"))!["executionId"]}";
     }
 
-    /// <summary>
-    /// Asserts that each job ran once for every second of the period, and that the audit log has every manual run.
-    /// </summary>
+    /// <summary>Asserts that each job ran once for every second of the period, and that the audit log has every manual
+    /// run.</summary>
     public async Task AssertNothingLostAsync(long from, long through)
     {
         foreach (var job in Ticks.Jobs)

@@ -3,19 +3,15 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Upgrades;
 
-/// <summary>
-/// The only rolling upgrade in CI: two scheduler nodes on an external etcd and a linked executor, with nine node starts
-/// in total.
-/// </summary>
+/// <summary>The only rolling upgrade in CI: two scheduler nodes on an external etcd and a linked executor, with nine
+/// node starts in total.</summary>
 public sealed class TlsUpgradeSpec() : TlsUpgrade(managedEtcd: false);
 
 [Trait("tier", "release")]
 public sealed class TlsUpgradeOnManagedEtcdSpec() : TlsUpgrade(managedEtcd: true);
 
-/// <summary>
-/// Tests a rolling upgrade from the latest release, and the rollback. Nodes are not drained: each adopts its commands
-/// and watches a crontab.
-/// </summary>
+/// <summary>Tests a rolling upgrade from the latest release, and the rollback. Nodes are not drained: each adopts its
+/// commands and watches a crontab.</summary>
 public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
 {
     private const int MisfireSeconds = 60;
@@ -125,10 +121,8 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         Assert.Contains("Upgrade it first", refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>
-    /// Starts a command on every node. Each waits for the gate file, then prints the executable of its parent, the
-    /// shim.
-    /// </summary>
+    /// <summary>Starts a command on every node. Each waits for the gate file, then prints the executable of its parent,
+    /// the shim.</summary>
     private async Task<Commands> StartCommandsAsync(string name)
     {
         var gate = gates.PathOf(name);

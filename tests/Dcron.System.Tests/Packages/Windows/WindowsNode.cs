@@ -26,9 +26,8 @@ public sealed class WindowsNode : IAsyncLifetime
             $"akka.remote.dot-netty.tcp.port={remotingPort}",
         ];
 
-    /// <summary>
-    /// A command that blocks until <see cref="OpenGateAsync"/>. It uses a full path because a Wine service has no PATH.
-    /// </summary>
+    /// <summary>A command that blocks until <see cref="OpenGateAsync"/>. It uses a full path because a Wine service has
+    /// no PATH.</summary>
     public static string WaitCommand(string gate) => $@"C:\windows\system32\cmd.exe /c wait.cmd {gate}";
 
     public async ValueTask InitializeAsync()

@@ -8,9 +8,8 @@ using Xunit.v3;
 
 namespace Dcron.SystemTests.Packages.Windows;
 
-/// <summary>
-/// Tests the win-x64 programs under Wine. All tests share one node, because it is slow to start there.
-/// </summary>
+/// <summary>Tests the win-x64 programs under Wine. All tests share one node, because it is slow to start
+/// there.</summary>
 [TestCaseOrderer(typeof(ShutdownTestLastOrderer))]
 public sealed class WindowsSpec : IClassFixture<WindowsNode>
 {

@@ -3,9 +3,8 @@ using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.Windows;
 
-/// <summary>
-/// A private Wine prefix with Dcron installed. Disposing it kills the Wine server and all of its processes.
-/// </summary>
+/// <summary>A private Wine prefix with Dcron installed. Disposing it kills the Wine server and all of its
+/// processes.</summary>
 internal sealed class Wine : IAsyncDisposable
 {
     public const string InstallDirectory = @"C:\Program Files\Dcron";
@@ -75,9 +74,8 @@ internal sealed class Wine : IAsyncDisposable
 
     public Command Dcrond(params string[] arguments) => CreateCommand($@"{InstallDirectory}\dcrond.exe", arguments);
 
-    /// <summary>
-    /// The Linux PIDs of this prefix's processes whose command line contains the text. NUL separates arguments.
-    /// </summary>
+    /// <summary>The Linux PIDs of this prefix's processes whose command line contains the text. NUL separates
+    /// arguments.</summary>
     public int[] FindProcesses(string text) =>
         [
             .. Directory

@@ -9,10 +9,8 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.SystemTests.Storage.Packs;
 
-/// <summary>
-/// Applies the same random operations to an unpacked history and to one that two nodes pack, and compares all query
-/// results.
-/// </summary>
+/// <summary>Applies the same random operations to an unpacked history and to one that two nodes pack, and compares all
+/// query results.</summary>
 internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistory[] nodes)
 {
     // The first two jobs share a bucket. "a" and "a-1" sort differently in SQL and etcd.

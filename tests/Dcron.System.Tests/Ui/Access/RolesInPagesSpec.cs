@@ -4,10 +4,8 @@ using Dcron.SystemTests.SignIn;
 
 namespace Dcron.SystemTests.Ui.Access;
 
-/// <summary>
-/// Checks every combination of role, label scope and page. Each caller uses one Blazor circuit, and all data sent over
-/// it is inspected.
-/// </summary>
+/// <summary>Checks every combination of role, label scope and page. Each caller uses one Blazor circuit, and all data
+/// sent over it is inspected.</summary>
 [Collection(ClosedCluster.Name)]
 public sealed class RolesInPagesSpec(ClosedCluster cluster)
 {
