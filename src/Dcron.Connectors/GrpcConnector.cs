@@ -1,5 +1,6 @@
 using System.Text;
 using Dcron.Connectors.Protobuf;
+using Dcron.Core.Connectors;
 using Dcron.Core.Documents;
 using Grpc.Core;
 using Grpc.Net.Client;

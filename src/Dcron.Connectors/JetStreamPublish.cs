@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Dcron.Core.Connectors;
 using NATS.Client.Core;
 
 namespace Dcron.Connectors;

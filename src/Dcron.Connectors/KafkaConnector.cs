@@ -1,5 +1,6 @@
 using System.Text;
 using Confluent.Kafka;
+using Dcron.Core.Connectors;
 
 namespace Dcron.Connectors;
 

@@ -1,3 +1,4 @@
+using Dcron.Core.Connectors;
 using Microsoft.Extensions.Logging;
 using NATS.Client.Core;
 

@@ -1,3 +1,4 @@
+using Dcron.Core.Connectors;
 using NATS.Client.Core;
 using NATS.NKeys;
 

@@ -1,3 +1,4 @@
+using Dcron.Core.Connectors;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 

@@ -1,3 +1,5 @@
+using Akka.Actor;
+
 namespace Akka.Persistence.Etcd.Client;
 
 /// <summary>Resolves a plugin's connection settings: its own <c>connection</c> section overrides

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Actor;
 using Akka.Persistence.Etcd.Chunks;
 using Akka.Persistence.Journal;
 

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Persistence.Etcd.Keys;
 using Akka.Persistence.Journal;
 using AkkaSerialization = Akka.Serialization.Serialization;

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Coordination;
 using Akka.Persistence.Etcd.Client;
 using Grpc.Core;

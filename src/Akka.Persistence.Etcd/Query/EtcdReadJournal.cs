@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Persistence.Etcd.Chunks;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Journal;

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Persistence.Etcd.Chunks;
 using Akka.Persistence.Snapshot;
 using AkkaSerialization = Akka.Serialization.Serialization;

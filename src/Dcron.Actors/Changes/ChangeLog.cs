@@ -1,5 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Changes;
 

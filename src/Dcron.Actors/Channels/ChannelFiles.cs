@@ -1,4 +1,5 @@
 using Dcron.Actors.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Channels;
 

@@ -1,5 +1,6 @@
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Telemetry;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Executor;

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Dcron.Actors.Upgrades;
 
 /// <summary>The format version in the store, which a release checks at startup to decide whether it can read the

@@ -1,9 +1,12 @@
+using System.Runtime.Serialization;
 using Akka.Serialization;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>Replaces an Akka serializer that would instantiate any type that a payload names, under the same
-/// identifier. It refuses to write and to read, never inspects the payload, and never loads the named type.</summary>
+/// <summary>
+/// Replaces an Akka serializer that would instantiate any type that a payload names, under the same identifier. It
+/// refuses to write and to read, never inspects the payload, and never loads the named type.
+/// </summary>
 public abstract class RefusingSerializer(ExtendedActorSystem system, int identifier, string replacedSerializerName)
     : SerializerWithStringManifest(system)
 {
@@ -26,15 +29,19 @@ public abstract class RefusingSerializer(ExtendedActorSystem system, int identif
 }
 
 /// <summary>Replaces Newtonsoft JSON, Akka's fallback for unregistered types.</summary>
-/// <param name="settings">Ignored. Akka passes the settings of the replaced serializer.</param>
-public sealed class JsonRefused(ExtendedActorSystem system, Config settings)
-    : RefusingSerializer(system, 1, "Newtonsoft JSON") { }
+public sealed class JsonRefused : RefusingSerializer
+{
+    /// <param name="settings">Ignored. Akka passes the settings of the replaced serializer.</param>
+    public JsonRefused(ExtendedActorSystem system, Config settings)
+        : base(system, 1, "Newtonsoft JSON") { }
+}
 
 /// <summary>Replaces the serializer that creates Protobuf messages by class name.</summary>
 public sealed class ProtobufByNameRefused(ExtendedActorSystem system)
     : RefusingSerializer(system, 2, "protobuf by class name");
 
-/// <summary>Replaces the serializer for remote deployment, which would let another node create any actor
-/// here.</summary>
+/// <summary>
+/// Replaces the serializer for remote deployment, which would let another node create any actor here.
+/// </summary>
 public sealed class RemoteDeploymentRefused(ExtendedActorSystem system)
     : RefusingSerializer(system, 3, "remote deployment");

@@ -1,3 +1,5 @@
+using Microsoft.Net.Http.Headers;
+
 namespace Dcron.Api.Http;
 
 /// <summary>A job's ETag: its revision and creation time. It identifies the definition, which clients edit, and ignores

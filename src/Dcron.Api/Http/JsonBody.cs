@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Unicode;
+using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 

@@ -2,6 +2,8 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Calendars;
+using Dcron.Core.Rules;
+using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Native;
 

@@ -1,6 +1,7 @@
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 

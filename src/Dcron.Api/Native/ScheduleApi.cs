@@ -1,6 +1,7 @@
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Native;

@@ -2,6 +2,7 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Health;
 using Dcron.Core.Findings;
+using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 

@@ -1,3 +1,5 @@
+using Dcron.Core.Rules;
+
 namespace Dcron.Api.Ops;
 
 /// <summary>Ops commands for membership and draining. Only the CLI's <c>--force</c> overrides safety checks.</summary>

@@ -1,3 +1,5 @@
+using Dcron.Core.Rules;
+
 namespace Dcron.Api.Views;
 
 internal static class CalendarResponses

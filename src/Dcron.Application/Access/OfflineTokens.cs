@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Calendars;
 
 /// <summary>

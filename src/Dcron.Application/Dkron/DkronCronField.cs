@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>One cron field, parsed by Dkron's rules and converted to Dcron's syntax.</summary>

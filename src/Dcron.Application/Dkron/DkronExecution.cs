@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>A Dkron execution, which corresponds to a Dcron attempt.</summary>

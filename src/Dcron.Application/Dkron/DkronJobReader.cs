@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>Reads a job as Go's JSON decoder does: names are case-insensitive, <c>null</c> keeps the default, the last

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>Converts Dkron schedules to and from Dcron's. Dkron has six fields with seconds first, Go durations, an

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>Converts the configuration of Dkron's shell executor to and from Dcron's.</summary>

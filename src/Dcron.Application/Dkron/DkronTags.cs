@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>Converts Dkron job tags to and from a target. A node must have every tag, <c>value:n</c> selects n matching

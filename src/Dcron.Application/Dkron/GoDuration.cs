@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>Go's duration format: <c>1h30m</c>, <c>1.5h</c> or <c>300ms</c>, with an optional leading sign.</summary>

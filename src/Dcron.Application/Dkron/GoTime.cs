@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>Go's JSON time format: RFC 3339 with as many fractional digits as needed, and year 1 for "never".</summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dcron.Application.Dkron;
 using Dcron.Application.Notifications;
 

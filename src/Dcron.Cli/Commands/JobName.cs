@@ -1,3 +1,4 @@
+using System.CommandLine.Parsing;
 using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;

@@ -1,4 +1,5 @@
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;

@@ -1,3 +1,4 @@
+using System.CommandLine.Parsing;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;

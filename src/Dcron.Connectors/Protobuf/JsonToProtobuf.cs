@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Numerics;
+using Dcron.Core.Connectors;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
 using static Google.Protobuf.WireFormat;

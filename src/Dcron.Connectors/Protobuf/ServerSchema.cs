@@ -1,3 +1,4 @@
+using Dcron.Core.Connectors;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Reflection.V1Alpha;

@@ -1,4 +1,5 @@
 using Dcron.Application.Events;
+using Dcron.Core.Findings;
 using Dcron.Core.Health;
 using Dcron.Core.Rules;
 using Dcron.Core.Updates;

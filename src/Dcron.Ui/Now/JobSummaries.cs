@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Dcron.Core.Findings;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 

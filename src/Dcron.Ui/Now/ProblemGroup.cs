@@ -1,3 +1,5 @@
+using Dcron.Core.Findings;
+
 namespace Dcron.Ui.Now;
 
 /// <summary>Jobs that fail for the same cause, and the dependent jobs that did not run as a result.</summary>

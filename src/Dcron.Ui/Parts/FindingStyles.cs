@@ -1,3 +1,5 @@
+using Dcron.Core.Findings;
+
 namespace Dcron.Ui.Parts;
 
 internal static class FindingStyles

@@ -1,4 +1,5 @@
 using Dcron.Core.Crontabs;
+using Dcron.Core.Findings;
 
 namespace Dcron.Ui.Parts;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;
 using Microsoft.Extensions.Logging;
+using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
 namespace Dcron.Actors.Executor.Copies;
 

@@ -1,5 +1,6 @@
 using Dcron.Api.Description;
 using Dcron.Api.Http;
+using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Native.Bulk;
 

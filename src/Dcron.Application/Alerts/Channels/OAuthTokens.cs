@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dcron.Application.Notifications;
 
 namespace Dcron.Application.Alerts.Channels;
