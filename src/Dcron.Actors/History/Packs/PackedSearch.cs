@@ -2,12 +2,13 @@ namespace Dcron.Actors.History.Packs;
 
 /// <summary>Reads the candidates for one page of a search, from rows and packs together.</summary>
 /// <param name="horizon">The upper bound on packed due times.</param>
-/// <param name="batchSize">The size of the first batch. Each further batch is twice as large.</param>
-internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long horizon, int batchSize)
+/// <param name="firstBatchSize">The size of the first batch. Each further batch is twice as large.</param>
+internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long horizon, int firstBatchSize)
 {
     private const int MaxBatchSize = 1_000;
 
     private readonly IComparer<ExecutionId> order = rows.GetSortOrder(query);
+    private int batchSize = firstBatchSize;
 
     /// <returns>Complete executions in order, including every match through the batch's cursor.</returns>
     public async Task<Page<RecordedExecution>> ReadCandidatesAsync(ExecutionId? startAfter, CancellationToken cancel)
