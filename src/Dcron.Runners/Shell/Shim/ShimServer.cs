@@ -4,8 +4,8 @@ using Dcron.Runners.Shell.Shim.Proto;
 
 namespace Dcron.Runners.Shell.Shim;
 
-/// <summary>The parent process of a node's commands, which holds their pipes, output and results in memory. Only the
-/// node process that started it can start commands. Later node processes are served one at a time, each after the
+/// <summary>The parent process of a node's commands, which holds their pipes, output and results in memory. A node
+/// process starts commands only in its own shim. Later node processes are served one at a time, each after the
 /// previous connection has been read to its end.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
