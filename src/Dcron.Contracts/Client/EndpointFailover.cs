@@ -20,10 +20,8 @@ internal sealed class EndpointFailover : HttpMessageHandler
     public EndpointFailover(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout)
     {
         var count = endpoints.DistinctBy(endpoint => endpoint.Address).Count();
-        var connect =
-            count == 1
-                ? Timeout.InfiniteTimeSpan
-                : TimeSpan.FromTicks(Math.Min(ConnectTimeout.Ticks, timeout.Ticks / (count + 1)));
+        var share = TimeSpan.FromTicks(Math.Min(ConnectTimeout.Ticks, timeout.Ticks / (count + 1)));
+        var connect = count == 1 ? Timeout.InfiniteTimeSpan : share;
         this.endpoints = endpoints;
         clients = [.. endpoints.Select(endpoint => CreateInvoker(endpoint, connect))];
     }

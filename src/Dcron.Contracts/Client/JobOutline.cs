@@ -19,20 +19,13 @@ public sealed class JobOutline(JsonElement document)
     /// <summary>Null if the job has a schedule instead of dependencies.</summary>
     public JobDependencies? After =>
         document.FindMember("after") is { } after
-            ? new(
-                after.FindMember("jobs")?.EnumerateArray().Select(job => job.ToString()).ToList() ?? [],
-                after.GetText("on"),
-                after.GetText("join")
-            )
+            ? new(GetTexts(after, "jobs"), after.GetText("on"), after.GetText("join"))
             : null;
 
     /// <summary>Null unless a watched crontab defines the job.</summary>
     public JobCrontab? Crontab =>
         document.FindMember("crontab") is { } crontab
-            ? new(
-                $"{crontab.GetText("file")}:{crontab.GetText("line")}",
-                crontab.FindMember("nodes")?.EnumerateArray().Select(node => node.ToString()).ToList() ?? []
-            )
+            ? new($"{crontab.GetText("file")}:{crontab.GetText("line")}", GetTexts(crontab, "nodes"))
             : null;
 
     public IReadOnlyDictionary<string, string> TargetTags =>
@@ -42,6 +35,9 @@ public sealed class JobOutline(JsonElement document)
             ?.EnumerateObject()
             .ToDictionary(tag => tag.Name, tag => tag.Value.ToString())
         ?? [];
+
+    private static List<string> GetTexts(JsonElement parent, string name) =>
+        parent.FindMember(name)?.EnumerateArray().Select(item => item.ToString()).ToList() ?? [];
 }
 
 /// <summary>The <c>after</c> field of a job's document.</summary>

@@ -50,11 +50,8 @@ public sealed class DkronServer
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(timeout);
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
-        var basic = Encoding.UTF8.GetBytes(
-            basicAuthCredentials.Contains(':', StringComparison.Ordinal)
-                ? basicAuthCredentials
-                : basicAuthCredentials + ":"
-        );
+        var hasPassword = basicAuthCredentials.Contains(':', StringComparison.Ordinal);
+        var basic = Encoding.UTF8.GetBytes(hasPassword ? basicAuthCredentials : basicAuthCredentials + ":");
         if (basicAuthCredentials.Length > 0)
             http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(basic));
         try
@@ -68,12 +65,10 @@ public sealed class DkronServer
         }
         catch (HttpRequestException e)
         {
-            throw CreateReadError(
-                e.StatusCode is { } status
-                    ? $"the server returned status {(int)status}"
-                    : e.GetBaseException().Message.TrimEnd('.'),
-                e.StatusCode
-            );
+            var reason = e.StatusCode is { } status
+                ? $"the server returned status {(int)status}"
+                : e.GetBaseException().Message.TrimEnd('.');
+            throw CreateReadError(reason, e.StatusCode);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

@@ -23,11 +23,10 @@ public static class LabelLimits
             ? caller.CanAccess(present)
             : deleted is null
                 || deleted.FlattenWithPredecessors().Any(one => caller.CanAccessRevision(one.Definitions[0]));
-        return isFree
-            ? null
-            : new JobReply.Refused(
-                $"the name '{put.Job}' is used by a job that '{caller.Name}' may not change; choose another name"
-            );
+        if (isFree)
+            return null;
+        var reason = $"the name '{put.Job}' is used by a job that '{caller.Name}' may not change; choose another name";
+        return new JobReply.Refused(reason);
     }
 
     /// <summary>Why the caller may not save this definition. Null if its labels are within the caller's

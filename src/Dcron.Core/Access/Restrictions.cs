@@ -68,12 +68,8 @@ public sealed record Restrictions
             refused.Add($"a priority above {MaxPriority}");
         if (!AllowIgnoreBlackouts && job.IgnoreBlackouts && stored?.IgnoreBlackouts != true)
             refused.Add("ignoreBlackouts");
-        if (
-            !AllowedOwnerEmailDomains.IsEmpty
-            && !GetOwnerEmails(job)
-                .Except(GetOwnerEmails(stored), StringComparer.OrdinalIgnoreCase)
-                .All(IsInAllowedDomain)
-        )
+        var addedEmails = GetOwnerEmails(job).Except(GetOwnerEmails(stored), StringComparer.OrdinalIgnoreCase);
+        if (!AllowedOwnerEmailDomains.IsEmpty && !addedEmails.All(IsInAllowedDomain))
             refused.Add($"an owner.email other than a plain address at {string.Join(", ", AllowedOwnerEmailDomains)}");
         return refused.Count == 0
             ? null

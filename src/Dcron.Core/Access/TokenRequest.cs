@@ -20,12 +20,8 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
     /// problems.</summary>
     public static TokenRequest? Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
-        var request = JsonObjectReader.ReadDocument(
-            root,
-            """{"name": "deploy", "role": "editor"}""",
-            Read,
-            out var found
-        );
+        const string example = """{"name": "deploy", "role": "editor"}""";
+        var request = JsonObjectReader.ReadDocument(root, example, Read, out var found);
         problems = [.. found.Concat(request?.Validate() ?? []).DistinctBy(problem => problem.Field)];
         return problems.Count == 0 ? request : null;
     }
@@ -44,11 +40,8 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
             );
         if (!Enum.IsDefined(Role))
             yield return new Problem("role", $"must be one of {string.Join(", ", RoleNames.All)}", "viewer");
-        if (
-            Labels.Length > MaxLabels
-            || !Labels.All(IsValidLabel)
-            || Labels.DistinctBy(label => label.Name).Count() < Labels.Length
-        )
+        var hasDuplicates = Labels.DistinctBy(label => label.Name).Count() < Labels.Length;
+        if (Labels.Length > MaxLabels || !Labels.All(IsValidLabel) || hasDuplicates)
             yield return new Problem(
                 "labels",
                 $"must be at most {MaxLabels} labels with distinct names, each one line of up to {MaxLabelBytes} bytes",
@@ -79,11 +72,7 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
             ? null
             : document.ReadDuration("for", MinLifetime, MaxLifetime, "90d") ?? TokenRules.DefaultLifetime;
         document.ReportUnknownMembers();
-        return new TokenRequest(
-            name,
-            role.GetValueOrDefault(),
-            [.. labels?.Select(label => new JobLabel(label.Key, label.Value)) ?? []],
-            lasts
-        );
+        var scope = labels?.Select(label => new JobLabel(label.Key, label.Value)) ?? [];
+        return new TokenRequest(name, role.GetValueOrDefault(), [.. scope], lasts);
     }
 }

@@ -39,7 +39,7 @@ public static class TokenRules
         };
 
     private static TokenDecision? RejectInvalidCaller(TokenState state, Caller by, DateTimeOffset now) =>
-        state.GetInvalidCallerReason(by, now) is { } why ? CreateRejection(TokenFault.Denied, why) : null;
+        state.GetInvalidCallerReason(by, now) is { } why ? Denied(why) : null;
 
     // A token can manage itself and its descendants, but not its creator's other tokens.
     private static IEnumerable<AccessToken> GetManageableTokens(TokenState state, Caller by)
@@ -63,13 +63,11 @@ public static class TokenRules
         var request = asked.Wish;
         var holder = new Caller(CallerKind.Token, request.Name, request.Role, request.Labels) { Subject = asked.Id };
         if (!by.HasAllRightsOf(holder))
-            return CreateRejection(
-                TokenFault.Denied,
+            return Denied(
                 $"'{by.Name}' has the role {by.RoleDescription} and may not create a token with the role {holder.RoleDescription}. Request the same access or less."
             );
         if (IsNameTaken(state, request.Name, now))
-            return CreateRejection(
-                TokenFault.Conflict,
+            return Conflict(
                 $"A token named '{request.Name}' already exists. Choose another name, or revoke that token first."
             );
         var token = new AccessToken(asked.Id, TokenUse.Api, asked.Hash, holder, by.Name, now, now + request.Lasts);
@@ -77,65 +75,38 @@ public static class TokenRules
             return AddToken(state, token, [], now);
 
         if (!(request.Lasts <= DefaultLifetime))
-            return CreateRejection(
-                TokenFault.Denied,
-                $"Only an administrator can create tokens valid for more than {DefaultLifetime.Days}d."
-            );
+            return Denied($"Only an administrator can create tokens valid for more than {DefaultLifetime.Days}d.");
         if (GetValidTokens(state, by, now).Count(own => own.Use == TokenUse.Api) >= MaxTokensPerCaller)
-            return CreateRejection(
-                TokenFault.Conflict,
-                $"'{by.Name}' has reached the limit of {MaxTokensPerCaller} tokens. Revoke one first."
-            );
+            return Conflict($"'{by.Name}' has reached the limit of {MaxTokensPerCaller} tokens. Revoke one first.");
         // A token cannot outlive its parent, or a leaked one could renew itself forever. A token created with a JWT or
         // certificate has no parent, but is limited to that credential's expiry.
         var parent = FindParentToken(state, by);
-        var end = Instants.Earliest(
-            token.ExpiresAt,
-            parent?.ExpiresAt,
-            by.Kind is CallerKind.Machine or CallerKind.Certificate ? by.ExpiresAt : null
-        );
-        return AddToken(
-            state,
-            token with
-            {
-                Holder = holder with { Subject = by.Subject },
-                Parent = parent?.Id,
-                ExpiresAt = end,
-            },
-            [],
-            now
-        );
+        var credentialExpiry = by.Kind is CallerKind.Machine or CallerKind.Certificate ? by.ExpiresAt : null;
+        var end = Instants.Earliest(token.ExpiresAt, parent?.ExpiresAt, credentialExpiry);
+        var limited = token with
+        {
+            Holder = holder with { Subject = by.Subject },
+            Parent = parent?.Id,
+            ExpiresAt = end,
+        };
+        return AddToken(state, limited, [], now);
     }
 
     private static TokenDecision BeginSession(TokenState state, TokenCommand.Begin asked, DateTimeOffset now)
     {
         var by = asked.By;
         var end = Instants.Earliest(now + SessionLifetime, by.ExpiresAt);
-        var session = new AccessToken(
-            asked.Id,
-            asked.Use,
-            asked.Hash,
-            by with
-            {
-                TokenId = null,
-                ExpiresAt = null,
-            },
-            by.Name,
-            now,
-            end
-        );
+        var holder = by with { TokenId = null, ExpiresAt = null };
+        var session = new AccessToken(asked.Id, asked.Use, asked.Hash, holder, by.Name, now, end);
         var open = GetValidTokens(state, by, now).Where(own => own.Use != TokenUse.Api).ToList();
-        var parents = state
-            .All.Where(token => token.IsValidAt(now))
-            .Select(token => token.Parent)
-            .Append(by.TokenId)
-            .ToHashSet();
+        var valid = state.All.Where(token => token.IsValidAt(now));
+        var parents = valid.Select(token => token.Parent).Append(by.TokenId).ToHashSet();
         var oldest = open.Intersect(GetManageableTokens(state, by))
             .Where(own => !parents.Contains(own.Id))
             .Take(open.Count + 1 - MaxTokensPerCaller)
             .ToList();
         if (open.Count - oldest.Count >= MaxTokensPerCaller)
-            return CreateRejection(TokenFault.Conflict, $"'{by.Name}' has too many sessions. Revoke one first.");
+            return Conflict($"'{by.Name}' has too many sessions. Revoke one first.");
         return AddToken(state, session with { Parent = FindParentToken(state, by)?.Id }, [.. oldest], now);
     }
 
@@ -163,21 +134,19 @@ public static class TokenRules
     {
         var fresh = saved.RemoveAll(token => state.Find(token.Id) is not null || CanPurge(token, now, isFull: false));
         if (state.Count + fresh.Length > MaxTokens)
-            return CreateRejection(
-                TokenFault.Conflict,
+            return Conflict(
                 $"The cluster has {state.Count} tokens and the backup would add {fresh.Length}; the limit is {MaxTokens}."
             );
-        ImmutableArray<AccessToken> named =
-        [
-            .. fresh.Select(token => IsNameTaken(state, token.Holder.Name, now) ? WithUniqueName(token) : token),
-        ];
+        var named = fresh.Select(WithUniqueName).ToImmutableArray();
         return new TokenDecision(new TokenAnswer(named), named.IsEmpty ? null : new TokenEntry(named, []));
 
-        static AccessToken WithUniqueName(AccessToken token) =>
-            token with
-            {
-                Holder = token.Holder with { Name = $"{token.Holder.Name}-{token.Id}" },
-            };
+        AccessToken WithUniqueName(AccessToken token) =>
+            IsNameTaken(state, token.Holder.Name, now)
+                ? token with
+                {
+                    Holder = token.Holder with { Name = $"{token.Holder.Name}-{token.Id}" },
+                }
+                : token;
     }
 
     private static TokenDecision RevokeWithDescendants(TokenState state, TokenCommand.Revoke asked, DateTimeOffset now)
@@ -211,20 +180,15 @@ public static class TokenRules
     )
     {
         if (state.Find(token.Id) is not null)
-            return CreateRejection(TokenFault.Conflict, $"A token with the id {token.Id} already exists. Try again.");
-        var forgotten = state
-            .All.Where(old => CanPurge(old, now, isFull: state.Count >= MaxTokens))
-            .Select(old => old.Id)
-            .ToImmutableArray();
+            return Conflict($"A token with the id {token.Id} already exists. Try again.");
+        var purged = state.All.Where(old => CanPurge(old, now, isFull: state.Count >= MaxTokens));
+        var forgotten = purged.Select(old => old.Id).ToImmutableArray();
         if (state.Count - forgotten.Length >= MaxTokens)
-            return CreateRejection(
-                TokenFault.Conflict,
+            return Conflict(
                 $"The cluster has reached its limit of {MaxTokens} tokens and sessions. Revoke unused ones."
             );
-        return new TokenDecision(
-            new TokenAnswer([token]),
-            new TokenEntry([token, .. displaced.Select(old => old with { RevokedAt = now })], forgotten)
-        );
+        var revoked = displaced.Select(old => old with { RevokedAt = now });
+        return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token, .. revoked], forgotten));
     }
 
     // Never purges a locally created admin token: a copy of its file would reactivate it.
@@ -244,6 +208,10 @@ public static class TokenRules
     // The caller's own token or, for a browser session, the token that it signed in with.
     private static AccessToken? FindParentToken(TokenState state, Caller by) =>
         state.Find(by.TokenId) is { Use: TokenUse.Web } session ? state.Find(session.Parent) : state.Find(by.TokenId);
+
+    private static TokenDecision Denied(string why) => CreateRejection(TokenFault.Denied, why);
+
+    private static TokenDecision Conflict(string why) => CreateRejection(TokenFault.Conflict, why);
 
     private static TokenDecision CreateRejection(TokenFault fault, string why) =>
         new(new TokenAnswer([]) { Fault = fault, Refusal = why });

@@ -29,12 +29,11 @@ public sealed class TokenState
 
     public AccessToken? Find(string? id) => id is null ? null : tokensById.GetValueOrDefault(id);
 
-    public TokenState Apply(TokenEntry entry) =>
-        new(
-            tokensById
-                .RemoveRange(entry.Forgotten)
-                .SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token)))
-        );
+    public TokenState Apply(TokenEntry entry)
+    {
+        var kept = entry.Kept.Select(token => KeyValuePair.Create(token.Id, token));
+        return new(tokensById.RemoveRange(entry.Forgotten).SetItems(kept));
+    }
 
     /// <summary>The creator of the caller's token, or of the first token in its chain. Token names are chosen freely,
     /// so they do not identify a user. Null unless a non-administrator created the token.</summary>

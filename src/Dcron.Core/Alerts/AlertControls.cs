@@ -44,24 +44,14 @@ public static class AlertControls
         AcknowledgeAlerts asked
     )
     {
-        ImmutableArray<Watch> watches =
-        [
-            .. from watch in state.StatesBySubject.Values
-            where watch.Open.Any(Matches)
-            select watch with
-            {
-                Open =
-                [
-                    .. watch.Open.Select(alert =>
-                        Matches(alert) ? alert with { Acknowledged = asked.Acknowledgement } : alert
-                    ),
-                ],
-            },
-        ];
-        return (
-            new AlertEntry { Watches = watches },
-            new AlertsShown { Open = [.. watches.SelectMany(watch => watch.Open).Where(Matches)] }
-        );
+        var watches = state
+            .StatesBySubject.Values.Where(watch => watch.Open.Any(Matches))
+            .Select(watch => watch with { Open = [.. watch.Open.Select(Acknowledge)] })
+            .ToImmutableArray();
+        var affected = watches.SelectMany(watch => watch.Open).Where(Matches);
+        return (new AlertEntry { Watches = watches }, new AlertsShown { Open = [.. affected] });
+
+        Alert Acknowledge(Alert alert) => Matches(alert) ? alert with { Acknowledged = asked.Acknowledgement } : alert;
 
         bool Matches(Alert alert) =>
             alert.Subject == asked.Subject && alert.IsAboutJob != asked.IsNode && alert.HasLabels(asked.Labels);
@@ -76,18 +66,13 @@ public static class AlertControls
         var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
         var active = state.Silences.Values.Except(expired).ToList();
         // Also count the creator's silences, because a token can create tokens with other label scopes.
-        var own = asked.Scope.IsEmpty
-            ? 0
-            : active.Count(silence =>
-                silence.IsLimitedToLabels(asked.Scope) || silence.Subject == asked.Silence.Subject
-            );
-        ImmutableArray<Silence> added = FairShare.AllowsOneMore(own, active.Count, Silence.MaxActiveSilences)
-            ? [asked.Silence]
-            : [];
-        return (
-            new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.RemovalKey)] },
-            new AlertsShown { Silences = added }
-        );
+        bool IsOwn(Silence silence) =>
+            silence.IsLimitedToLabels(asked.Scope) || silence.Subject == asked.Silence.Subject;
+        var own = asked.Scope.IsEmpty ? 0 : active.Count(IsOwn);
+        var hasRoom = FairShare.AllowsOneMore(own, active.Count, Silence.MaxActiveSilences);
+        ImmutableArray<Silence> added = hasRoom ? [asked.Silence] : [];
+        var entry = new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.RemovalKey)] };
+        return (entry, new AlertsShown { Silences = added });
     }
 
     /// <summary>Pending notifications refer to alerts by ID, so they lose the output too.</summary>
@@ -97,23 +82,11 @@ public static class AlertControls
         var entry = new AlertEntry
         {
             Alerts = [.. state.Alerts.Values.Where(HasOutput).Select(AlertWords.WithoutOutput)],
-            Watches =
-                watch?.Open.Any(HasOutput) == true
-                    ?
-                    [
-                        watch with
-                        {
-                            Open =
-                            [
-                                .. watch.Open.Select(alert =>
-                                    HasOutput(alert) ? AlertWords.WithoutOutput(alert) : alert
-                                ),
-                            ],
-                        },
-                    ]
-                    : [],
+            Watches = watch?.Open.Any(HasOutput) == true ? [watch with { Open = [.. watch.Open.Select(Strip)] }] : [],
         };
         return (entry, new AlertsShown());
+
+        Alert Strip(Alert alert) => HasOutput(alert) ? AlertWords.WithoutOutput(alert) : alert;
 
         bool HasOutput(Alert alert) =>
             alert.Job == asked.Job
@@ -128,9 +101,7 @@ public static class AlertControls
     )
     {
         var removed = state.GetActiveSilences(asked.Labels, now).RemoveAll(silence => silence.Id != asked.Id);
-        return (
-            new AlertEntry { Forgotten = [.. removed.Select(silence => silence.RemovalKey)] },
-            new AlertsShown { Silences = removed }
-        );
+        var entry = new AlertEntry { Forgotten = [.. removed.Select(silence => silence.RemovalKey)] };
+        return (entry, new AlertsShown { Silences = removed });
     }
 }

@@ -71,14 +71,11 @@ public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHo
         return (JobNamePatterns.IsEmpty || JobNamePatterns.Any(alert.MatchesName))
             && Labels.All(HasLabel)
             && !ExcludedLabels.Any(HasLabel)
-            && (
-                Owners.IsEmpty
-                || Owners
-                    .Intersect([alert.Owner.Name, .. SplitEmails(alert.Owner)], StringComparer.OrdinalIgnoreCase)
-                    .Any()
-            );
+            && (Owners.IsEmpty || MatchesOwner(alert.Owner));
 
         bool HasLabel(JobLabel label) => alert.Labels.GetValueOrDefault(label.Name) == label.Value;
+        bool MatchesOwner(Owner owner) =>
+            Owners.Intersect([owner.Name, .. SplitEmails(owner)], StringComparer.OrdinalIgnoreCase).Any();
     }
 
     /// <summary>The values for <see cref="Delivery.To"/>. Owners get separate messages, so that they do not see other

@@ -70,41 +70,35 @@ public sealed record AlertsShown
     public static AlertsShown FromState(AlertState state, AlertPolicy policy, ShowAlerts asked, DateTimeOffset now)
     {
         var open = state.StatesBySubject.Values.SelectMany(watch => watch.Open).Where(MatchesQuery).ToList();
-        var alerts = state
-            .Alerts.Values.Where(a =>
-                MatchesQuery(a) && (asked.Before.Length == 0 || string.CompareOrdinal(a.Id, asked.Before) < 0)
-            )
-            .ToList();
+        var alerts = state.Alerts.Values.Where(alert => MatchesQuery(alert) && IsBeforeCursor(alert)).ToList();
         ImmutableArray<Alert> page = [.. alerts.TakeLast(Math.Min(asked.Limit, MaxAlertsShown)).Reverse()];
         var ids = page.Select(alert => alert.Id).ToHashSet();
         var waits = Dispatch
             .GetNextDeliveries(state, policy, now)
             .ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Format(t.At)}" : "");
+        var newestFirst = open.OrderByDescending(alert => alert.At)
+            .ThenBy(alert => alert.Subject, StringComparer.Ordinal);
+        var deliveries = state.Deliveries.Values.Reverse().Take(2 * AlertState.MaxRetainedDeliveries);
         return FromPolicy(policy) with
         {
-            Open =
-            [
-                .. open.OrderByDescending(alert => alert.At)
-                    .ThenBy(alert => alert.Subject, StringComparer.Ordinal)
-                    .Take(MaxAlertsShown)
-                    .Select(alert =>
-                        alert with
-                        {
-                            Cause = AlertWords.FormatCurrentCause(alert),
-                            SilencedUntil = state.FindSilence(alert, now)?.Until,
-                        }
-                    ),
-            ],
+            Open = [.. newestFirst.Take(MaxAlertsShown).Select(WithCurrentStatus)],
             Silences = state.GetActiveSilences(asked.Labels, now),
             SupportsSilences = true,
             OpenCount = open.Count,
             Alerts = page,
             More = alerts.Count > page.Length,
-            Deliveries =
-            [
-                .. state.Deliveries.Values.Reverse().Take(2 * AlertState.MaxRetainedDeliveries).Select(ForDisplay),
-            ],
+            Deliveries = [.. deliveries.Select(ForDisplay)],
         };
+
+        bool IsBeforeCursor(Alert alert) =>
+            asked.Before.Length == 0 || string.CompareOrdinal(alert.Id, asked.Before) < 0;
+
+        Alert WithCurrentStatus(Alert alert) =>
+            alert with
+            {
+                Cause = AlertWords.FormatCurrentCause(alert),
+                SilencedUntil = state.FindSilence(alert, now)?.Until,
+            };
 
         bool MatchesQuery(Alert alert) =>
             (asked.Job.Length == 0 || alert.Job == asked.Job)
@@ -122,13 +116,8 @@ public sealed record AlertsShown
         Delivery ForDisplay(Delivery delivery)
         {
             var isFirstAttempt = delivery is { State: DeliveryState.Sending, Detail: "" };
-            string[] details =
-            [
-                delivery.Detail,
-                delivery.IsOver || isFirstAttempt
-                    ? ""
-                    : waits.GetValueOrDefault(delivery.Id, "queued behind an earlier message"),
-            ];
+            var wait = waits.GetValueOrDefault(delivery.Id, "queued behind an earlier message");
+            string[] details = [delivery.Detail, delivery.IsOver || isFirstAttempt ? "" : wait];
             return delivery with
             {
                 Alerts = [.. delivery.Alerts.Where(ids.Contains)],

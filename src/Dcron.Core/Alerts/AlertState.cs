@@ -63,18 +63,12 @@ public sealed class AlertState(string instanceId)
         if (entry.Floor is { } floor)
         {
             EvaluationWatermark = floor;
-            StatesBySubject = StatesBySubject.RemoveRange(
-                StatesBySubject.Values.Where(w => w.IsOfJob && w.Open.IsEmpty && w.Seen <= floor).Select(w => w.Key)
-            );
+            var idle = StatesBySubject.Values.Where(w => w.IsOfJob && w.Open.IsEmpty && w.Seen <= floor);
+            StatesBySubject = StatesBySubject.RemoveRange(idle.Select(w => w.Key));
         }
 
-        foreach (
-            var old in deliveries
-                .Values.Where(d => d.IsOver)
-                .OrderBy(d => d.ChangedAt)
-                .SkipLast(MaxRetainedDeliveries)
-                .ToList()
-        )
+        var finished = deliveries.Values.Where(d => d.IsOver).OrderBy(d => d.ChangedAt);
+        foreach (var old in finished.SkipLast(MaxRetainedDeliveries).ToList())
             deliveries.Remove(old.Id);
         var owed = deliveries.Values.Where(d => !d.IsOver).SelectMany(d => d.Alerts);
         foreach (var id in alerts.Keys.SkipLast(MaxRetainedAlerts).Except(owed).ToList())
@@ -110,10 +104,12 @@ public sealed class AlertState(string instanceId)
 
     private string AdvanceIdCounter(string id)
     {
-        highestIdCounter = Math.Max(
-            highestIdCounter,
-            long.Parse(id.AsSpan(0, IdCounterHexDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture)
+        var counter = long.Parse(
+            id.AsSpan(0, IdCounterHexDigits),
+            NumberStyles.HexNumber,
+            CultureInfo.InvariantCulture
         );
+        highestIdCounter = Math.Max(highestIdCounter, counter);
         return id;
     }
 }

@@ -31,14 +31,11 @@ public static class AlertWords
     public static string FormatHeadline(Alert alert) => FormatHeadline(alert, 1);
 
     /// <summary>The headline for <paramref name="count"/> jobs or nodes with the same alert.</summary>
-    public static string FormatHeadline(Alert alert, int count) =>
-        FormatHeadline(
-            alert,
-            count == 1
-                ? alert.Subject
-                : $"{count} {(alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : "jobs")}",
-            count > 1
-        );
+    public static string FormatHeadline(Alert alert, int count)
+    {
+        var noun = alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : "jobs";
+        return FormatHeadline(alert, count == 1 ? alert.Subject : $"{count} {noun}", count > 1);
+    }
 
     /// <param name="subject">The text that names the jobs or nodes.</param>
     public static string FormatHeadline(Alert alert, string subject, bool isPlural)
@@ -110,10 +107,8 @@ public static class AlertWords
     /// <param name="lines">If 0, no output may leave the cluster.</param>
     public static Alert WithOutput(Alert alert, string output, int lines, bool findsCause)
     {
-        var error =
-            alert.Kind == AlertKind.Failed && lines > 0 && findsCause
-                ? OutputLines.FindCause(OutputLines.SplitAndSanitize(output))
-                : null;
+        var wantsError = alert.Kind == AlertKind.Failed && lines > 0 && findsCause;
+        var error = wantsError ? OutputLines.FindCause(OutputLines.SplitAndSanitize(output)) : null;
         return alert with
         {
             Output = GetLastLines(output, lines),
@@ -132,11 +127,8 @@ public static class AlertWords
     /// <summary>The last lines of the output, without terminal control sequences.</summary>
     public static string GetLastLines(string output, int lines)
     {
-        var plain = string.Join(
-                '\n',
-                OutputLines.RenderAsTerminalLines(Excerpt.Tail(output.TrimEnd(), 16 * MaxOutputLength))
-            )
-            .ReplaceLineEndings("\n");
+        var rendered = OutputLines.RenderAsTerminalLines(Excerpt.Tail(output.TrimEnd(), 16 * MaxOutputLength));
+        var plain = string.Join('\n', rendered).ReplaceLineEndings("\n");
         return Excerpt.Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutputLength);
     }
 
@@ -162,14 +154,12 @@ public static class AlertWords
         StoredReason.IsMarkedSucceeded(Outcome.Succeeded, recovery.Cause);
 
     // Ignores times and counts, which vary for the same cause, but keeps exit codes.
-    private static string GetGroupingKey(Alert alert) =>
-        (alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMarkedSucceeded(alert))
-        || alert.Subject.Length == 0
-            ? ""
-            : OutputLines.ToGroupingKey(
-                string.Join(
-                    ' ',
-                    alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)
-                )
-            );
+    private static string GetGroupingKey(Alert alert)
+    {
+        var isPlainRecovery = alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMarkedSucceeded(alert);
+        if (isPlainRecovery || alert.Subject.Length == 0)
+            return "";
+        var words = alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject);
+        return OutputLines.ToGroupingKey(string.Join(' ', words));
+    }
 }

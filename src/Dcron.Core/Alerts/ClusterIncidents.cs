@@ -27,21 +27,9 @@ public sealed class ClusterIncidents
             .Where(node => node.Status is not (NodeStatus.Unreachable or NodeStatus.Down))
             .DistinctBy(node => node.Name)
             .ToDictionary(n => NodeKeyPrefix + n.Name);
-        List<AlertEntry> found =
-        [
-            new()
-            {
-                Watches =
-                [
-                    .. there
-                        .Where(n => n.Value.Drain is null && !watches.ContainsKey(n.Key))
-                        .Select(n => new Watch(n.Key, now, [])),
-                ],
-            },
-        ];
-        foreach (
-            var watch in watches.Values.Where(watch => watch.Key.StartsWith(NodeKeyPrefix, StringComparison.Ordinal))
-        )
+        var added = there.Where(n => n.Value.Drain is null && !watches.ContainsKey(n.Key));
+        List<AlertEntry> found = [new() { Watches = [.. added.Select(n => new Watch(n.Key, now, []))] }];
+        foreach (var watch in watches.Values.Where(w => w.Key.StartsWith(NodeKeyPrefix, StringComparison.Ordinal)))
         {
             var node = there.GetValueOrDefault(watch.Key);
             if (watch.Open is [var gone] ? now - gone.At > DownNodeRetention : node?.Drain is not null)
@@ -54,9 +42,8 @@ public sealed class ClusterIncidents
             var why = node is null
                 ? $"unreachable for {AlertWords.FormatDuration(grace)}, and it was not drained first"
                 : null;
-            found.Add(
-                RaiseOrResolveAlert(watch, AlertKind.NodeGone, watch.Key[NodeKeyPrefix.Length..], why, grace, now)
-            );
+            var name = watch.Key[NodeKeyPrefix.Length..];
+            found.Add(RaiseOrResolveAlert(watch, AlertKind.NodeGone, name, why, grace, now));
         }
 
         return AlertEntry.Merge(found);
@@ -74,22 +61,14 @@ public sealed class ClusterIncidents
             .Where(stall => !watches.ContainsKey(stall.Key))
             .Select(stall => new Watch(stall.Key, now, [CreateStallAlert(stall.Value)]))
             .ToList();
-        var over = watches
-            .Values.Where(watch =>
-                report.IsDetectorWarmedUp
-                && watch.Key.StartsWith(StallKeyPrefix, StringComparison.Ordinal)
-                && !stalls.ContainsKey(watch.Key)
-            )
-            .ToList();
+        var stalled = watches.Values.Where(watch => watch.Key.StartsWith(StallKeyPrefix, StringComparison.Ordinal));
+        var over = stalled.Where(watch => report.IsDetectorWarmedUp && !stalls.ContainsKey(watch.Key)).ToList();
+        var recoveries = over.SelectMany(watch => watch.Open).Select(CreateRecovery);
         return new AlertEntry
         {
             Watches = [.. begun],
             Forgotten = [.. over.Select(watch => watch.Key)],
-            Alerts =
-            [
-                .. begun.SelectMany(watch => watch.Open),
-                .. over.SelectMany(watch => watch.Open).Select(CreateRecovery),
-            ],
+            Alerts = [.. begun.SelectMany(watch => watch.Open), .. recoveries],
         };
 
         static Alert CreateStallAlert(Stall stall) =>
@@ -98,11 +77,11 @@ public sealed class ClusterIncidents
                 Node = stall.Node,
             }.TruncateForStorage();
 
-        Alert CreateRecovery(Alert stalled) =>
-            new(AlertKind.Recovered, stalled.Subject, now, AlertWords.FormatRecoveryCause(now - stalled.At))
+        Alert CreateRecovery(Alert firing) =>
+            new(AlertKind.Recovered, firing.Subject, now, AlertWords.FormatRecoveryCause(now - firing.At))
             {
                 Was = [AlertKind.Stalled],
-                Node = stalled.Node,
+                Node = firing.Node,
             };
     }
 
@@ -117,14 +96,8 @@ public sealed class ClusterIncidents
     )
     {
         var key = ClusterKeyPrefix + kind.ToName();
-        return RaiseOrResolveAlert(
-            state.StatesBySubject.GetValueOrDefault(key) ?? new Watch(key, now, []),
-            kind,
-            cluster,
-            problem,
-            grace,
-            now
-        );
+        var watch = state.StatesBySubject.GetValueOrDefault(key) ?? new Watch(key, now, []);
+        return RaiseOrResolveAlert(watch, kind, cluster, problem, grace, now);
     }
 
     private AlertEntry RaiseOrResolveAlert(

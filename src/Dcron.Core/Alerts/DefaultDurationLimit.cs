@@ -21,12 +21,9 @@ public static class DefaultDurationLimit
     /// <summary>Null if the run is within the limit. With too few samples, the schedule sets the limit.</summary>
     public static string? GetBreachReason(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
     {
-        if (
-            durations is not { Longest: var longest } known
-            || length is not { } ran
-            || ran <= MinLimit
-            || ran <= LongestRunMultiplier * longest
-        )
+        if (durations is not { Longest: var longest } known || length is not { } ran)
+            return null;
+        if (ran <= MinLimit || ran <= LongestRunMultiplier * longest)
             return null;
         string? why;
         if (known.Samples >= MinSamples)

@@ -140,25 +140,19 @@ public static class Dispatch
         if (next.State == DeliveryState.Sending)
         {
             var longest = blocksProblem ? MaxNewAlertQueueDelay : MaxRetryDelay;
-            yield return (
-                next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), longest.TotalSeconds)),
-                "waiting to retry"
-            );
+            var backoffSeconds = Math.Min(Math.Pow(2, next.Tries), longest.TotalSeconds);
+            yield return (next.ChangedAt.AddSeconds(backoffSeconds), "waiting to retry");
             yield break;
         }
 
         if (channel is { GroupsAlerts: true, DigestSchedule: null })
-            yield return (
-                Instants.Earlier(
-                    next.ChangedAt + policy.GroupWait,
-                    next.CreatedAt + (MaxGroupWaitFactor * policy.GroupWait)
-                ),
-                "grouping alerts"
-            );
-        yield return (
-            GetNextAllowedSendTime(queue, channel, now),
-            $"held by the rate limit of {channel.MaxMessagesPerHour} per hour"
-        );
+        {
+            var latest = next.CreatedAt + (MaxGroupWaitFactor * policy.GroupWait);
+            yield return (Instants.Earlier(next.ChangedAt + policy.GroupWait, latest), "grouping alerts");
+        }
+
+        var allowed = GetNextAllowedSendTime(queue, channel, now);
+        yield return (allowed, $"held by the rate limit of {channel.MaxMessagesPerHour} per hour");
     }
 
     private static DateTimeOffset GetNextAllowedSendTime(

@@ -37,18 +37,15 @@ public static class ExpectationRules
         job is { Expect: { DoneBy: not null, TimeZone: null }, Schedule: AfterSchedule { TimeZone: null } };
 
     /// <summary>The time zone shared by all scheduled upstream jobs, or null if they differ.</summary>
-    public static string? FindCommonTimeZone(IEnumerable<JobAlertFacts> upstream) =>
-        upstream
+    public static string? FindCommonTimeZone(IEnumerable<JobAlertFacts> upstream)
+    {
+        var zones = upstream
             .Select(job => job.Definition.Schedule)
-            .Where(schedule =>
-                schedule is not AfterSchedule && schedule.GetNextDueTime(DateTimeOffset.UnixEpoch) is not null
-            )
-            .Select(schedule => schedule.TimeZone ?? "UTC")
-            .Distinct()
-            .ToList()
-            is [var zone]
-            ? zone
-            : null;
+            .Where(schedule => schedule is not AfterSchedule)
+            .Where(schedule => schedule.GetNextDueTime(DateTimeOffset.UnixEpoch) is not null)
+            .Select(schedule => schedule.TimeZone ?? "UTC");
+        return zones.Distinct().ToList() is [var zone] ? zone : null;
+    }
 
     /// <summary>
     /// The last due time in the day before a deadline. A dependent job uses those of its upstream jobs. Null if nothing
@@ -129,10 +126,9 @@ public static class ExpectationRules
 
     internal static string? GetOverdueReason(JobAlertFacts job)
     {
-        if (
-            job.RequiredDueTime is not { } due
-            || job.LastOutcomes.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)
-        )
+        if (job.RequiredDueTime is not { } due)
+            return null;
+        if (job.LastOutcomes.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due))
             return null;
         // Later results may have pushed the success out of the retained list.
         if (job.LastOutcomes.Length == JobState.MaxLastOutcomes && job.LastOutcomes[^1].Execution.Due > due)
@@ -149,20 +145,14 @@ public static class ExpectationRules
     {
         var expect = job.Definition.Expect;
         var runs = job.RunTimings.OrderByDescending(run => run.FinishedOrObservedAt).ThenBy(run => run.Id.Due).ToList();
-        if (
-            expect.StartsWithin is { } within
-            && runs.Find(run => run.StartDelay > within || run is { StartDelay: not null, Outcome: not null })
-                is { } start
-        )
+        if (expect.StartsWithin is { } within && runs.Find(DecidesLateness) is { } start)
         {
             var what = start.Duration is null
                 ? "it has not started"
                 : $"it started {FormatDuration(start.StartDelay!.Value)} late";
-            yield return (
-                AlertKind.Late,
-                start,
-                start.StartDelay > within ? $"{what}; expected to start within {FormatDuration(within)}" : null
-            );
+            var breach =
+                start.StartDelay > within ? $"{what}; expected to start within {FormatDuration(within)}" : null;
+            yield return (AlertKind.Late, start, breach);
         }
 
         if (
@@ -172,6 +162,9 @@ public static class ExpectationRules
             yield return (AlertKind.TooLong, slow, IsLong(slow) ? DescribeDuration(slow, most, "at most") : null);
         if (expect.RunsAtLeast is { } least && runs.Find(run => run.Outcome == Outcome.Succeeded) is { } fast)
             yield return (AlertKind.TooShort, fast, IsShort(fast) ? DescribeDuration(fast, least, "at least") : null);
+
+        bool DecidesLateness(RunTimes run) =>
+            run.StartDelay > expect.StartsWithin || run is { StartDelay: not null, Outcome: not null };
 
         bool IsLong(RunTimes run) =>
             expect.RunsAtMost!.Fixed is { } bound

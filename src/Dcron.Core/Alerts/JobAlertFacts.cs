@@ -137,10 +137,8 @@ public sealed record RunTimes(
     public static RunTimes FromExecution(ExecutionView run, JobDefinition job, DateTimeOffset now)
     {
         // An attempt on a restarting node may have started or finished without being reported.
-        DateTimeOffset? certain =
-            run.Outcome is null && run.Attempts.All(attempt => attempt.NodeRestartDeadline is null)
-                ? now - MaxReportDelay
-                : null;
+        var isReported = run.Outcome is null && run.Attempts.All(attempt => attempt.NodeRestartDeadline is null);
+        DateTimeOffset? certain = isReported ? now - MaxReportDelay : null;
         var wanted = run.Trigger switch
         {
             // The first node's start offset does not count as a delay. A start planned beyond the jitter, such as a

@@ -84,30 +84,22 @@ public sealed class JobIncidents
     {
         foreach (var open in jobAlertState.Open)
         {
-            var current = (
-                open with
-                {
-                    Labels = job.Definition.Labels,
-                    Owner = job.Definition.Owner,
-                }
-            ).TruncateForStorage();
+            var relabeled = open with { Labels = job.Definition.Labels, Owner = job.Definition.Owner };
+            var current = relabeled.TruncateForStorage();
             if (!current.HasSameAudience(open))
-                jobAlertState = jobAlertState with { Open = jobAlertState.Open.Replace(open, current) };
+                ReplaceFiringAlert(open, current);
         }
     }
+
+    private void ReplaceFiringAlert(Alert old, Alert updated) =>
+        jobAlertState = jobAlertState with { Open = jobAlertState.Open.Replace(old, updated) };
 
     private void EvaluateOngoingProblem()
     {
         if (job.CurrentProblem is { } problem)
         {
-            RaiseAlert(
-                AlertKind.Skipped,
-                now,
-                $"{problem.Cause}. {problem.Reason.GetRemedy(job.Name.Value)}",
-                null,
-                problem.Reason,
-                isOngoing: true
-            );
+            var cause = $"{problem.Cause}. {problem.Reason.GetRemedy(job.Name.Value)}";
+            RaiseAlert(AlertKind.Skipped, now, cause, null, problem.Reason, isOngoing: true);
         }
         else if (
             job.IsProblemDetectionComplete
@@ -119,10 +111,7 @@ public sealed class JobIncidents
                 OverlapStreak.Describe(job.LastOutcomes) is not null
                 || RunFailure.FindLatestSuccessOrFailure(job.LastOutcomes)?.Outcome == Outcome.Skipped;
             if (hasMissed)
-                jobAlertState = jobAlertState with
-                {
-                    Open = jobAlertState.Open.Replace(open, open with { IsOngoing = false }),
-                };
+                ReplaceFiringAlert(open, open with { IsOngoing = false });
             else
                 ResolveOrStartDamping(alert => alert.IsOngoing, now, null);
         }
@@ -146,44 +135,32 @@ public sealed class JobIncidents
         {
             var before = jobAlertState;
             if (setback is not null && MeetsAlertThreshold(setback))
-                RaiseAlert(
-                    setback.Kind,
-                    Instants.Later(end.At, job.CreatedAt),
-                    setback.Cause,
-                    setback.HasExecution ? end.Execution : null,
-                    setback.SkipReason
-                );
+            {
+                var execution = setback.HasExecution ? end.Execution : (ExecutionId?)null;
+                var at = Instants.Later(end.At, job.CreatedAt);
+                RaiseAlert(setback.Kind, at, setback.Cause, execution, setback.SkipReason);
+            }
             else if (end.Outcome == Outcome.Succeeded)
                 ResolveOrStartDamping(open => IsResolvedBy(open, end), end.At, end.Execution);
             if (jobAlertState != before)
                 jobAlertState = jobAlertState with { Seen = end.At };
         }
 
-        if (
-            OverlapStreak.Describe(job.LastOutcomes) is not { } streak
-            || job.LastOutcomes[0].At <= seen
-            || jobAlertState.FindFiringAlert(AlertKind.Skipped) is { ClearedAt: null }
-        )
+        if (OverlapStreak.Describe(job.LastOutcomes) is not { } streak)
             return;
-        RaiseAlert(
-            AlertKind.Skipped,
-            Instants.Later(job.LastOutcomes[0].At, job.CreatedAt),
-            streak,
-            job.LastOutcomes[0].Execution,
-            MissReason.Hung
-        );
-        jobAlertState = jobAlertState with { Seen = job.LastOutcomes[0].At };
+        var last = job.LastOutcomes[0];
+        if (last.At <= seen || jobAlertState.FindFiringAlert(AlertKind.Skipped) is { ClearedAt: null })
+            return;
+        RaiseAlert(AlertKind.Skipped, Instants.Later(last.At, job.CreatedAt), streak, last.Execution, MissReason.Hung);
+        jobAlertState = jobAlertState with { Seen = last.At };
     }
 
     // A job restored from the trash keeps its outcomes, but its alerts were closed when it was deleted.
     private void RaiseAlertForRestoredJob()
     {
-        if (
-            job.Definition.IsLocal
-            || jobAlertState.Seen >= job.CreatedAt
-            || job.FailureBeforeRestore is not { } setback
-            || !MeetsAlertThreshold(setback)
-        )
+        if (job.Definition.IsLocal || jobAlertState.Seen >= job.CreatedAt)
+            return;
+        if (job.FailureBeforeRestore is not { } setback || !MeetsAlertThreshold(setback))
             return;
         RaiseAlert(setback.Kind, job.CreatedAt, setback.Cause, setback.Result.Execution);
         jobAlertState = jobAlertState with { Seen = job.CreatedAt };
@@ -241,9 +218,8 @@ public sealed class JobIncidents
     private bool IsForEarlierDueTime(LastOutcome success, Alert open)
     {
         var failures = job
-            .LastOutcomes.Where(end =>
-                end.At >= open.At && end.At <= success.At && RunFailure.FromOutcome(end) is not null
-            )
+            .LastOutcomes.Where(end => end.At >= open.At && end.At <= success.At)
+            .Where(end => RunFailure.FromOutcome(end) is not null)
             .Select(end => end.Execution)
             .Concat(open.Execution.Length > 0 ? [ExecutionId.Parse(open.Execution)] : [])
             .ToList();
@@ -257,12 +233,9 @@ public sealed class JobIncidents
     /// <param name="since">Runs and deadlines up to this time are exempt from the SLA.</param>
     private void EvaluateSla(DateTimeOffset since)
     {
-        if (
-            ExpectationRules.FindLastDeadline(job.Definition, now) is { } deadline
-            && deadline > since
-            && ExpectationRules.GetOverdueReason(job) is { } why
-        )
-            RaiseAlert(AlertKind.Overdue, deadline, why, null);
+        var deadline = ExpectationRules.FindLastDeadline(job.Definition, now);
+        if (deadline > since && ExpectationRules.GetOverdueReason(job) is { } why)
+            RaiseAlert(AlertKind.Overdue, deadline.Value, why, null);
         if (RunOverDefaultLimit is { } overlong)
             RaiseAlert(AlertKind.TooLong, now, GetDurationBreachReason(overlong)!, overlong.Id);
         foreach (var (kind, run, broken) in ExpectationRules.EvaluateRuns(job))
@@ -286,10 +259,7 @@ public sealed class JobIncidents
         if (jobAlertState.FindFiringAlert(kind) is { } firing)
         {
             if (firing.ClearedAt is not null)
-                jobAlertState = jobAlertState with
-                {
-                    Open = jobAlertState.Open.Replace(firing, firing with { ClearedAt = null }),
-                };
+                ReplaceFiringAlert(firing, firing with { ClearedAt = null });
             return;
         }
 
@@ -315,27 +285,18 @@ public sealed class JobIncidents
         if (FlapDampingPeriod == TimeSpan.Zero)
             ResolveAlerts(over, at, execution);
         else
-            jobAlertState = jobAlertState with
-            {
-                Open =
-                [
-                    .. jobAlertState.Open.Select(alert => over.Contains(alert) ? alert with { ClearedAt = at } : alert),
-                ],
-            };
+            jobAlertState = jobAlertState with { Open = [.. jobAlertState.Open.Select(StartDamping)] };
+
+        Alert StartDamping(Alert alert) => over.Contains(alert) ? alert with { ClearedAt = at } : alert;
     }
 
     private void ResolveAlertsAfterDamping()
     {
-        if (
-            jobAlertState.Open.Where(alert => alert.ClearedAt + FlapDampingPeriod <= now).ToList()
-            is not { Count: > 0 } over
-        )
+        var over = jobAlertState.Open.Where(alert => alert.ClearedAt + FlapDampingPeriod <= now).ToList();
+        if (over.Count == 0)
             return;
-        ResolveAlerts(
-            over,
-            over.Max(alert => alert.ClearedAt!.Value),
-            job.LastOutcomes.FirstOrDefault(end => end.Outcome == Outcome.Succeeded)?.Execution
-        );
+        var success = job.LastOutcomes.FirstOrDefault(end => end.Outcome == Outcome.Succeeded);
+        ResolveAlerts(over, over.Max(alert => alert.ClearedAt!.Value), success?.Execution);
     }
 
     private void ResolveAlerts(List<Alert> over, DateTimeOffset at, ExecutionId? execution)
@@ -344,17 +305,9 @@ public sealed class JobIncidents
         var mark = job.LastOutcomes.FirstOrDefault(end =>
             end.Execution == execution && StoredReason.IsMarkedSucceeded(end.Outcome, end.Reason)
         );
-        newAlerts.Add(
-            CreateAlert(
-                AlertKind.Recovered,
-                at,
-                mark?.Reason ?? AlertWords.FormatRecoveryCause(at - over[0].At),
-                execution
-            ) with
-            {
-                Was = [.. over.Select(a => a.Kind)],
-            }
-        );
+        var cause = mark?.Reason ?? AlertWords.FormatRecoveryCause(at - over[0].At);
+        var recovery = CreateAlert(AlertKind.Recovered, at, cause, execution);
+        newAlerts.Add(recovery with { Was = [.. over.Select(a => a.Kind)] });
     }
 
     private void CloseObsoleteAlerts(Func<Alert, bool> isObsolete, string why)

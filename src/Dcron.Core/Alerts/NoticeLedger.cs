@@ -29,20 +29,7 @@ internal sealed class NoticeLedger
     }
 
     public ImmutableArray<Watch> WatchesToStore =>
-        [
-            .. from watch in changedWatches.Values
-            where !removedWatchKeys.Contains(watch.Key)
-            select watch with
-            {
-                Notices = watch.Notices!.Value.RemoveAll(notice =>
-                    watch.Open.IsEmpty
-                    || (
-                        routedRecoveries.Contains((watch.Key, notice.Channel))
-                        && watch.FindFiringAlert(notice.Kind) is null
-                    )
-                ),
-            },
-        ];
+        [.. changedWatches.Values.Where(watch => !removedWatchKeys.Contains(watch.Key)).Select(DropObsoleteNotices)];
 
     private HashSet<(string Key, string Channel)> QueuedRecoveries =>
         field ??= [
@@ -89,6 +76,14 @@ internal sealed class NoticeLedger
         return true;
     }
 
+    private Watch DropObsoleteNotices(Watch watch)
+    {
+        bool IsRecovered(Notice notice) =>
+            routedRecoveries.Contains((watch.Key, notice.Channel)) && watch.FindFiringAlert(notice.Kind) is null;
+        var remaining = watch.Notices!.Value.RemoveAll(notice => watch.Open.IsEmpty || IsRecovered(notice));
+        return watch with { Notices = remaining };
+    }
+
     // A silence does not apply while a recovery is queued, because only the new alert can supersede that recovery.
     private bool IsSilenced(Alert alert, AlertChannel channel) =>
         state.FindSilence(alert, now) is not null
@@ -98,10 +93,8 @@ internal sealed class NoticeLedger
     // Silences do not apply to recoveries, or a pager would keep its incident open.
     private static bool ShouldSendRecovery(Alert recovery, Watch watch, AlertChannel channel)
     {
-        var known = watch
-            .Notices!.Value.Where(notice => notice.Channel == channel.Name)
-            .Select(notice => notice.Kind)
-            .ToList();
+        var notices = watch.Notices!.Value.Where(notice => notice.Channel == channel.Name);
+        var known = notices.Select(notice => notice.Kind).ToList();
         if (known.Count == 0 || !(channel.AcceptsAlert(recovery) || known.Exists(recovery.Was.Contains)))
             return false;
 
@@ -116,20 +109,12 @@ internal sealed class NoticeLedger
     {
         if (!state.StatesBySubject.TryGetValue(watch.Key, out var stored))
             return watch with { Notices = [] };
-        return watch with
+        return watch with { Notices = GetNotices(stored, policy), Open = [.. watch.Open.Select(KeepAcknowledgement)] };
+
+        Alert KeepAcknowledgement(Alert open)
         {
-            Notices = GetNotices(stored, policy),
-            Open =
-            [
-                .. watch.Open.Select(open =>
-                    stored.FindFiringAlert(open.Kind) is { } same && same.At == open.At
-                        ? open with
-                        {
-                            Acknowledged = same.Acknowledged,
-                        }
-                        : open
-                ),
-            ],
-        };
+            var same = stored.FindFiringAlert(open.Kind);
+            return same is not null && same.At == open.At ? open with { Acknowledged = same.Acknowledged } : open;
+        }
     }
 }

@@ -26,26 +26,17 @@ public sealed class NotificationQueue
     )
     {
         var newId = state.CreateIdGenerator(now);
-        return new AlertEntry
-        {
-            Deliveries =
-            [
-                .. from line in state
-                    .Deliveries.Values.Where(delivery => !delivery.IsTest)
-                    .GroupBy(delivery => (delivery.Channel, delivery.To))
-                let channel = policy.FindChannel(line.Key.Channel)
-                where
-                    channel is { DigestSchedule: null }
-                    && line.Any(delivery => !delivery.IsOver)
-                    && !line.Any(delivery => inFlight.Contains(delivery.Id))
-                from changed in new NotificationQueue(state, channel, line.Key.To).ConsolidatePendingDeliveries(
-                    [.. line],
-                    newId,
-                    now
-                )
-                select changed,
-            ],
-        };
+        var changed =
+            from line in state.Deliveries.Values.Where(d => !d.IsTest).GroupBy(d => (d.Channel, d.To))
+            let channel = policy.FindChannel(line.Key.Channel)
+            where
+                channel is { DigestSchedule: null }
+                && line.Any(d => !d.IsOver)
+                && !line.Any(d => inFlight.Contains(d.Id))
+            let queue = new NotificationQueue(state, channel, line.Key.To)
+            from delivery in queue.ConsolidatePendingDeliveries([.. line], newId, now)
+            select delivery;
+        return new AlertEntry { Deliveries = [.. changed] };
     }
 
     private IEnumerable<Delivery> ConsolidatePendingDeliveries(
@@ -84,18 +75,15 @@ public sealed class NotificationQueue
 
         current.ExceptWith(FindRefiredAlerts(deliveries, waiting, current));
         var recovered = GetAlerts(waiting).Where(IsRecovery).Select(GetSubjectKey).ToHashSet();
+        bool HasRecovered(string id) => recovered.Contains(GetSubjectKey(state.Alerts[id]));
         queue = queue.ConvertAll(delivery =>
-            delivery.IsReminder
-                ? delivery with
-                {
-                    Alerts = delivery.Alerts.RemoveAll(id => recovered.Contains(GetSubjectKey(state.Alerts[id]))),
-                }
-                : delivery
+            delivery.IsReminder ? delivery with { Alerts = delivery.Alerts.RemoveAll(HasRecovered) } : delivery
         );
         queue = PreserveOldestCreationTime(FilterByAlertIds(queue, current), waiting);
+        var isBacklogged = IsReceiverBacklogged(queue, deliveries, now);
         queue = MergeOverflowIntoSummary(
             queue,
-            IsReceiverBacklogged(queue, deliveries, now) ? 1 : Dispatch.GetRateLimitCapacity(deliveries, channel, now)
+            isBacklogged ? 1 : Dispatch.GetRateLimitCapacity(deliveries, channel, now)
         );
         var before = waiting.ToDictionary(delivery => delivery.Id);
         return
@@ -156,12 +144,8 @@ public sealed class NotificationQueue
             )
             .Select(last => (GetSubjectKey(last.Alert), last.Alert.Kind))
             .ToHashSet();
-        return
-        [
-            .. GetAlerts(waiting)
-                .Where(alert => known.Contains((GetSubjectKey(alert), alert.Kind)))
-                .Select(alert => alert.Id),
-        ];
+        var refired = GetAlerts(waiting).Where(alert => known.Contains((GetSubjectKey(alert), alert.Kind)));
+        return [.. refired.Select(alert => alert.Id)];
     }
 
     /// <summary>The IDs of a deferred recipient's pending alerts that a later email to the whole channel has
@@ -174,16 +158,11 @@ public sealed class NotificationQueue
             delivery is { To: "", State: DeliveryState.Delivered } && delivery.Channel == channel.Name
         );
         var later = GetAlerts(shared).ToLookup(GetSubjectKey);
-        return
-        [
-            .. from alert in GetAlerts(pending)
-            where
-                later[GetSubjectKey(alert)]
-                    .Any(other =>
-                        IsRecovery(other) != IsRecovery(alert) && string.CompareOrdinal(other.Id, alert.Id) > 0
-                    )
-            select alert.Id,
-        ];
+        return [.. GetAlerts(pending).Where(IsSuperseded).Select(alert => alert.Id)];
+
+        bool IsSuperseded(Alert alert) =>
+            later[GetSubjectKey(alert)]
+                .Any(other => IsRecovery(other) != IsRecovery(alert) && string.CompareOrdinal(other.Id, alert.Id) > 0);
     }
 
     /// <summary>True if the receiver is slow or was down, regardless of the rate limit. A pager is given time to catch
@@ -207,14 +186,8 @@ public sealed class NotificationQueue
         if (channel.IsPager)
         {
             var resolved = GetAlerts(queue).Where(IsRecovery).Select(GetSubjectKey).ToHashSet();
-            queue = FilterByAlertIds(
-                queue,
-                [
-                    .. GetAlerts(queue)
-                        .Where(alert => IsRecovery(alert) || !resolved.Contains(GetSubjectKey(alert)))
-                        .Select(alert => alert.Id),
-                ]
-            );
+            var kept = GetAlerts(queue).Where(alert => IsRecovery(alert) || !resolved.Contains(GetSubjectKey(alert)));
+            queue = FilterByAlertIds(queue, [.. kept.Select(alert => alert.Id)]);
         }
 
         if (queue.Where(CanMergeIntoSummary).Skip(capacity - 1).ToList() is not [var first, _, ..] overflow)

@@ -13,11 +13,8 @@ internal static class Redelivery
         where
             channel is not null
             && line.Any(delivery => IsRejected(delivery) || IsSummaryDeliveredToPager(delivery, channel))
-        from alert in FindMissedAlerts(
-            state,
-            channel,
-            [.. line.OrderBy(delivery => delivery.FirstTriedAt ?? DateTimeOffset.MaxValue)]
-        )
+        let ordered = line.OrderBy(delivery => delivery.FirstTriedAt ?? DateTimeOffset.MaxValue).ToList()
+        from alert in FindMissedAlerts(state, channel, ordered)
         where channel.AcceptsAlert(alert) && IsStillRelevant(state, alert, policy, now)
         select new AlertRoute(channel, line.Key.To, alert, IsReminder: false);
 
@@ -27,9 +24,8 @@ internal static class Redelivery
         List<Delivery> deliveries
     )
     {
-        var workedAt = deliveries
-            .Where(delivery => delivery.State == DeliveryState.Delivered)
-            .Max(delivery => (DateTimeOffset?)delivery.ChangedAt);
+        var delivered = deliveries.Where(delivery => delivery.State == DeliveryState.Delivered);
+        var workedAt = delivered.Max(delivery => (DateTimeOffset?)delivery.ChangedAt);
         var sent = deliveries
             .SelectMany((delivery, turn) => AlertsOf(delivery).Select(alert => (Turn: turn, Alert: alert)))
             .ToLookup(one => one.Alert.WatchKey);

@@ -15,16 +15,10 @@ public static class Reminders
             from alert in watch.Open
             where alert is { Acknowledged: null, ClearedAt: null } && state.FindSilence(alert, now) is null
             from channel in policy.Channels
-            let notice = NoticeLedger
-                .GetNotices(watch, policy)
-                .FirstOrDefault(notice => notice.Channel == channel.Name && notice.Kind == alert.Kind)
-            where
-                notice is null
-                || (
-                    channel.ReminderInterval > TimeSpan.Zero
-                    && now - notice.At >= channel.ReminderInterval
-                    && !queued.Contains((channel.Name, watch.Key))
-                )
+            let notices = NoticeLedger.GetNotices(watch, policy)
+            let notice = notices.FirstOrDefault(notice => notice.Channel == channel.Name && notice.Kind == alert.Kind)
+            let isDue = channel.ReminderInterval > TimeSpan.Zero && now - notice?.At >= channel.ReminderInterval
+            where notice is null || (isDue && !queued.Contains((channel.Name, watch.Key)))
             where channel.AcceptsAlert(alert)
             orderby alert.At, watch.Key
             select (Channel: channel, Alert: alert, IsReminder: notice is not null)

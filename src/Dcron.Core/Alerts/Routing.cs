@@ -74,11 +74,8 @@ public static class Routing
                 };
             }
 
-            changed.AddRange(
-                queue
-                    .Except(pending[(channel.Name, to)])
-                    .Select(d => AlertWords.WithTitle(d, [.. d.Alerts.Select(id => known[id])]))
-            );
+            var edited = queue.Except(pending[(channel.Name, to)]);
+            changed.AddRange(edited.Select(d => AlertWords.WithTitle(d, [.. d.Alerts.Select(id => known[id])])));
         }
 
         return [.. changed];
@@ -94,12 +91,8 @@ public static class Routing
     )
     {
         var newId = state.CreateIdGenerator(now);
-        var alert = new Alert(
-            AlertKind.Test,
-            test.Job,
-            now,
-            "This is a test of the notification channel. No action is needed."
-        )
+        const string cause = "This is a test of the notification channel. No action is needed.";
+        var alert = new Alert(AlertKind.Test, test.Job, now, cause)
         {
             Id = newId(),
             Labels = test.Labels,
@@ -109,9 +102,8 @@ public static class Routing
         List<Delivery> tests =
         [
             .. from channel in policy.Channels
-            where
-                (test.Channel.Length == 0 ? channel.DigestSchedule is null : channel.Name == test.Channel)
-                && (test.Job.Length == 0 || channel.MatchesJobFilters(alert))
+            where test.Channel.Length == 0 ? channel.DigestSchedule is null : channel.Name == test.Channel
+            where test.Job.Length == 0 || channel.MatchesJobFilters(alert)
             from to in channel.GetRecipients(alert.Owner)
             select new Delivery(newId(), channel.Name, to, now)
             {
@@ -120,11 +112,8 @@ public static class Routing
                 IsTest = true,
             },
         ];
-        return new AlertEntry
-        {
-            Alerts = tests.Exists(d => !d.Alerts.IsEmpty) ? [alert.TruncateForStorage()] : [],
-            Deliveries = [.. tests],
-        };
+        var isUsed = tests.Exists(d => !d.Alerts.IsEmpty);
+        return new AlertEntry { Alerts = isUsed ? [alert.TruncateForStorage()] : [], Deliveries = [.. tests] };
     }
 
     /// <summary>Several missed digests result in a single late one.</summary>
@@ -174,14 +163,8 @@ public static class Routing
                 Alerts = delivery.Alerts.Remove(same[1]).Add(alert.Id),
                 Omitted = delivery.Omitted + 1,
             };
-        return delivery.Alerts.Length < MaxAlertsPerMessage
-            ? delivery with
-            {
-                Alerts = delivery.Alerts.Add(alert.Id),
-            }
-            : delivery with
-            {
-                Omitted = delivery.Omitted + 1,
-            };
+        if (delivery.Alerts.Length < MaxAlertsPerMessage)
+            return delivery with { Alerts = delivery.Alerts.Add(alert.Id) };
+        return delivery with { Omitted = delivery.Omitted + 1 };
     }
 }

@@ -60,12 +60,8 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
             ("nodes", Nodes),
             ("kinds", Kinds.Select(AlertWords.ToName)),
         ];
-        return string.Join(
-            "; ",
-            filters
-                .Where(filter => filter.Values.Any())
-                .Select(filter => $"{filter.Name} {string.Join(", ", filter.Values)}")
-        );
+        var used = filters.Where(filter => filter.Values.Any());
+        return string.Join("; ", used.Select(filter => $"{filter.Name} {string.Join(", ", filter.Values)}"));
     }
 
     public IEnumerable<Problem> Validate()
@@ -80,19 +76,11 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
             );
         if (!Nodes.IsEmpty && !(Jobs.IsEmpty && Labels.IsEmpty))
             yield return new Problem("nodes", "cannot be combined with jobs or labels; add a separate silence");
-        foreach (
-            var (field, values) in new[]
-            {
-                ("jobs", Jobs),
-                ("nodes", Nodes),
-                ("labels", [.. Labels.Select(label => label.ToString())]),
-            }
-        )
+        ImmutableArray<string> labels = [.. Labels.Select(label => label.ToString())];
+        foreach (var (field, values) in new[] { ("jobs", Jobs), ("nodes", Nodes), ("labels", labels) })
         {
-            if (
-                values.Length > MaxValuesPerFilter
-                || values.Any(value => value.Length is 0 or > MaxFilterLength || value.Any(char.IsControl))
-            )
+            var hasInvalid = values.Any(value => value.Length is 0 or > MaxFilterLength || value.Any(char.IsControl));
+            if (values.Length > MaxValuesPerFilter || hasInvalid)
                 yield return new Problem(
                     field,
                     $"must have at most {MaxValuesPerFilter} entries, each one line of 1 to {MaxFilterLength} characters"

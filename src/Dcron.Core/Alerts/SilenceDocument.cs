@@ -7,6 +7,7 @@ namespace Dcron.Core.Alerts;
 public static class SilenceDocument
 {
     private const string UntilExample = "2026-11-24T18:00:00Z";
+    private const string Example = $$"""{"jobs": ["backup"], "until": "{{UntilExample}}"}""";
     private static readonly TextRule FilterTextRule = new(4 * Silence.MaxFilterLength, "backup-*");
     private static readonly TextRule NoteTextRule = new(
         4 * OperatorNote.MaxReasonLength,
@@ -16,51 +17,33 @@ public static class SilenceDocument
 
     /// <returns>A silence without an ID or creation time. It is invalid if there are problems.</returns>
     public static Silence Read(JsonElement root, out IReadOnlyList<Problem> problems) =>
-        JsonObjectReader.ReadDocument(
-            root,
-            $$"""{"jobs": ["backup"], "until": "{{UntilExample}}"}""",
-            Read,
-            out problems
-        ) ?? new Silence("", default, default, "", "");
+        JsonObjectReader.ReadDocument(root, Example, Read, out problems) ?? new Silence("", default, default, "", "");
 
     private static Silence Read(JsonObjectReader document)
     {
-        var labels = document.ReadMap(
-            "labels",
-            Silence.MaxValuesPerFilter,
-            JobLabel.ValueTextRule,
-            """{"team": "web"}""",
-            _ => null
-        );
-        var silence = new Silence(
-            "",
-            default,
-            ReadExpiryTime(document),
-            document.ReadString("by", NoteTextRule) ?? "",
-            document.ReadString("reason", NoteTextRule) ?? ""
-        )
+        const string example = """{"team": "web"}""";
+        var labels = document.ReadMap("labels", Silence.MaxValuesPerFilter, JobLabel.ValueTextRule, example, _ => null);
+        var until = ReadExpiryTime(document);
+        var by = document.ReadString("by", NoteTextRule) ?? "";
+        var silence = new Silence("", default, until, by, document.ReadString("reason", NoteTextRule) ?? "")
         {
-            Jobs = document.ReadStrings("jobs", Silence.MaxValuesPerFilter, FilterTextRule, """["backup-*"]""") ?? [],
+            Jobs = ReadFilter("jobs", """["backup-*"]"""),
             Labels = [.. labels?.Select(label => new JobLabel(label.Key, label.Value)) ?? []],
-            Nodes = document.ReadStrings("nodes", Silence.MaxValuesPerFilter, FilterTextRule, """["worker-1"]""") ?? [],
-            Kinds =
-            [
-                .. (document.ReadStrings("kinds", Silence.MaxValuesPerFilter, FilterTextRule, """["failed"]""") ?? [])
-                    .Distinct()
-                    .Select(word => ReadKind(document, word)),
-            ],
+            Nodes = ReadFilter("nodes", """["worker-1"]"""),
+            Kinds = [.. ReadFilter("kinds", """["failed"]""").Distinct().Select(word => ReadKind(document, word))],
         };
         document.ReportUnknownMembers();
         return silence;
+
+        ImmutableArray<string> ReadFilter(string name, string sample) =>
+            document.ReadStrings(name, Silence.MaxValuesPerFilter, FilterTextRule, sample) ?? [];
     }
 
     private static DateTimeOffset ReadExpiryTime(JsonObjectReader document)
     {
+        var text = document.ReadString("until", FilterTextRule);
         // Truncate to milliseconds, the journal's precision.
-        if (
-            document.ReadString("until", FilterTextRule) is { } text
-            && Instants.TryParseInSafeRange(text, out var until)
-        )
+        if (text is not null && Instants.TryParseInSafeRange(text, out var until))
             return DateTimeOffset.FromUnixTimeMilliseconds(until.ToUnixTimeMilliseconds());
         document.AddProblem("until", "must be the RFC 3339 time at which the silence expires", UntilExample);
         return default;

@@ -45,11 +45,8 @@ public static class AuditJson
     public static AuditEntry Read(string text)
     {
         var json = JsonElement.Parse(text);
-        return new AuditEntry(
-            new AuditCaller(Text("kind"), Text("who"), Text("token"), Text("address"), Text("door")),
-            Text("action"),
-            Text("thing")
-        )
+        var who = new AuditCaller(Text("kind"), Text("who"), Text("token"), Text("address"), Text("door"));
+        return new AuditEntry(who, Text("action"), Text("thing"))
         {
             Id = Text("id"),
             At = json.GetProperty("at").GetDateTimeOffset(),

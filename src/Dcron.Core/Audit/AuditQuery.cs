@@ -23,11 +23,8 @@ public sealed record AuditQuery
     {
         if (Who is not null && Who != entry.Who.Name && Who != entry.Who.TokenId)
             return false;
-        if (
-            Action is not null
-            && Action != entry.Action
-            && !entry.Action.StartsWith(Action + ".", StringComparison.Ordinal)
-        )
+        var isAction = Action is null || Action == entry.Action;
+        if (!isAction && !entry.Action.StartsWith(Action + ".", StringComparison.Ordinal))
             return false;
         if (Thing is not null && Thing != entry.Thing)
             return false;

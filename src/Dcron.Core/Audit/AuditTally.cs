@@ -41,18 +41,15 @@ public sealed class AuditTally
         if (at >= 0)
             return own[at] = own[at] with { Count = own[at].Count + 1 };
 
-        own.Add(
-            own.Count < MaxEntriesPerCaller
-                ? entry
-                : entry with
-                {
-                    Who = new AuditCaller(caller.Kind, caller.Name, "", "", ""),
-                    Action = "audit.more",
-                    Thing = "",
-                    Detail =
-                        $"more than {MaxEntriesPerCaller} distinct entries in {AggregationWindow.TotalMinutes:0} minutes; the rest are only counted",
-                }
-        );
+        if (own.Count >= MaxEntriesPerCaller)
+        {
+            var who = new AuditCaller(caller.Kind, caller.Name, "", "", "");
+            var detail =
+                $"more than {MaxEntriesPerCaller} distinct entries in {AggregationWindow.TotalMinutes:0} minutes; the rest are only counted";
+            entry = entry with { Who = who, Action = "audit.more", Thing = "", Detail = detail };
+        }
+
+        own.Add(entry);
         return own[^1];
     }
 }

@@ -11,13 +11,12 @@ public readonly record struct CalendarId : IComparable<CalendarId>
     public string Value { get; }
 
     /// <exception cref="ArgumentException">The text is not a valid calendar name.</exception>
-    public static CalendarId Parse(string text) =>
-        TryParse(text, out var id)
-            ? id
-            : throw new ArgumentException(
-                $"'{text}' is not a valid calendar name: expected {NamingRuleText}.",
-                nameof(text)
-            );
+    public static CalendarId Parse(string text)
+    {
+        if (TryParse(text, out var id))
+            return id;
+        throw new ArgumentException($"'{text}' is not a valid calendar name: expected {NamingRuleText}.", nameof(text));
+    }
 
     public static bool TryParse([NotNullWhen(true)] string? text, out CalendarId id)
     {

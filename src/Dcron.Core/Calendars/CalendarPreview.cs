@@ -26,13 +26,8 @@ public sealed record CalendarPreview(
     {
         var problems = new List<Problem>();
         var clock = ZoneClock.Resolve(calendar.TimeZone ?? zone, problems);
-        if (zone is not null && calendar.TimeZone is not null)
-            problems.Add(
-                new Problem(
-                    "timezone",
-                    $"cannot be set because the calendar has its own time zone, {calendar.TimeZone}; omit it"
-                )
-            );
+        if (zone is not null && calendar.TimeZone is { } own)
+            problems.Add(new("timezone", $"cannot be set because the calendar has its own time zone, {own}; omit it"));
         problem = problems.FirstOrDefault();
         if (problem is not null || clock is null)
             return null;
@@ -41,11 +36,8 @@ public sealed record CalendarPreview(
         for (var day = GetLocalDate(clock, from); day <= GetLocalDate(clock, to); day = day.AddDays(1))
             if (calendar.GetExclusionReason(day) is { } reason)
                 days.Add((day, reason));
-        var windows = calendar
-            .Windows.SelectMany(window => GetOverlappingWindows(window, from, to))
-            .Take(MaxWindows + 1)
-            .Order()
-            .ToImmutableArray();
+        var overlapping = calendar.Windows.SelectMany(window => GetOverlappingWindows(window, from, to));
+        var windows = overlapping.Take(MaxWindows + 1).Order().ToImmutableArray();
         if (windows.Length > MaxWindows)
             problem = new Problem("to", $"the range contains more than {MaxWindows} windows; request a shorter range");
         return problem is null

@@ -37,20 +37,15 @@ internal static partial class CauseExtractor
             .Where(line => !string.IsNullOrWhiteSpace(line))
             .ToList();
         (Rank Rank, string Line)? best = null;
-        for (
-            int i = lines.Count - 1, remaining = MaxOrdinaryLinesAfterError;
-            i >= 0 && remaining > 0 && best?.Rank != Rank.Error;
-            i--
-        )
+        var remaining = MaxOrdinaryLinesAfterError;
+        for (var i = lines.Count - 1; i >= 0 && remaining > 0 && best?.Rank != Rank.Error; i--)
         {
             var rank = RankLine(lines, i);
             if (best is null || rank > best.Value.Rank)
                 best = (rank, lines[i]);
             // tar and rsync continue after an error, and may list thousands of files before they exit.
-            if (
-                rank is Rank.GenericFailure or Rank.SecondaryError
-                && lines[i].Contains("previous errors", StringComparison.Ordinal)
-            )
+            var isSummary = rank is Rank.GenericFailure or Rank.SecondaryError;
+            if (isSummary && lines[i].Contains("previous errors", StringComparison.Ordinal))
                 remaining = MaxLinesToScan;
             else if (rank is Rank.Ordinary or Rank.FailureKeyword)
                 remaining--;

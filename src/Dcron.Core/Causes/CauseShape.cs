@@ -26,10 +26,8 @@ internal static partial class CauseShape
             return token.Value;
         var directories = text.Split('/', StringSplitOptions.RemoveEmptyEntries).SkipLast(1).ToList();
         // Directories below /tmp have random names.
-        return string.Join(
-            '/',
-            directories.Take(directories is ["tmp", ..] ? 1 : MaxDirectoryDepthInKey).Append("<file>")
-        );
+        var depth = directories is ["tmp", ..] ? 1 : MaxDirectoryDepthInKey;
+        return string.Join('/', directories.Take(depth).Append("<file>"));
     }
 
     // These errors affect every program on the file system, so the file name is irrelevant.

@@ -75,11 +75,8 @@ public sealed class ChangeHistory
             page.Add(step);
         }
 
-        return new ChangeAnswer([found.Summarize(now)])
-        {
-            Steps = [.. page],
-            Next = next < found.Steps.Count ? next : 0,
-        };
+        var nextPage = next < found.Steps.Count ? next : 0;
+        return new ChangeAnswer([found.Summarize(now)]) { Steps = [.. page], Next = nextPage };
     }
 
     private static bool IsExpired(StoredChange change, DateTimeOffset now) => now - change.LastStepAt > MaxAge;
@@ -99,11 +96,8 @@ public sealed class ChangeHistory
                 : new StoredChange(new SavedChange(new ChangeSummary(header), [], header.At, now));
         // Only the author may add to a change, because the author's permissions set its visibility.
         var author = change.Header.Caller;
-        if (
-            author.Subject != header.Caller.Subject
-            || !author.HasAllRightsOf(header.Caller)
-            || !header.Caller.HasAllRightsOf(author)
-        )
+        var hasSameRights = author.HasAllRightsOf(header.Caller) && header.Caller.HasAllRightsOf(author);
+        if (author.Subject != header.Caller.Subject || !hasSameRights)
             return;
         change.Apply(update, now);
         if (position >= 0 && update.Steps.IsEmpty && !change.IsEmpty)
@@ -112,11 +106,9 @@ public sealed class ChangeHistory
             changes.RemoveAt(position);
         // Arrival order does not depend on the nodes' clocks. Only an update delayed by a failure is positioned by its
         // timestamp.
+        var previous = changes.FindLastIndex(one => one.LastStepAt <= change.LastStepAt + ClockTolerance);
         if (!change.IsEmpty)
-            changes.Insert(
-                changes.FindLastIndex(one => one.LastStepAt <= change.LastStepAt + ClockTolerance) + 1,
-                change
-            );
+            changes.Insert(previous + 1, change);
     }
 
     // Evict from the caller with the largest share, so that no caller displaces another's undo history. Tokens share
@@ -124,11 +116,7 @@ public sealed class ChangeHistory
     private void EvictFromLargestShare(Func<StoredChange, int> size)
     {
         var shares = changes.GroupBy(change => change.Header.Caller.Subject);
-        changes.Remove(
-            shares
-                .OrderByDescending(share => share.Sum(size))
-                .Select(share => share.First())
-                .First(oldest => oldest != changes[^1])
-        );
+        var largestFirst = shares.OrderByDescending(share => share.Sum(size));
+        changes.Remove(largestFirst.Select(share => share.First()).First(oldest => oldest != changes[^1]));
     }
 }

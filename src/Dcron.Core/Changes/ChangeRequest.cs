@@ -80,18 +80,15 @@ public sealed record ChangeRequest(string Action)
             Calendar = HasRequiredMember("calendar", "calendar") ? ReadCalendar(document) : null,
             NodeToDrain = HasRequiredMember("drain", "node") ? document.ReadString("node", word) : null,
         };
-        foreach (
-            var problem in new OperatorNote(request.Reason, request.RequestedBy, request.PauseExpiresAt).Validate(now)
-        )
+        var operatorNote = new OperatorNote(request.Reason, request.RequestedBy, request.PauseExpiresAt);
+        foreach (var problem in operatorNote.Validate(now))
             document.AddProblem(problem.Field, problem.Message, problem.Example);
+        const string hourRule = "must be the start of a one-hour period, on a whole minute and within the next year";
         if (
             request.SpreadHourStart is { } hour
             && (hour < now.AddHours(-1) || hour > now.AddYears(1) || hour.Ticks % TimeSpan.TicksPerMinute != 0)
         )
-            document.AddProblem(
-                "hour",
-                "must be the start of a one-hour period, on a whole minute and within the next year"
-            );
+            document.AddProblem("hour", hourRule);
         if (action is not ("calendar" or "drain"))
             request = ReadJobSelection(request, document);
         document.ReportUnknownMembers();
@@ -108,25 +105,17 @@ public sealed record ChangeRequest(string Action)
     // An omitted filter must not select all jobs.
     private static ChangeRequest ReadJobSelection(ChangeRequest request, JsonObjectReader document)
     {
-        if (
-            new[]
-            {
-                document.Has("jobs"),
-                document.Has("q") || document.Has("label"),
-                document.ReadBoolean("all") == true,
-            }.Count(said => said) != 1
-        )
-            document.AddProblem(
-                "jobs",
-                "must be selected in exactly one way: by name, with q and label, or with all",
-                """["backup"]"""
-            );
-        var names = document.ReadStrings(
-            "jobs",
-            MaxNamedJobs,
-            new TextRule(4 * JobId.MaxLength, "backup"),
-            """["backup"]"""
-        );
+        const string example = """["backup"]""";
+        const string selectionRule = "must be selected in exactly one way: by name, with q and label, or with all";
+        bool[] ways =
+        [
+            document.Has("jobs"),
+            document.Has("q") || document.Has("label"),
+            document.ReadBoolean("all") == true,
+        ];
+        if (ways.Count(isUsed => isUsed) != 1)
+            document.AddProblem("jobs", selectionRule, example);
+        var names = document.ReadStrings("jobs", MaxNamedJobs, new TextRule(4 * JobId.MaxLength, "backup"), example);
         var jobs = ImmutableArray.CreateBuilder<JobId>();
         foreach (var (i, name) in (names ?? []).Index())
         {

@@ -27,15 +27,11 @@ public sealed record ChangeProgress(string RunId, int Count)
 
     public ImmutableArray<string> Unreached { get; init; } = [];
 
-    public int EstimatedBytes =>
-        64
-        + (
-            3
-            * (
-                Refused.Concat(LeftOut).Sum(remark => 8 + remark.Thing.Length + remark.Text.Length)
-                + Unreached.Sum(node => node.Length)
-            )
-        );
+    public int EstimatedBytes => 64 + (3 * TextLength);
+
+    private int TextLength =>
+        Refused.Concat(LeftOut).Sum(remark => 8 + remark.Thing.Length + remark.Text.Length)
+        + Unreached.Sum(node => node.Length);
 
     /// <summary>A copy for storage. Only the reply to the original request has the full lists.</summary>
     public ChangeProgress ToTruncated() =>

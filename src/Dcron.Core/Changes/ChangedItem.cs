@@ -70,19 +70,11 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         {
             if (step is { Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored })
                 created.Add(step.Name);
-            return (
-                Target: step.Target == StepTarget.JobPause && created.Contains(step.Name)
-                    ? StepTarget.Job
-                    : step.Target,
-                step.Name
-            );
+            var isOfNewJob = step.Target == StepTarget.JobPause && created.Contains(step.Name);
+            return (Target: isOfNewJob ? StepTarget.Job : step.Target, step.Name);
         });
-        return
-        [
-            .. groups
-                .Select(group => new ChangedItem(group.Key.Target, group.Key.Name, [.. group]))
-                .OrderBy(item => item.UndoPhase),
-        ];
+        var items = groups.Select(group => new ChangedItem(group.Key.Target, group.Key.Name, [.. group]));
+        return [.. items.OrderBy(item => item.UndoPhase)];
     }
 
     /// <summary>A title such as <c>Delete 3 jobs</c>.</summary>
@@ -152,6 +144,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     {
         var state = present;
         var kept = new List<string>();
+        var noun = Target == StepTarget.Job ? "job" : "calendar";
         foreach (var step in StepsWithSameTarget.Reverse())
         {
             switch (step.Action)
@@ -163,29 +156,19 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
                     break;
                 case StepAction.Deleted:
                     if (!read(JsonElement.Parse(step.Data).GetProperty("document"), out var deleted, out var problems))
-                        return (
-                            present,
-                            $"its recorded definition is no longer valid: see {FormatFieldNames(problems)}"
-                        );
+                        return Invalid("its recorded definition is no longer valid", problems);
                     if (state is not null && !state.Equals(deleted))
-                        return (
-                            present,
-                            $"another {(Target == StepTarget.Job ? "job" : "calendar")} with this name now exists"
-                        );
+                        return (present, $"another {noun} with this name now exists");
                     state = deleted;
                     break;
                 case StepAction.Edited when state is null:
                     return (present, "it has been deleted");
                 case StepAction.Edited:
-                    var (document, conflicts) = FieldPatch
-                        .Parse(step.Data)
-                        .Revert(JsonNode.Parse(write(state))!.AsObject());
+                    var patch = FieldPatch.Parse(step.Data);
+                    var (document, conflicts) = patch.Revert(JsonNode.Parse(write(state))!.AsObject());
                     kept.AddRange(conflicts);
                     if (!read(JsonElement.Parse(document.ToJsonString()), out state, out problems))
-                        return (
-                            present,
-                            $"the old values are not valid together with a later edit: see {FormatFieldNames(problems)}"
-                        );
+                        return Invalid("the old values are not valid together with a later edit", problems);
                     break;
                 default:
                     return (present, UnknownStateMessage);
@@ -196,8 +179,8 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
             return (state, null);
         var rest = Equals(state, present) ? "" : "; other fields are reverted";
         return (state, $"a later edit of {NameList.Summarize([.. kept.Distinct()])} is kept{rest}");
-    }
 
-    private static string FormatFieldNames(IReadOnlyList<Problem> problems) =>
-        NameList.Summarize([.. problems.Select(problem => problem.Field).Distinct()]);
+        (T?, string?) Invalid(string why, IReadOnlyList<Problem> found) =>
+            (present, $"{why}: see {NameList.Summarize([.. found.Select(problem => problem.Field).Distinct()])}");
+    }
 }

@@ -9,17 +9,7 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> ChangedFields)
     public static FieldPatch FromDifference(JsonObject before, JsonObject after) =>
         new([.. DocumentChanges.Between(before, after).SelectMany(SplitIntoLeafChanges)]);
 
-    public static FieldPatch Parse(string json) =>
-        new([
-            .. JsonNode
-                .Parse(json)!
-                .AsArray()
-                .Select(field => new DocumentChange(
-                    [.. field![0]!.AsArray().Select(name => (string)name!)],
-                    field[1],
-                    field[2]
-                )),
-        ]);
+    public static FieldPatch Parse(string json) => new([.. JsonNode.Parse(json)!.AsArray().Select(ReadField)]);
 
     public JsonArray ToJson() =>
         [
@@ -44,6 +34,9 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> ChangedFields)
             RemoveEmptyParents(document, field.Path);
         return (document, [.. conflicts.Select(field => field.DottedPath)]);
     }
+
+    private static DocumentChange ReadField(JsonNode? field) =>
+        new([.. field![0]!.AsArray().Select(name => (string)name!)], field[1], field[2]);
 
     // Documents omit empty objects, so without this split, adding the first label would count as changing all labels.
     private static IEnumerable<DocumentChange> SplitIntoLeafChanges(DocumentChange change) =>

@@ -68,15 +68,11 @@ public sealed class Forecast
 
     private bool IsAffected(JobId job)
     {
-        if (
-            windowBeforeChange.FindEntry(job) is not { } current
-            || windowAfterChange.FindEntry(job) is not { } proposed
-        )
+        if (windowBeforeChange.FindEntry(job) is not { } current)
             return true;
-        if (
-            current.RunnableFrom != proposed.RunnableFrom
-            || current.EligibleNodes.Count != proposed.EligibleNodes.Count
-        )
+        if (windowAfterChange.FindEntry(job) is not { } proposed || current.RunnableFrom != proposed.RunnableFrom)
+            return true;
+        if (current.EligibleNodes.Count != proposed.EligibleNodes.Count)
             return true;
         if (!current.Job.AppliedCalendars.SequenceEqual(proposed.Job.AppliedCalendars))
             return true;
@@ -152,23 +148,17 @@ public sealed class Forecast
         int runs
     )
     {
-        if (!lostNodeCountCache.TryGetValue((was.EligibleNodes, will.EligibleNodes), out var lost))
-            lostNodeCountCache[(was.EligibleNodes, will.EligibleNodes)] = lost = was
-                .EligibleNodes.Except(will.EligibleNodes)
-                .Count();
+        var key = (was.EligibleNodes, will.EligibleNodes);
+        if (!lostNodeCountCache.TryGetValue(key, out var lost))
+            lostNodeCountCache[key] = lost = was.EligibleNodes.Except(will.EligibleNodes).Count();
         var gained = will.EligibleNodes.Count - was.EligibleNodes.Count + lost;
         // Estimate the share of runs that move. Nodes are chosen shortly before the start, with equal probability.
-        var share = Math.Min(
-            1,
-            UsedNodeCount(was)
-                * Math.Max((double)lost / was.EligibleNodes.Count, (double)gained / will.EligibleNodes.Count)
-        );
-        if (UsedNodeCount(will) != UsedNodeCount(was))
-            AddImpact(
-                UsedNodeCount(will) < UsedNodeCount(was) ? ImpactKind.FewerNodes : ImpactKind.MoreNodes,
-                runs,
-                job
-            );
+        var turnover = Math.Max((double)lost / was.EligibleNodes.Count, (double)gained / will.EligibleNodes.Count);
+        var share = Math.Min(1, UsedNodeCount(was) * turnover);
+        if (UsedNodeCount(will) < UsedNodeCount(was))
+            AddImpact(ImpactKind.FewerNodes, runs, job);
+        else if (UsedNodeCount(will) > UsedNodeCount(was))
+            AddImpact(ImpactKind.MoreNodes, runs, job);
         else if (share > 0)
             AddImpact(ImpactKind.OtherNode, runs * share, job);
 

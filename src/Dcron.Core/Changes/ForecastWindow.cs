@@ -41,11 +41,8 @@ internal sealed class ForecastWindow(
         foreach (var rule in input.PauseRules.Rules)
             if (rule.AppliesTo(job.Definition))
                 from = Instants.Later(from, rule.Until ?? DateTimeOffset.MaxValue);
-        return new ForecastEntry(
-            job.Definition.BindCalendars(input.Calendars),
-            from,
-            GetEligibleNodes(job.Definition.EffectiveTarget)
-        );
+        var bound = job.Definition.BindCalendars(input.Calendars);
+        return new ForecastEntry(bound, from, GetEligibleNodes(job.Definition.EffectiveTarget));
     }
 
     /// <summary>The job's due times in order, or null if there are too many to count.</summary>
@@ -62,14 +59,9 @@ internal sealed class ForecastWindow(
     {
         if (job.NextDue(since) is not { } first || first > endInclusive)
             return [];
+        var calendars = string.Join(' ', job.AppliedCalendars.Select(calendar => calendar.Name));
         // The key includes the first due time because 'H' resolves differently for each job.
-        var key = (
-            job.Schedule,
-            first,
-            job.ExpiresAt,
-            job.OnExcluded,
-            string.Join(' ', job.AppliedCalendars.Select(calendar => calendar.Name))
-        );
+        var key = (job.Schedule, first, job.ExpiresAt, job.OnExcluded, calendars);
         if (!dueTimesBySchedule.TryGetValue(key, out var runs))
             dueTimesBySchedule[key] = runs = CollectWithinLimit(
                 DueTimes.EnumerateWithExclusionGaps(job, since, endInclusive)
@@ -106,10 +98,7 @@ internal sealed class ForecastWindow(
 
     private DateTimeOffset[]? CollectWithinLimit(IEnumerable<DateTimeOffset?> looks)
     {
-        DateTimeOffset[] found =
-        [
-            .. looks.TakeWhile(_ => ++examinedDueTimeCount <= maxDueTimes).OfType<DateTimeOffset>(),
-        ];
+        var found = looks.TakeWhile(_ => ++examinedDueTimeCount <= maxDueTimes).OfType<DateTimeOffset>().ToArray();
         return examinedDueTimeCount <= maxDueTimes ? found : null;
     }
 
@@ -125,8 +114,7 @@ internal sealed class ForecastWindow(
             node is { Drain: null, Status: NodeStatus.Up or NodeStatus.Joining }
             && node.Roles.Contains(NodeRoles.Executor)
         );
-        return nodesByTarget[key] = [
-            .. working.Where(node => Targeting.Matches(target, node.Name, node.Tags)).Select(node => node.Name),
-        ];
+        var eligible = working.Where(node => Targeting.Matches(target, node.Name, node.Tags));
+        return nodesByTarget[key] = [.. eligible.Select(node => node.Name)];
     }
 }

@@ -46,10 +46,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
                 steps.Add(new ChangeStep.Job(job.Name, job, edited));
         }
 
-        return ForJobs($"Edit {edit.EditedFieldNames} of", steps) with
-        {
-            SkippedJobs = [.. left],
-        };
+        return ForJobs($"Edit {edit.EditedFieldNames} of", steps, left);
     }
 
     /// <summary>Jobs that are already paused for at least as long keep their pause and its reason.</summary>
@@ -65,10 +62,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
                 steps.Add(new ChangeStep.JobPause(job.Definition.Name, CreatePause(reason, by, until)));
         }
 
-        return ForJobs("Pause", steps) with
-        {
-            SkippedJobs = [.. left],
-        };
+        return ForJobs("Pause", steps, left);
     }
 
     public static Proposal Resume(IEnumerable<JobView> jobs) =>
@@ -87,10 +81,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
                 steps.Add(new ChangeStep.Job(job.Name, job, null));
         }
 
-        return ForJobs("Delete", steps) with
-        {
-            SkippedJobs = [.. left],
-        };
+        return ForJobs("Delete", steps, left);
     }
 
     /// <param name="label">Null to pause all jobs.</param>
@@ -123,6 +114,12 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
         var all = steps.ToImmutableArray();
         return all is [var one] ? ForStep(verb, one) : new Proposal($"{verb} {all.Length:N0} jobs", all);
     }
+
+    private static Proposal ForJobs(string verb, List<ChangeStep> steps, List<Remark> skipped) =>
+        ForJobs(verb, steps) with
+        {
+            SkippedJobs = [.. skipped],
+        };
 
     private static string ToJsonOrEmpty(JobDefinition? job) => job is null ? "" : JobDocument.ToJson(job);
 

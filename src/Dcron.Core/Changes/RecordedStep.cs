@@ -105,17 +105,10 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
                 : [ForCreation(put)];
         var isDefinition = command is JobCommand.Put or JobCommand.Delete;
         var edits = command is JobCommand.Put ? expected.Count(step => step.Target == StepTarget.Job) : 0;
-        return expected.Count > 0 && (!isDefinition || accepted.Revision == present?.Revision + edits)
-            ? expected
-            :
-            [
-                new RecordedStep(
-                    isDefinition ? StepTarget.Job : StepTarget.JobPause,
-                    command.Job.Value,
-                    StepAction.Unknown,
-                    ""
-                ),
-            ];
+        if (expected.Count > 0 && (!isDefinition || accepted.Revision == present?.Revision + edits))
+            return expected;
+        var target = isDefinition ? StepTarget.Job : StepTarget.JobPause;
+        return [new RecordedStep(target, command.Job.Value, StepAction.Unknown, "")];
     }
 
     public static IReadOnlyList<RecordedStep> ForCalendar(
@@ -157,22 +150,18 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
                 ["byAdministrator"] = pause.ByAdministrator,
             };
 
-    private static RecordedStep ForCreation(JobCommand.Put put) =>
-        new(
-            StepTarget.Job,
-            put.Job.Value,
-            put.Restores is null ? StepAction.Created : StepAction.Restored,
-            HashDocument(JobDocument.ToJson(put.Definition))
-        );
+    private static RecordedStep ForCreation(JobCommand.Put put)
+    {
+        var action = put.Restores is null ? StepAction.Created : StepAction.Restored;
+        return new(StepTarget.Job, put.Job.Value, action, HashDocument(JobDocument.ToJson(put.Definition)));
+    }
 
     // Store the document, because the trash keeps no ephemeral jobs and only one job per name.
-    private static RecordedStep ForDeletion(StepTarget target, string name, string document, Pause? pause) =>
-        CreateWithinSizeLimit(
-            target,
-            name,
-            StepAction.Deleted,
-            new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = WritePause(pause) }
-        );
+    private static RecordedStep ForDeletion(StepTarget target, string name, string document, Pause? pause)
+    {
+        var data = new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = WritePause(pause) };
+        return CreateWithinLimit(target, name, StepAction.Deleted, data);
+    }
 
     private static IReadOnlyList<RecordedStep> ForDocumentChange<T>(
         StepTarget target,
@@ -189,11 +178,9 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
             return [new RecordedStep(target, name, StepAction.Created, HashDocument(write(after!)))];
         if (after is null)
             return [ForDeletion(target, name, write(before), pause: null)];
-        var patch = FieldPatch.FromDifference(
-            JsonNode.Parse(write(before))!.AsObject(),
-            JsonNode.Parse(write(after))!.AsObject()
-        );
-        return [CreateWithinSizeLimit(target, name, StepAction.Edited, patch.ToJson())];
+        var old = JsonNode.Parse(write(before))!.AsObject();
+        var patch = FieldPatch.FromDifference(old, JsonNode.Parse(write(after))!.AsObject());
+        return [CreateWithinLimit(target, name, StepAction.Edited, patch.ToJson())];
     }
 
     private static IReadOnlyList<RecordedStep> ForPauseOrDrain(
@@ -209,17 +196,12 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
         var data = new JsonObject { ["before"] = WritePause(before), ["after"] = WritePause(after) };
         if (label is { } known)
             data["label"] = new JsonArray(known.Name, known.Value);
-        return [CreateWithinSizeLimit(target, name, after is null ? StepAction.Deleted : StepAction.Created, data)];
+        return [CreateWithinLimit(target, name, after is null ? StepAction.Deleted : StepAction.Created, data)];
     }
 
-    private static RecordedStep CreateWithinSizeLimit(
-        StepTarget target,
-        string name,
-        StepAction action,
-        JsonNode data
-    ) =>
-        new RecordedStep(target, name, action, data.ToJsonString(CompactJsonOptions))
-            is { EstimatedSizeBytes: <= MaxBytes } step
-            ? step
-            : new(target, name, StepAction.Unknown, "");
+    private static RecordedStep CreateWithinLimit(StepTarget target, string name, StepAction action, JsonNode data)
+    {
+        var step = new RecordedStep(target, name, action, data.ToJsonString(CompactJsonOptions));
+        return step.EstimatedSizeBytes <= MaxBytes ? step : new(target, name, StepAction.Unknown, "");
+    }
 }

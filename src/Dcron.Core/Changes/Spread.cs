@@ -42,12 +42,9 @@ public sealed record Spread(
         DateTimeOffset now
     )
     {
-        var outlook = new ForecastWindow(
-            situation,
-            from.AddMinutes(-MinutesPerHour).AddTicks(-1),
-            from.AddMinutes(LoadCurveLengthMinutes).AddTicks(-1),
-            DuePlan.MaxDueTimes
-        );
+        var windowStart = from.AddMinutes(-MinutesPerHour).AddTicks(-1);
+        var windowEnd = from.AddMinutes(LoadCurveLengthMinutes).AddTicks(-1);
+        var outlook = new ForecastWindow(situation, windowStart, windowEnd, DuePlan.MaxDueTimes);
         var load = new LoadHistogram();
         var joined = FindJobsUpstreamOfJoins(situation);
         var movable = new List<(JobDefinition Job, int[] Busy, int Minute, int Room)>();
@@ -88,12 +85,8 @@ public sealed record Spread(
         var steps = new List<ChangeStep>();
         foreach (var one in movable)
             load.AddToBusyMinutes(one.Busy, 0, -1);
-        foreach (
-            var (job, busy, minute, room) in movable
-                .OrderByDescending(one => one.Busy.Length)
-                .ThenBy(one => one.Room)
-                .ThenBy(one => one.Job.Name)
-        )
+        var longestFirst = movable.OrderByDescending(one => one.Busy.Length).ThenBy(one => one.Room);
+        foreach (var (job, busy, minute, room) in longestFirst.ThenBy(one => one.Job.Name))
         {
             var delay = load.FindBestDelay(busy, room);
             if (delay > 0 && new JobEdit { CronMinuteField = $"{minute + delay}" }.TryApply(job, out var moved, out _))
@@ -127,24 +120,16 @@ public sealed record Spread(
     private static TimeSpan? MedianDuration(JobView job)
     {
         var durations = job
-            .LastOutcomes.Where(last =>
-                last.Outcome == Outcome.Succeeded && !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason)
-            )
-            .Select(last =>
-                last.At
-                - (
-                    last.Execution.Suffix is ""
-                        ? job.Definition.GetPlannedStart(last.Execution.Due)
-                        : last.Execution.Due
-                )
-            )
+            .LastOutcomes.Where(last => last.Outcome == Outcome.Succeeded)
+            .Where(last => !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason))
+            .Select(last => last.At - PlannedStart(last.Execution))
             .Where(duration => duration >= TimeSpan.Zero && duration < Forecast.Horizon)
             .Order()
             .ToList();
-        if (durations.Count == 0)
-            return null;
+        return durations.Count == 0 ? null : durations[(durations.Count - 1) / 2];
 
-        return durations[(durations.Count - 1) / 2];
+        DateTimeOffset PlannedStart(ExecutionId id) =>
+            id.Suffix is "" ? job.Definition.GetPlannedStart(id.Due) : id.Due;
     }
 
     // Uses binary search because thousands of jobs may share the same ten thousand due times.
@@ -182,11 +167,8 @@ public sealed record Spread(
 
     private static HashSet<JobId> FindJobsUpstreamOfJoins(ForecastInput situation)
     {
-        var joined = situation
-            .Jobs.Keys.Select(Parents)
-            .Where(parents => parents.Length > 1)
-            .SelectMany(parents => parents)
-            .ToHashSet();
+        var joins = situation.Jobs.Keys.Select(Parents).Where(parents => parents.Length > 1);
+        var joined = joins.SelectMany(parents => parents).ToHashSet();
         for (var open = new Queue<JobId>(joined); open.TryDequeue(out var job); )
             foreach (var parent in Parents(job).Where(joined.Add))
                 open.Enqueue(parent);

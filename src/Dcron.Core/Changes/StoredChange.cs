@@ -46,12 +46,9 @@ internal sealed class StoredChange
     {
         if (!areItemCountsCurrent && !summary.IsTooLarge)
             RecountItems();
-        return summary with
-        {
-            IsRunning =
-                (summary.Undoing ?? summary.Doing) is { IsOver: false }
-                && now - progressReportedAt < ChangeHistory.ProgressReportTimeout,
-        };
+        var isUnfinished = (summary.Undoing ?? summary.Doing) is { IsOver: false };
+        var isReported = now - progressReportedAt < ChangeHistory.ProgressReportTimeout;
+        return summary with { IsRunning = isUnfinished && isReported };
     }
 
     public void Apply(ChangeUpdate update, DateTimeOffset now)
@@ -95,12 +92,10 @@ internal sealed class StoredChange
     // Drop the data as soon as no undo needs it, because it may contain secrets.
     private void MarkStepWithdrawnOrReverted(long id, StepState state)
     {
-        if (
-            !stepIndexById.TryGetValue(id, out var position) || steps[position] is not { State: StepState.Applied } step
-        )
+        if (!stepIndexById.TryGetValue(id, out var index) || steps[index] is not { State: StepState.Applied } step)
             return;
-        steps[position] = step with { State = state, Data = "" };
-        stepBytes = stepBytes - step.EstimatedSizeBytes + steps[position].EstimatedSizeBytes;
+        steps[index] = step with { State = state, Data = "" };
+        stepBytes = stepBytes - step.EstimatedSizeBytes + steps[index].EstimatedSizeBytes;
         areItemCountsCurrent = false;
         if (state == StepState.Withdrawn)
             nonWithdrawnStepCount--;
@@ -112,12 +107,8 @@ internal sealed class StoredChange
     private void DiscardSteps()
     {
         RecountItems();
-        summary = summary with
-        {
-            IsTooLarge = true,
-            PendingItems = 0,
-            Title = Header.Title.Length > 0 ? Header.Title : $"{summary.Title} or more",
-        };
+        var title = Header.Title.Length > 0 ? Header.Title : $"{summary.Title} or more";
+        summary = summary with { IsTooLarge = true, PendingItems = 0, Title = title };
         steps.Clear();
         stepIndexById.Clear();
         stepBytes = 0;

@@ -24,19 +24,17 @@ public sealed record ChannelKey(string Text)
     public ManagedChannel EncryptCredentials(
         ManagedChannel channel,
         ImmutableSortedDictionary<string, string> credentials
-    ) =>
-        channel with
+    )
+    {
+        var plaintext = JsonSerializer.SerializeToUtf8Bytes(credentials);
+        var ciphertext = Envelope.Encrypt(DerivedKeyBytes, GetEncryptionPurpose(channel), plaintext);
+        return channel with
         {
             Credentials = [.. credentials.Keys],
             KeyId = Id,
-            Ciphertext = Convert.ToBase64String(
-                Envelope.Encrypt(
-                    DerivedKeyBytes,
-                    GetEncryptionPurpose(channel),
-                    JsonSerializer.SerializeToUtf8Bytes(credentials)
-                )
-            ),
+            Ciphertext = Convert.ToBase64String(ciphertext),
         };
+    }
 
     /// <summary>Returns null if none of the keys can decrypt the credentials.</summary>
     public static ImmutableSortedDictionary<string, string>? DecryptCredentials(
@@ -50,14 +48,9 @@ public sealed record ChannelKey(string Text)
             return null;
         try
         {
-            var plaintext = Envelope.Decrypt(
-                found.DerivedKeyBytes,
-                GetEncryptionPurpose(channel),
-                Convert.FromBase64String(channel.Ciphertext)
-            );
-            return ChannelField.EmptyValues.AddRange(
-                JsonSerializer.Deserialize<Dictionary<string, string>>(plaintext)!
-            );
+            var ciphertext = Convert.FromBase64String(channel.Ciphertext);
+            var json = Envelope.Decrypt(found.DerivedKeyBytes, GetEncryptionPurpose(channel), ciphertext);
+            return ChannelField.EmptyValues.AddRange(JsonSerializer.Deserialize<Dictionary<string, string>>(json)!);
         }
         catch (Exception e) when (e is CryptographicException or FormatException)
         {
@@ -67,13 +60,9 @@ public sealed record ChannelKey(string Text)
 
     public override string ToString() => $"key {Id}";
 
-    private static string GetEncryptionPurpose(ManagedChannel channel) =>
-        string.Join(
-            '\n',
-            [
-                "channel",
-                channel.Name,
-                .. AssociatedDataSettings.Select(name => channel.Settings.GetValueOrDefault(name, "")),
-            ]
-        );
+    private static string GetEncryptionPurpose(ManagedChannel channel)
+    {
+        var settings = AssociatedDataSettings.Select(name => channel.Settings.GetValueOrDefault(name, ""));
+        return string.Join('\n', ["channel", channel.Name, .. settings]);
+    }
 }

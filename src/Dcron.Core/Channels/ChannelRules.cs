@@ -40,17 +40,12 @@ public static class ChannelRules
         var moved = Array.Find(DestinationFields, name =>
             before.GetValueOrDefault(name) != after.GetValueOrDefault(name)
         );
-        if (
-            (
-                credentials is null ? "the stored value cannot be decrypted"
-                : moved is null ? null
-                : $"{moved} has changed"
-            ) is
-            { } why
-        )
-            problems.AddRange(
-                omitted.Select(name => new Problem(name, $"must be entered again or removed, because {why}"))
-            );
+        if (credentials is null || moved is not null)
+        {
+            var why = credentials is null ? "the stored value cannot be decrypted" : $"{moved} has changed";
+            foreach (var name in omitted)
+                problems.Add(new Problem(name, $"must be entered again or removed, because {why}"));
+        }
 
         // Proxies route by the Host header, so setting it could redirect stored credentials.
         var headers = ChannelField.SplitItems(after.GetValueOrDefault("headers", ""));

@@ -48,19 +48,10 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
                     Content = true,
                     Revision = 2,
                 },
-                CreateCredentialField("nkeySeed") with
-                {
-                    Revision = 2,
-                },
-                CreateFlagField("tlsHandshakeFirst") with
-                {
-                    Revision = 2,
-                },
+                SinceRevision2(CreateCredentialField("nkeySeed")),
+                SinceRevision2(CreateFlagField("tlsHandshakeFirst")),
                 new("subject", "payroll.close") { Most = 2048 },
-                CreateFlagField("jetstream") with
-                {
-                    Revision = 2,
-                },
+                SinceRevision2(CreateFlagField("jetstream")),
                 BodyField,
                 Base64Field,
             ]
@@ -111,6 +102,8 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
     public static ConnectorKind? Find(string name) => All.FirstOrDefault(kind => kind.Name == name);
 
     public ConnectorField? Field(string name) => Fields.FirstOrDefault(one => one.Name == name);
+
+    private static ConnectorField SinceRevision2(ConnectorField field) => field with { Revision = 2 };
 
     private static ConnectorField CreateUrlField(string example) => new("url", example) { Most = 8192 };
 

@@ -45,14 +45,12 @@ public sealed record ConnectorWork : WorkSpec
 
     public bool Flag(string field) => Text(field) == "true";
 
-    public ConnectorWork With(string field, string? value) =>
-        this with
-        {
-            Fields =
-                value is null || value == KindDefinition.Field(field)?.Default
-                    ? Fields.Remove(field)
-                    : Fields.SetItem(field, value),
-        };
+    public ConnectorWork With(string field, string? value)
+    {
+        if (value is null || value == KindDefinition.Field(field)?.Default)
+            return this with { Fields = Fields.Remove(field) };
+        return this with { Fields = Fields.SetItem(field, value) };
+    }
 
     public ConnectorWork With(string field, bool value) => With(field, value ? "true" : "false");
 
@@ -119,11 +117,8 @@ public sealed record ConnectorWork : WorkSpec
             return work;
         if (ConnectorKind.Find(work.Executor[ExecutorPrefix.Length..].Split('/')[0]) is not { } kind)
             return work;
-        var known = new ConnectorWork
-        {
-            Connector = kind.Name,
-            Fields = work.Config.WithComparers(StringComparer.Ordinal),
-        };
+        var fields = work.Config.WithComparers(StringComparer.Ordinal);
+        var known = new ConnectorWork { Connector = kind.Name, Fields = fields };
         return known.ExecutorName == work.Executor ? known : work;
     }
 

@@ -31,6 +31,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         lastCommentLine = line;
         var text = comment.TrimStart('#', ' ', '\t');
         var mark = DirectivePattern().Match(comment);
+        var hasPending = pendingDirectiveLine is not null || ansibleName is not null;
         if (comment.StartsWith(AnsiblePrefix, StringComparison.Ordinal))
         {
             // Old Ansible releases write "None" for a task without a name.
@@ -47,11 +48,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
             else
                 ApplyDirectives(comment[mark.Length..]);
         }
-        else if (
-            file is not null
-            && (pendingDirectiveLine is not null || ansibleName is not null)
-            && IsCommentedOutJob(text)
-        )
+        else if (file is not null && hasPending && IsCommentedOutJob(text))
         {
             // The name and "once" directive of a commented-out job must not apply to the next line.
             if (pendingDirectiveLine is not null)
@@ -76,12 +73,10 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
     {
         if (commentedOutJobLine is { } disabled && line == lastCommentLine + 1)
         {
-            addNote(
-                disabled,
-                CrontabSeverity.Warning,
+            const string message =
                 "this comment looks like a commented-out job, so it takes the directives above it. "
-                    + "If it is a remark, move the directives below it. Otherwise add an empty line after it"
-            );
+                + "If it is a remark, move the directives below it. Otherwise add an empty line after it";
+            addNote(disabled, CrontabSeverity.Warning, message);
         }
 
         var taken = (directives, directives.Name ?? ansibleName);
@@ -119,20 +114,14 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         for (var i = 0; i < words.Count; i++)
         {
             var word = words[i];
-            if (
-                CrontabDirectives.NeedsValue(word)
-                && i + 1 < words.Count
-                && !words[i + 1].Contains('=')
-                && words[i + 1] != CrontabDirectives.OnceKeyword
-            )
+            var next = words.ElementAtOrDefault(i + 1);
+            var isValueNext = next is not (null or CrontabDirectives.OnceKeyword) && !next.Contains('=');
+            if (CrontabDirectives.NeedsValue(word) && isValueNext)
             {
                 RejectDirective($"write {word}=VALUE, with an equals sign");
                 i++;
             }
-            else if (
-                word == CrontabDirectives.OnceKeyword
-                && IsOncePartOfSentence(unknown, words.ElementAtOrDefault(i + 1))
-            )
+            else if (word == CrontabDirectives.OnceKeyword && IsOncePartOfSentence(unknown, next))
                 unknown.Add(word);
             else if (file is { IsOwnedByRoot: false } && word.StartsWith("label=", StringComparison.Ordinal))
                 Warn("the label is ignored: only root's crontabs can set labels");
@@ -168,9 +157,8 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         }
         else if (unknown.Count > 0)
         {
-            RejectDirective(
-                $"unknown directive '{TextRule.ToPrintable(unknown[0].Split('=')[0])}'; {CrontabDirectives.SyntaxHint}"
-            );
+            var name = TextRule.ToPrintable(unknown[0].Split('=')[0]);
+            RejectDirective($"unknown directive '{name}'; {CrontabDirectives.SyntaxHint}");
         }
     }
 

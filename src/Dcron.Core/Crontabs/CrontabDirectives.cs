@@ -63,13 +63,7 @@ internal sealed partial record CrontabDirectives
             && timeout is { TotalSeconds: >= 1, TotalDays: <= 30 }
                 ? (this with { Timeout = timeout }, null)
                 : Invalid("timeout must be a duration from 1s to 30d, such as timeout=10m"),
-            ["retries", var text] => int.TryParse(
-                text,
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var retries
-            )
-            && retries <= 99
+            ["retries", var text] => TryParseByte(text, out var retries) && retries <= 99
                 ? (this with { Retries = retries }, null)
                 : Invalid("retries must be a number from 0 to 99"),
             ["overlap", var text] => JobDocumentWords.Overlap.Parse(text.ToLowerInvariant()) is { } overlap
@@ -82,12 +76,15 @@ internal sealed partial record CrontabDirectives
                 : Invalid(
                     $"expected label=NAME=VALUE, with at most {LabelTextRule.MaxBytes} bytes each and {MaxLabels} labels per job"
                 ),
-            ["success", var text] => byte.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var code)
+            ["success", var text] => TryParseByte(text, out var code)
                 ? (this with { SuccessExitCodes = [.. SuccessExitCodes.Union([0, code])] }, null)
                 : Invalid("success must be an exit code from 0 to 255; repeat the directive for several"),
             _ => Invalid(null),
         };
         return result;
+
+        static bool TryParseByte(string digits, out byte number) =>
+            byte.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 
         static (CrontabDirectives? Result, string? Wrong) Invalid(string? why) => (null, why);
     }

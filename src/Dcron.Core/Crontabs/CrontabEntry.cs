@@ -8,6 +8,8 @@ namespace Dcron.Core.Crontabs;
 /// <param name="Command">The command without flags, and with its percent signs not yet decoded.</param>
 internal sealed partial record CrontabEntry(string Schedule, string[]? TimeFields, string? User, string Command)
 {
+    private const RegexOptions PatternOptions = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
+
     private static readonly string[] MacrosWithArgument = [EverySchedule.Keyword, OnceSchedule.Keyword];
 
     public CrontabFlags Flags { get; private init; }
@@ -29,52 +31,36 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
         var rest = line;
         if (HasNoSyslogPrefix(line))
         {
-            note(
-                CrontabSeverity.Warning,
-                "the '-' before the schedule, which turns off syslog logging in cron, is ignored"
-            );
+            const string warning = "the '-' before the schedule, which turns off syslog logging in cron, is ignored";
+            note(CrontabSeverity.Warning, warning);
             rest = rest[1..];
         }
 
         if (IsAnacronLine(rest))
-        {
-            note(
-                CrontabSeverity.Error,
+            return Reject(
                 "this is an anacron line (period, delay, name, command); rewrite it as a cron line, such as '@daily command'"
             );
-            return null;
-        }
-
-        var schedule = ConsumeSchedule(ref rest);
-        if (schedule is null)
-        {
-            note(
-                CrontabSeverity.Error,
+        if (ConsumeSchedule(ref rest) is not { } schedule)
+            return Reject(
                 "too few fields: expected five time fields (or a macro such as @daily) followed by a command"
             );
-            return null;
-        }
-
         if (!ScheduleStartPattern().IsMatch(schedule[0]))
-        {
-            note(
-                CrontabSeverity.Error,
+            return Reject(
                 "not a valid crontab line: expected a schedule such as 0 3 * * *, or NAME=value; comments start with #"
             );
-            return null;
-        }
-
         if (BsdIntervalPattern().IsMatch(schedule[0]))
-        {
-            note(
-                CrontabSeverity.Error,
+            return Reject(
                 $"{schedule[0]} (seconds after the previous run finishes) is not supported; "
                     + $"the closest equivalent is {EverySchedule.Keyword} {schedule[0][1..]}s"
             );
-            return null;
-        }
 
         return ReadUserAndCommand(schedule, rest, format, isFormatSpecified, note);
+
+        CrontabEntry? Reject(string why)
+        {
+            note(CrontabSeverity.Error, why);
+            return null;
+        }
     }
 
     /// <summary>Splits a line by position alone, as cron does. Missing parts are empty.</summary>
@@ -98,13 +84,9 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
     public static string? FindTextAfterSchedule(string line)
     {
         var rest = HasNoSyslogPrefix(line) ? line[1..] : line;
-        return
-            !IsAnacronLine(rest)
-            && ConsumeSchedule(ref rest) is { } schedule
-            && ScheduleStartPattern().IsMatch(schedule[0])
-            && rest.Length > 0
-            ? rest
-            : null;
+        if (IsAnacronLine(rest) || ConsumeSchedule(ref rest) is not { } schedule)
+            return null;
+        return ScheduleStartPattern().IsMatch(schedule[0]) && rest.Length > 0 ? rest : null;
     }
 
     public static bool LooksLikeExtraTimeField(string word) =>
@@ -152,10 +134,8 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
             schedule.Add(ConsumeWord(ref rest));
         if (schedule.Count < words)
             return null;
-        if (
-            schedule[0].Equals(EverySchedule.Keyword, StringComparison.OrdinalIgnoreCase)
-            && StartDatePattern().Match(rest) is { Success: true } start
-        )
+        var isInterval = schedule[0].Equals(EverySchedule.Keyword, StringComparison.OrdinalIgnoreCase);
+        if (isInterval && StartDatePattern().Match(rest) is { Success: true } start)
         {
             schedule[1] += ' ' + string.Join(' ', CronFields.SplitOnWhitespace(start.Value));
             rest = rest[start.Length..];
@@ -189,10 +169,8 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
                 return null;
         }
 
-        if (
-            rest.AsSpan().TrimEnd(" \t").IndexOfAny(' ', '\t') > 0
-            && CrontabFormats.FindFormatMismatch(rest, format, isFormatSpecified) is var (severity, doubt)
-        )
+        var hasTwoWords = rest.AsSpan().TrimEnd(" \t").IndexOfAny(' ', '\t') > 0;
+        if (hasTwoWords && CrontabFormats.FindFormatMismatch(rest, format, isFormatSpecified) is var (severity, doubt))
         {
             note(severity, doubt);
             if (severity == CrontabSeverity.Error)
@@ -204,46 +182,33 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
         var flags = ConsumeFlags(ref rest);
         if (rest.Length == 0)
         {
-            note(
-                CrontabSeverity.Error,
-                system
-                    ? "missing command: a system crontab line needs a user and a command after the schedule"
-                    : "missing command after the schedule"
-            );
+            var why = system
+                ? "missing command: a system crontab line needs a user and a command after the schedule"
+                : "missing command after the schedule";
+            note(CrontabSeverity.Error, why);
             return null;
         }
 
         WarnAboutFlags(flags, rest, note);
         var written = string.Join(' ', schedule);
-        var entry =
-            schedule.Count == 5
-                ? new CrontabEntry(written, [.. schedule], user, rest)
-                : new CrontabEntry(
-                    CrontabTimes.MacroAliases.GetValueOrDefault(written.ToLowerInvariant(), written),
-                    null,
-                    user,
-                    rest
-                );
-        return entry with { Flags = flags, TextAfterSchedule = afterSchedule };
+        string[]? fields = schedule.Count == 5 ? [.. schedule] : null;
+        if (fields is null)
+            written = CrontabTimes.MacroAliases.GetValueOrDefault(written.ToLowerInvariant(), written);
+        return new CrontabEntry(written, fields, user, rest) { Flags = flags, TextAfterSchedule = afterSchedule };
     }
 
     private static void WarnAboutFlags(CrontabFlags flags, string command, Action<CrontabSeverity, string> note)
     {
         if (flags.HasFlag(CrontabFlags.MailOnlyOnFailure))
-            note(
-                CrontabSeverity.Warning,
-                "the flag -n (mail the output only after a failure) is ignored, because job output is not mailed"
-            );
+            Warn("the flag -n (mail the output only after a failure) is ignored, because job output is not mailed");
         if (flags.HasFlag(CrontabFlags.Quiet))
-            note(
-                CrontabSeverity.Warning,
-                "the flag -q (do not log the run) is ignored: every run is recorded in the history"
-            );
+            Warn("the flag -q (do not log the run) is ignored: every run is recorded in the history");
         if (command[0] == '-')
-            note(
-                CrontabSeverity.Warning,
+            Warn(
                 $"'{ConsumeWord(ref command)}' is not one of the flags -n, -q and -s, so it is passed to the shell, which will reject it"
             );
+
+        void Warn(string message) => note(CrontabSeverity.Warning, message);
     }
 
     // BSD allows user, user:group and user/class.
@@ -261,11 +226,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
         && !DayOfMonthExtensionPattern().IsMatch(shape.Groups["name"].Value);
 
     // A line that starts with anything else is treated as prose.
-    [GeneratedRegex(
-        @"^([0-9*?~@]|[Hh]([/(]|$))",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
+    [GeneratedRegex(@"^([0-9*?~@]|[Hh]([/(]|$))", PatternOptions, Timeout.Infinite)]
     private static partial Regex ScheduleStartPattern();
 
     private const string DayAndMonthNames =
@@ -273,26 +234,22 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
 
     [GeneratedRegex(
         $@"^([*?]|[0-9]{{1,2}}|{DayAndMonthNames})([-/,#]([0-9]{{1,4}}|\*|{DayAndMonthNames}))*[LW]?$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase,
+        PatternOptions | RegexOptions.IgnoreCase,
         Timeout.Infinite
     )]
     private static partial Regex SixthFieldPattern();
 
     [GeneratedRegex(
         @"^([0-9]+|@(daily|weekly|monthly|yearly|annually))[ \t]+[0-9]+[ \t]+(?<name>[A-Za-z][^ \t]*)([ \t]|$)",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        PatternOptions,
         Timeout.Infinite
     )]
     private static partial Regex AnacronPattern();
 
     // Dcron's day-of-month extensions, which could be mistaken for an anacron job name.
-    [GeneratedRegex(
-        @"^(H(/[0-9]+)?|L(-[0-9]+)?W?)$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
+    [GeneratedRegex(@"^(H(/[0-9]+)?|L(-[0-9]+)?W?)$", PatternOptions, Timeout.Infinite)]
     private static partial Regex DayOfMonthExtensionPattern();
 
-    [GeneratedRegex("^@[0-9]+$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    [GeneratedRegex("^@[0-9]+$", PatternOptions, Timeout.Infinite)]
     private static partial Regex BsdIntervalPattern();
 }

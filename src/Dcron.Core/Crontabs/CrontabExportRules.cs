@@ -68,12 +68,10 @@ internal static class CrontabExportRules
         }
 
         var steering = CrontabLineEnvironment.GetControlVariables(job);
-        var other = work
-            .Environment.FirstOrDefault(each =>
-                CrontabLineEnvironment.IsControlVariable(each.Key) && steering.GetValueOrDefault(each.Key) != each.Value
-            )
-            .Key;
-        return other is null ? null : $"{other} has a special meaning in a crontab";
+        var other = work.Environment.FirstOrDefault(each =>
+            CrontabLineEnvironment.IsControlVariable(each.Key) && steering.GetValueOrDefault(each.Key) != each.Value
+        );
+        return other.Key is null ? null : $"{other.Key} has a special meaning in a crontab";
     }
 
     /// <summary>Whether the job's environment or standard input is masked, as it is for viewers and
@@ -91,21 +89,13 @@ internal static class CrontabExportRules
         var left = document.EnumerateObject().Select(member => member.Name).Except(ExportedFields).ToList();
         if (job.Owner.Name.Length > 0)
             left.Add("owner.name");
-        left.AddRange(
-            document
-                .GetProperty("work")
-                .EnumerateObject()
-                .Select(member => member.Name)
-                .Except(ExportedWorkFields)
-                .Select(name => $"work.{name}")
-        );
+        var workFields = document.GetProperty("work").EnumerateObject().Select(member => member.Name);
+        left.AddRange(workFields.Except(ExportedWorkFields).Select(name => $"work.{name}"));
         if (left.Count > 0)
             yield return $"a crontab cannot express {string.Join(", ", left)}";
 
-        if (
-            !CrontabLineEnvironment.HasFullCronEnvironment(job, work)
-            && !CrontabLineEnvironment.HasNoCronEnvironment(work)
-        )
+        var hasFullEnvironment = CrontabLineEnvironment.HasFullCronEnvironment(job, work);
+        if (!hasFullEnvironment && !CrontabLineEnvironment.HasNoCronEnvironment(work))
             yield return "cron starts it in HOME and passes it the MAILTO, CRON_TZ and SHELL values in effect for its line";
         foreach (var name in work.Environment.Keys.Where(CrontabVariables.IsUnsupported))
             yield return $"cron itself reads {name}";

@@ -3,6 +3,8 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Detects a crontab's format from the words that follow its schedules.</summary>
 internal static partial class CrontabFormats
 {
+    private const RegexOptions PatternOptions = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
+
     /// <summary>Classifies the words after a schedule.</summary>
     private enum FormatEvidence
     {
@@ -214,13 +216,7 @@ internal static partial class CrontabFormats
                 && !CrontabVariables.TryParseAssignment(line, out _, out _, out _)
                 && CrontabEntry.FindTextAfterSchedule(line) is { } rest
             )
-                count[
-                    (int)(
-                        readsFlags && IsAccountWithFlags(SkipSixthField(rest))
-                            ? FormatEvidence.StartsWithAccount
-                            : ClassifyTextAfterSchedule(SkipSixthField(rest))
-                    )
-                ]++;
+                count[(int)Classify(SkipSixthField(rest), readsFlags)]++;
         }
 
         var commands = count[(int)FormatEvidence.StartsWithCommand];
@@ -241,7 +237,7 @@ internal static partial class CrontabFormats
         bool isFormatSpecified
     )
     {
-        var says = IsAccountWithFlags(rest) ? FormatEvidence.StartsWithAccount : ClassifyTextAfterSchedule(rest);
+        var says = Classify(rest, readsFlags: true);
         var word = CrontabEntry.ConsumeWord(ref rest);
         var hasFlags = CrontabEntry.ConsumeFlags(ref rest) != CrontabFlags.None;
         // The caller reports a system line that has flags but no command.
@@ -280,6 +276,9 @@ internal static partial class CrontabFormats
     public static bool BeginsWithAccount(string rest) =>
         ClassifyTextAfterSchedule(rest) == FormatEvidence.StartsWithAccount;
 
+    private static FormatEvidence Classify(string rest, bool readsFlags) =>
+        readsFlags && IsAccountWithFlags(rest) ? FormatEvidence.StartsWithAccount : ClassifyTextAfterSchedule(rest);
+
     private static bool IsAccountWithFlags(string rest) =>
         AccountsRecognizedBeforeFlags.Contains(CrontabEntry.ConsumeWord(ref rest).Split(':')[0])
         && CrontabEntry.ConsumeFlags(ref rest) != CrontabFlags.None
@@ -289,9 +288,8 @@ internal static partial class CrontabFormats
     private static string SkipSixthField(string rest)
     {
         var after = rest;
-        return CrontabEntry.LooksLikeExtraTimeField(CrontabEntry.ConsumeWord(ref after)) && after.Length > 0
-            ? after
-            : rest;
+        var isTimeField = CrontabEntry.LooksLikeExtraTimeField(CrontabEntry.ConsumeWord(ref after));
+        return isTimeField && after.Length > 0 ? after : rest;
     }
 
     private static FormatEvidence ClassifyTextAfterSchedule(string rest)
@@ -330,32 +328,24 @@ internal static partial class CrontabFormats
 
     [GeneratedRegex(
         @"(\bdow|\*)[ \t]+(?<user>user(-?name)?[ \t]+)?command\b",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase,
+        PatternOptions | RegexOptions.IgnoreCase,
         Timeout.Infinite
     )]
     private static partial Regex ColumnHeaderPattern();
 
     // Also matches a user with a domain, and BSD's user:group and user/class.
-    [GeneratedRegex(
-        @"^[A-Za-z_][A-Za-z0-9_.@\\-]*\$?([:/][A-Za-z0-9_.-]+){0,2}$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
+    [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_.@\\-]*\$?([:/][A-Za-z0-9_.-]+){0,2}$", PatternOptions, Timeout.Infinite)]
     private static partial Regex AccountPattern();
 
     // Matches interpreters of any version, and file names with a script extension.
     [GeneratedRegex(
         @"^(php|python|perl|ruby|node|lua|Rscript)[0-9.]*$|\.(sh|bash|py|pl|rb|php|js|jar|R)$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        PatternOptions,
         Timeout.Infinite
     )]
     private static partial Regex ScriptPattern();
 
     // Matches the start of ./script, ~/script or NAME=value.
-    [GeneratedRegex(
-        @"^([.~]/|[A-Za-z_][A-Za-z0-9_]*=)",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
+    [GeneratedRegex(@"^([.~]/|[A-Za-z_][A-Za-z0-9_]*=)", PatternOptions, Timeout.Infinite)]
     private static partial Regex CommandStartPattern();
 }

@@ -50,41 +50,28 @@ public static class CrontabMerge
         // Keep the overlap policy from -s if the job has a cooldown, which requires it.
         var resetsOverlap = previous.Contains(OverlapField) && existing.Cooldown == TimeSpan.Zero;
         var setsAttempts = imported.Retry.Attempts > 1 || previous.Contains(AttemptsField);
+        var setsOwner = imported.Owner.Email.Length > 0 || WasSet(CrontabLineEnvironment.MailToVariable);
+        var setsTags = !imported.Target.Tags.IsEmpty;
+        var setsTimeout = imported.Timeout is not null || previous.Contains(TimeoutField);
+        var setsExitCodes = !work.SuccessExitCodes.IsEmpty || previous.Contains(SuccessExitCodesField);
+        var setsHome = work.Environment.ContainsKey("HOME") || WasSet("HOME");
         return existing with
         {
             Schedule = setsZone ? imported.Schedule : GetScheduleInZone(imported, existing.Schedule.TimeZone),
-            Owner =
-                imported.Owner.Email.Length > 0 || WasSet(CrontabLineEnvironment.MailToVariable)
-                    ? existing.Owner with
-                    {
-                        Email = imported.Owner.Email,
-                    }
-                    : existing.Owner,
+            Owner = setsOwner ? existing.Owner with { Email = imported.Owner.Email } : existing.Owner,
             Labels = existing.Labels.SetItems(imported.Labels),
-            Target = imported.Target.Tags.IsEmpty
-                ? existing.Target
-                : existing.Target with
-                {
-                    Tags = imported.Target.Tags,
-                },
+            Target = setsTags ? existing.Target with { Tags = imported.Target.Tags } : existing.Target,
             Overlap = imported.Overlap != OverlapPolicy.Allow || resetsOverlap ? imported.Overlap : existing.Overlap,
-            Timeout =
-                imported.Timeout is not null || previous.Contains(TimeoutField) ? imported.Timeout : existing.Timeout,
+            Timeout = setsTimeout ? imported.Timeout : existing.Timeout,
             Retry = setsAttempts ? existing.Retry with { Attempts = imported.Retry.Attempts } : existing.Retry,
             Work = old with
             {
                 Command = work.Command,
                 Arguments = [],
                 Stdin = work.Stdin is not null || previous.Contains(StdinField) ? work.Stdin : old.Stdin,
-                SuccessExitCodes =
-                    !work.SuccessExitCodes.IsEmpty || previous.Contains(SuccessExitCodesField)
-                        ? work.SuccessExitCodes
-                        : old.SuccessExitCodes,
+                SuccessExitCodes = setsExitCodes ? work.SuccessExitCodes : old.SuccessExitCodes,
                 Shell = work.Shell is not null || WasSet(CrontabLineEnvironment.ShellVariable) ? work.Shell : old.Shell,
-                WorkingDirectory =
-                    work.Environment.ContainsKey("HOME") || WasSet("HOME")
-                        ? work.WorkingDirectory
-                        : old.WorkingDirectory,
+                WorkingDirectory = setsHome ? work.WorkingDirectory : old.WorkingDirectory,
                 Environment = old.Environment.RemoveRange(removed).SetItems(work.Environment),
                 // Never reset the user, or the job would run as the node's own user, usually root.
                 User = work.User ?? old.User,

@@ -10,10 +10,9 @@ internal static partial class CrontabMistakes
     {
         if (ExpansionPattern().IsMatch(value))
             yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
-        if (
-            name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailToVariable
-            && value.Contains(" #", StringComparison.Ordinal)
-        )
+        var isSetting =
+            name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailToVariable;
+        if (isSetting && value.Contains(" #", StringComparison.Ordinal))
             yield return $"inline comments are not supported, so the comment is part of {name}; move it to its own line";
     }
 
@@ -24,9 +23,8 @@ internal static partial class CrontabMistakes
         var command = CrontabCommand.Decode(raw).Command;
         if (CrontabCommand.IsTruncatedByPercent(raw))
             yield return "the first % ends the command, and the rest becomes its standard input; write \\% for a literal %";
-        var unquotedShText = shell?.Split('/')[^1] is null or "sh" or "dash"
-            ? QuoteOrCommentPattern().Replace(command, "")
-            : "";
+        var isPlainSh = shell?.Split('/')[^1] is null or "sh" or "dash";
+        var unquotedShText = isPlainSh ? QuoteOrCommentPattern().Replace(command, "") : "";
         if (SourceCommandPattern().IsMatch(unquotedShText))
             yield return "'source' needs bash, and /bin/sh may not have it; write '. FILE', or set SHELL=/bin/bash";
         if (unquotedShText.Contains("&>", StringComparison.Ordinal))

@@ -41,20 +41,15 @@ internal static class CrontabNames
     {
         var hash = StableHash.Compute($"{schedule.ToLowerInvariant()}\n{user}\n{command.Trim()}") >> 32;
         var slug = GetProgramSlug(command);
-        return (
-            $"{prefix}{(Shells.Contains(slug) ? WatchedSlugs.FromCommand(command) : slug)}-{hash:x8}",
-            $"{prefix}{slug}-{hash:x8}"
-        );
+        var preferred = Shells.Contains(slug) ? WatchedSlugs.FromCommand(command) : slug;
+        return ($"{prefix}{preferred}-{hash:x8}", $"{prefix}{slug}-{hash:x8}");
     }
 
     /// <summary>The name of a command's first program, for use in a job name.</summary>
     internal static string GetProgramSlug(string command)
     {
-        var program = command
-            .Split(["&&", "||", ";", "|", "{", "}"], StringSplitOptions.TrimEntries)
-            .Select(GetProgramName)
-            .FirstOrDefault(word => word.Length > 0, "");
-        return ToSlug(program);
+        var parts = command.Split(["&&", "||", ";", "|", "{", "}"], StringSplitOptions.TrimEntries);
+        return ToSlug(parts.Select(GetProgramName).FirstOrDefault(word => word.Length > 0, ""));
     }
 
     internal static string ToSlug(string text)
@@ -69,10 +64,8 @@ internal static class CrontabNames
     // Returns "e2scrub_all" for "SERVICE_MODE=1 /sbin/e2scrub_all -A". Empty for a setup command such as cd.
     private static string GetProgramName(string part)
     {
-        foreach (
-            var word in part.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
-                .Select(word => word.Trim('"', '\'', '(', ')'))
-        )
+        var words = part.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+        foreach (var word in words.Select(word => word.Trim('"', '\'', '(', ')')))
         {
             if (word is "then" or "do" or "else" or "exec" or "!")
                 continue;

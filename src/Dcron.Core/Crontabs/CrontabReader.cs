@@ -91,12 +91,10 @@ public static class CrontabReader
 
     private static void CheckOptions(CrontabOptions options)
     {
-        if (
-            options.JobNamePrefix.Length > CrontabNames.MaxPrefixLength
-            || (options.JobNamePrefix.Length > 0 && !JobId.TryParse(options.JobNamePrefix, out _))
-        )
+        var prefix = options.JobNamePrefix;
+        if (prefix.Length > CrontabNames.MaxPrefixLength || (prefix.Length > 0 && !JobId.TryParse(prefix, out _)))
             throw new ArgumentException(
-                $"'{options.JobNamePrefix}' is not a valid job name prefix: "
+                $"'{prefix}' is not a valid job name prefix: "
                     + $"expected at most {CrontabNames.MaxPrefixLength} lower-case letters, digits, '_' or '-'.",
                 nameof(options)
             );
@@ -171,15 +169,8 @@ internal sealed class CrontabImportPass(
     {
         var directives = CommentReader.ConsumeDirectives(number).Directives;
         var pinned = directives.Name;
-        if (
-            CrontabEntry.Read(
-                line,
-                format,
-                isFormatSpecified: options.IsSystemFormat is not null || options.RunAsUser is not null,
-                note
-            )
-            is not { } entry
-        )
+        var isFormatSpecified = options.IsSystemFormat is not null || options.RunAsUser is not null;
+        if (CrontabEntry.Read(line, format, isFormatSpecified, note) is not { } entry)
             return;
         if (variables.InvalidZoneLine is { } zoneLine)
         {
@@ -195,9 +186,8 @@ internal sealed class CrontabImportPass(
             return;
         }
 
-        if (
-            BuildDefinition(JobId.Parse(name), entry, user, directives.OmitsCronEnvironment, note) is not { } definition
-        )
+        var definition = BuildDefinition(JobId.Parse(name), entry, user, directives.OmitsCronEnvironment, note);
+        if (definition is null)
             return;
         definition = directives.ApplyTo(definition, entry.Flags);
         if (documentCheck.FindFirstProblem(definition) is { } problem)
@@ -233,14 +223,10 @@ internal sealed class CrontabImportPass(
         var wasOneCommand =
             entry.Flags != CrontabFlags.None
             || (isSystemFormatInferredFromFlags && !CrontabFormats.BeginsWithAccount(entry.TextAfterSchedule));
+        var prefix = options.JobNamePrefix;
         return entry.User is { } user && !wasOneCommand
-            ? CrontabNames.DeriveJobName(options.JobNamePrefix, entry.Schedule, user, entry.Command)
-            : CrontabNames.DeriveJobName(
-                options.JobNamePrefix,
-                entry.Schedule,
-                options.RunAsUser ?? "",
-                entry.TextAfterSchedule
-            );
+            ? CrontabNames.DeriveJobName(prefix, entry.Schedule, user, entry.Command)
+            : CrontabNames.DeriveJobName(prefix, entry.Schedule, options.RunAsUser ?? "", entry.TextAfterSchedule);
     }
 
     private JobDefinition? BuildDefinition(
@@ -254,15 +240,8 @@ internal sealed class CrontabImportPass(
         var text = entry.TimeFields is null ? entry.Schedule : CrontabTimes.Translate(entry.TimeFields, name, note);
         if (text is null)
             return null;
-        if (
-            !ScheduleParser.TryParse(
-                text,
-                variables.TimeZone ?? DefaultTimeZone,
-                name,
-                out var schedule,
-                out var problems
-            )
-        )
+        var zone = variables.TimeZone ?? DefaultTimeZone;
+        if (!ScheduleParser.TryParse(text, zone, name, out var schedule, out var problems))
         {
             note(CrontabSeverity.Error, string.Join("; ", problems.Select(problem => problem.Message).Distinct()));
             return null;
@@ -278,6 +257,8 @@ internal sealed class CrontabImportPass(
         var (command, stdin) = CrontabCommand.Decode(entry.Command);
         foreach (var mistake in CrontabMistakes.CheckCommand(entry.Command, variables.Shell))
             note(CrontabSeverity.Warning, mistake);
+        var controlVariables = variables.Environment.Keys.Where(CrontabLineEnvironment.IsControlVariable);
+        var directory = isBare ? variables.Home : CrontabLineEnvironment.GetWorkingDirectory(variables.Home, user);
         return new JobDefinition
         {
             Name = name,
@@ -288,14 +269,8 @@ internal sealed class CrontabImportPass(
                 Command = CrontabCommand.TrimTrailingBlanks(command, stdin),
                 Stdin = stdin,
                 Shell = variables.Shell,
-                WorkingDirectory = isBare
-                    ? variables.Home
-                    : CrontabLineEnvironment.GetWorkingDirectory(variables.Home, user),
-                Environment = isBare
-                    ? variables.Environment.RemoveRange(
-                        variables.Environment.Keys.Where(CrontabLineEnvironment.IsControlVariable)
-                    )
-                    : variables.Environment,
+                WorkingDirectory = directory,
+                Environment = isBare ? variables.Environment.RemoveRange(controlVariables) : variables.Environment,
                 User = user,
             },
         };

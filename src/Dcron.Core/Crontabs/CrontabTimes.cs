@@ -5,6 +5,8 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Translates between the five time fields of a crontab line and Dcron's schedule syntax.</summary>
 internal static partial class CrontabTimes
 {
+    private const RegexOptions PatternOptions = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
+
     public static readonly (string Name, int Low, int High)[] Fields =
     [
         ("minute", 0, 59),
@@ -54,10 +56,8 @@ internal static partial class CrontabTimes
         var byWeekday = $"{translated[0]} {translated[1]} * {translated[3]} {translated[4]}";
         if (DayOccursInMonth(translated[2], translated[3]))
             return $"{byMonthDay} {UnionSchedule.Separator} {byWeekday}";
-        notes(
-            CrontabSeverity.Warning,
-            $"day '{fields[2]}' never occurs in month '{fields[3]}', so only the day-of-week field applies"
-        );
+        var warning = $"day '{fields[2]}' never occurs in month '{fields[3]}', so only the day-of-week field applies";
+        notes(CrontabSeverity.Warning, warning);
         return byWeekday;
     }
 
@@ -144,18 +144,14 @@ internal static partial class CrontabTimes
         var to = random.Groups["to"].Length > 0 ? ParseValue(random.Groups["to"].Value, index) : high;
         if (from is null || to is null || from < low || to > high || from > to)
         {
-            notes(
-                CrontabSeverity.Error,
-                $"'{item}' is not a valid {name}: a random range must be within {low} to {high}, such as {low}~{high}"
-            );
+            var rule = $"a random range must be within {low} to {high}, such as {low}~{high}";
+            notes(CrontabSeverity.Error, $"'{item}' is not a valid {name}: {rule}");
             return null;
         }
 
         var slot = from.Value + (int)(StableHash.Compute($"{job}/{index}") % (ulong)(to.Value - from.Value + 1));
-        notes(
-            CrontabSeverity.Warning,
-            $"the random {name} {item} is fixed at {slot}; cron picks a new value each time it starts"
-        );
+        var warning = $"the random {name} {item} is fixed at {slot}; cron picks a new value each time it starts";
+        notes(CrontabSeverity.Warning, warning);
         return slot.ToString(CultureInfo.InvariantCulture);
     }
 
@@ -172,16 +168,12 @@ internal static partial class CrontabTimes
         return named < 0 || (index == 3 && named == 0) ? null : named;
     }
 
-    [GeneratedRegex(
-        @"^(?<from>\w*)~(?<to>\w*)$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
+    [GeneratedRegex(@"^(?<from>\w*)~(?<to>\w*)$", PatternOptions, Timeout.Infinite)]
     private static partial Regex RandomRangePattern();
 
     [GeneratedRegex(
         @"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]+))?)(/(?<step>[0-9]+))?$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        PatternOptions,
         Timeout.Infinite
     )]
     private static partial Regex RangeWithStepPattern();
@@ -191,10 +183,6 @@ internal static partial class CrontabTimes
 
     // Matches numbers, three-letter names, ranges, and steps after a star or range. Extensions such as H, L, W and # do
     // not match.
-    [GeneratedRegex(
-        "^" + PlainItem + "(," + PlainItem + ")*$",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
+    [GeneratedRegex("^" + PlainItem + "(," + PlainItem + ")*$", PatternOptions, Timeout.Infinite)]
     private static partial Regex StandardFieldPattern();
 }

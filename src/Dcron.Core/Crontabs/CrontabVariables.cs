@@ -8,6 +8,7 @@ internal sealed partial class CrontabVariables
 {
     private const string MailToVariable = CrontabLineEnvironment.MailToVariable;
     private const string TimeZoneVariable = CrontabLineEnvironment.TimeZoneVariable;
+    private const RegexOptions PatternOptions = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
 
     /// <summary>Cron settings that Dcron does not support, each with advice for the warning.</summary>
     private static readonly Dictionary<string, string> UnsupportedVariables = new()
@@ -20,7 +21,6 @@ internal sealed partial class CrontabVariables
     };
 
     private readonly Dictionary<string, string> values = [];
-    private int? invalidZoneLine;
 
     /// <summary>The variables that commands receive, including cron's control variables.</summary>
     public ImmutableSortedDictionary<string, string> Environment { get; private set; } =
@@ -36,7 +36,7 @@ internal sealed partial class CrontabVariables
     public string? TimeZone => GetNonEmpty(TimeZoneVariable) ?? GetNonEmpty("TZ")?.TrimStart(':');
 
     /// <summary>The line that set the current time zone, if that zone is invalid.</summary>
-    public int? InvalidZoneLine => invalidZoneLine;
+    public int? InvalidZoneLine { get; private set; }
 
     public static bool IsUnsupported(string name) => UnsupportedVariables.ContainsKey(name);
 
@@ -106,26 +106,22 @@ internal sealed partial class CrontabVariables
         values[name] = value;
         if (name is TimeZoneVariable or "TZ")
             CheckZone(name, line, notes);
-        Environment =
-            value.Length == 0 && CrontabLineEnvironment.IsControlVariable(name)
-                ? Environment.Remove(name)
-                : Environment.SetItem(name, value);
+        var isUnset = value.Length == 0 && CrontabLineEnvironment.IsControlVariable(name);
+        Environment = isUnset ? Environment.Remove(name) : Environment.SetItem(name, value);
         // TZ sets the schedule's zone when CRON_TZ is absent, so an equivalent crontab needs both.
         Environment = TimeZone is { } zone
             ? Environment.SetItem(TimeZoneVariable, zone)
             : Environment.Remove(TimeZoneVariable);
     }
 
-    private static string BuildMailToWarning(string recipients) =>
-        "job output will not be mailed; Dcron keeps it in the history. "
-        + (
-            recipients
-                .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                .FirstOrDefault(to => !to.Contains('@'))
-                is { } local
-                ? $"Failure alerts cannot reach '{local}' either, because it has no domain"
-                : "MAILTO sets the job's owner, who gets failure alerts only if you configure them"
-        );
+    private static string BuildMailToWarning(string recipients)
+    {
+        var addresses = recipients.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var advice = addresses.FirstOrDefault(to => !to.Contains('@')) is { } local
+            ? $"Failure alerts cannot reach '{local}' either, because it has no domain"
+            : "MAILTO sets the job's owner, who gets failure alerts only if you configure them";
+        return "job output will not be mailed; Dcron keeps it in the history. " + advice;
+    }
 
     private void CheckZone(string name, int line, Action<CrontabSeverity, string> notes)
     {
@@ -133,7 +129,7 @@ internal sealed partial class CrontabVariables
         ZoneClock.Resolve(TimeZone, problems);
         foreach (var problem in problems)
             notes(CrontabSeverity.Error, problem.Message + "; the following lines are not imported");
-        invalidZoneLine = problems.Count > 0 ? line : null;
+        InvalidZoneLine = problems.Count > 0 ? line : null;
         if (name == "TZ" && problems.Count == 0 && GetNonEmpty(TimeZoneVariable) is null && TimeZone is not null)
             notes(
                 CrontabSeverity.Warning,
@@ -146,15 +142,11 @@ internal sealed partial class CrontabVariables
 
     [GeneratedRegex(
         """^[ \t]*("(?<quoted>[^"]+)"|'(?<quoted>[^']+)'|(?<name>[^ \t="'#]+))[ \t]*=(?<value>.*)$""",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
+        PatternOptions,
         Timeout.Infinite
     )]
     private static partial Regex AssignmentPattern();
 
-    [GeneratedRegex(
-        """^(""|''|(?!["'])(?<name>[^\s=]*))\s*=(?<value>.*)$""",
-        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
+    [GeneratedRegex("""^(""|''|(?!["'])(?<name>[^\s=]*))\s*=(?<value>.*)$""", PatternOptions, Timeout.Infinite)]
     private static partial Regex LenientAssignmentPattern();
 }

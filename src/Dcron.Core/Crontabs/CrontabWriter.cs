@@ -87,10 +87,8 @@ internal sealed class CrontabExportPass(bool isSystemFormat, IReadOnlySet<JobId>
             WriteWarning("its values are masked, so its line is commented out; export it with the editor role", job);
         WriteVariables(job, variables, commentPrefix);
         var work = (ShellWork)job.Work;
-        if (
-            !CrontabLineEnvironment.HasFullCronEnvironment(job, work)
-            && CrontabLineEnvironment.HasNoCronEnvironment(work)
-        )
+        var hasFullEnvironment = CrontabLineEnvironment.HasFullCronEnvironment(job, work);
+        if (!hasFullEnvironment && CrontabLineEnvironment.HasNoCronEnvironment(work))
             lines.Add($"{commentPrefix}# dcron: {CrontabLineEnvironment.NoCronEnvironmentDirective}");
         lines.Add($"{commentPrefix}# dcron: name={job.Name}");
         lines.Add(commentPrefix + FormatLine(job));
@@ -107,12 +105,8 @@ internal sealed class CrontabExportPass(bool isSystemFormat, IReadOnlySet<JobId>
 
     private void WriteVariables(JobDefinition job, SortedDictionary<string, string> wanted, string commentPrefix)
     {
-        foreach (
-            var name in currentVariables
-                .Keys.Where(name => !wanted.ContainsKey(name))
-                .Order(StringComparer.Ordinal)
-                .ToArray()
-        )
+        var unwanted = currentVariables.Keys.Where(name => !wanted.ContainsKey(name));
+        foreach (var name in unwanted.Order(StringComparer.Ordinal).ToArray())
         {
             if (name is "MAILTO")
                 WriteVariable(name, "", commentPrefix);
@@ -123,10 +117,7 @@ internal sealed class CrontabExportPass(bool isSystemFormat, IReadOnlySet<JobId>
         }
 
         foreach (var (name, value) in wanted)
-        {
-            if (!currentVariables.TryGetValue(name, out var current) || current != value)
-                WriteVariable(name, value, commentPrefix);
-        }
+            WriteVariable(name, value, commentPrefix);
     }
 
     private void WriteVariable(string name, string value, string commentPrefix)

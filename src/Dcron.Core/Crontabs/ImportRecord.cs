@@ -57,11 +57,9 @@ public static class ImportRecord
             return null;
         try
         {
-            return
-                JsonElement.Parse(text) is { ValueKind: JsonValueKind.Object } record
-                && record.TryGetProperty(name, out var member)
-                ? member
-                : null;
+            var record = JsonElement.Parse(text);
+            var isObject = record.ValueKind == JsonValueKind.Object;
+            return isObject && record.TryGetProperty(name, out var member) ? member : null;
         }
         catch (JsonException)
         {

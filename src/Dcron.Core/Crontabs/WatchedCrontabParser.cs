@@ -117,10 +117,8 @@ internal sealed class WatchedCrontabParser(
             );
         if (entries.Count >= MaxJobs)
             return ReportUnsupportedLine($"this crontab can have at most {MaxJobs} jobs");
-        if (
-            directives.RunsOncePerCluster
-            && entry.Schedule.Equals(ClusterStartSchedule.Keyword, StringComparison.OrdinalIgnoreCase)
-        )
+        var isReboot = entry.Schedule.Equals(ClusterStartSchedule.Keyword, StringComparison.OrdinalIgnoreCase);
+        if (directives.RunsOncePerCluster && isReboot)
         {
             Warn(
                 "'once' cannot be used with @reboot, so the line runs on every machine that has it; remove the directive"
@@ -154,17 +152,10 @@ internal sealed class WatchedCrontabParser(
         if (!file.IsOwnedByRoot && value.Contains(SecretReferences.Prefix, StringComparison.Ordinal))
             Warn("the secret reference is passed as plain text: only root's crontabs can use secrets");
         foreach (var mistake in CrontabMistakes.CheckVariable(name, value))
-            AddHint(lineNumber, mistake);
-        if (
-            name == "MAILFROM"
-            && value.Length > 0
-            && !file.IsStandalone
-            && !CrontabLineEnvironment.IsMailAddress(value)
-        )
-            AddHint(
-                lineNumber,
-                "MAILFROM must be a plain address without a name or brackets, so mail is sent from root"
-            );
+            AddHint(mistake);
+        var setsSender = name == "MAILFROM" && value.Length > 0 && !file.IsStandalone;
+        if (setsSender && !CrontabLineEnvironment.IsMailAddress(value))
+            AddHint("MAILFROM must be a plain address without a name or brackets, so mail is sent from root");
         if (name == "TZ")
             tzVariableLineNumber = lineNumber;
         if (name != CrontabLineEnvironment.TimeZoneVariable)
@@ -186,27 +177,20 @@ internal sealed class WatchedCrontabParser(
         if (entry.Schedule.Length > ScheduleParser.MaxTextLength)
             return ReportUnsupportedLine($"the schedule is longer than {ScheduleParser.MaxTextLength} characters");
         if (entry.TimeFields is { } fields)
-            return WatchedCrontabTimes.Translate(
-                fields,
-                PlaceholderJobName,
-                EnforcesCronSyntax,
-                Report,
-                AddScheduleHint
-            )
+            return WatchedCrontabTimes.Translate(fields, PlaceholderJobName, EnforcesCronSyntax, Report, Hint)
                 is not null;
         var word = entry.Schedule.Split(' ')[0];
         var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);
-        return (
-                (isCronSpelling || !EnforcesCronSyntax)
-                && ScheduleParser.TryParse(entry.Schedule, zone, PlaceholderJobName, out _, out _)
-            )
-            || ReportCronSyntaxError(
-                "bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s"
-            );
+        var isAllowed = isCronSpelling || !EnforcesCronSyntax;
+        if (isAllowed && ScheduleParser.TryParse(entry.Schedule, zone, PlaceholderJobName, out _, out _))
+            return true;
+        return ReportCronSyntaxError(
+            "bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s"
+        );
 
         // Only a hint, because "*/60" runs hourly as intended. Random ranges are skipped, since their value depends on
         // the job's name.
-        void AddScheduleHint(string message)
+        void Hint(string message)
         {
             if (!entry.Schedule.Contains('~'))
                 hints.Add(new CrontabNote(lineNumber, CrontabSeverity.Warning, message, ""));
@@ -256,20 +240,13 @@ internal sealed class WatchedCrontabParser(
 
     private void AddMistakeHints(CrontabEntry entry)
     {
-        foreach (
-            var mistake in CrontabMistakes.CheckCommand(
-                entry.Command,
-                GetVariable(CrontabLineEnvironment.ShellVariable)
-            )
-        )
-            AddHint(lineNumber, mistake);
+        var shell = GetVariable(CrontabLineEnvironment.ShellVariable);
+        foreach (var mistake in CrontabMistakes.CheckCommand(entry.Command, shell))
+            AddHint(mistake);
         if (entry.User is null && CrontabFormats.BeginsWithAccount(entry.Command))
-            AddHint(
-                lineNumber,
-                "the command starts with a user name, but only system crontabs have a user column; remove it"
-            );
+            AddHint("the command starts with a user name, but only system crontabs have a user column; remove it");
         if (extraFieldsHint is not null)
-            AddHint(lineNumber, extraFieldsHint);
+            AddHint(extraFieldsHint);
         if (
             tzVariableLineNumber is { } line
             && GetVariable(CrontabLineEnvironment.TimeZoneVariable) is null
@@ -288,6 +265,7 @@ internal sealed class WatchedCrontabParser(
     private ShellWork BuildWork(CrontabEntry entry)
     {
         var (command, stdin) = CrontabCommand.Decode(entry.Command, unescapesBackslash: true);
+        var isPamAccount = entry.User != "root" || file.Flavor.UsesPamForRootInSystemCrontabs;
         return new ShellWork
         {
             Command = CrontabCommand.TrimTrailingBlanks(command, stdin),
@@ -296,33 +274,22 @@ internal sealed class WatchedCrontabParser(
             WorkingDirectory = GetVariable("HOME"),
             Environment = variables,
             User = entry.User ?? file.Account,
-            Pam =
-                file.UsesPam
-                && !file.IsStandalone
-                && (entry.User != "root" || file.Flavor.UsesPamForRootInSystemCrontabs),
+            Pam = file.UsesPam && !file.IsStandalone && isPamAccount,
         };
     }
 
     private WatchedParseResult BuildResult()
     {
-        if (
-            wouldCronRejectFile
-            && EnforcesCronSyntax
-            && file.Flavor.IgnoresWholeFileOnSyntaxError
-            && !previousState.WasValid
-        )
-            return new WatchedParseResult([], [.. notes], previousState, IsFileIgnored: true)
-            {
-                Hints = [.. hints.Distinct()],
-            };
+        var isRejected = wouldCronRejectFile && EnforcesCronSyntax && file.Flavor.IgnoresWholeFileOnSyntaxError;
+        if (isRejected && !previousState.WasValid)
+            return new([], [.. notes], previousState, IsFileIgnored: true) { Hints = [.. hints.Distinct()] };
 
         var joined = WatchedIdentity.MergeOnceLines(entries);
         var lines = new List<WatchedLine>();
         var known = new List<KnownLine>();
         var names = new HashSet<(string, string)>();
-        foreach (
-            var (entry, identity) in joined.Zip(WatchedIdentity.AssignIdentities(joined, file, previousState.Lines))
-        )
+        var identities = WatchedIdentity.AssignIdentities(joined, file, previousState.Lines);
+        foreach (var (entry, identity) in joined.Zip(identities))
         {
             lineNumber = entry.Line;
             if (entry.Directives.Name is { } name && !names.Add((entry.Account, name)))
@@ -349,15 +316,8 @@ internal sealed class WatchedCrontabParser(
         );
         known.AddRange(kept.Take(MaxJobs - known.Count).Select(old => old with { IsBroken = true }));
         var next = new WatchedFileState(previousState.WasValid || lines.Count > 0, broken, known);
-        return new WatchedParseResult(
-            [.. lines],
-            [.. notes.Distinct().OrderBy(note => note.Line)],
-            next,
-            IsFileIgnored: false
-        )
-        {
-            Hints = [.. hints.Distinct()],
-        };
+        var orderedNotes = notes.Distinct().OrderBy(note => note.Line);
+        return new([.. lines], [.. orderedNotes], next, IsFileIgnored: false) { Hints = [.. hints.Distinct()] };
     }
 
     // The job must be a valid document, because the trash and earlier revisions are read from documents.
@@ -370,11 +330,8 @@ internal sealed class WatchedCrontabParser(
     private bool ReportCronSyntaxError(string message)
     {
         wouldCronRejectFile = true;
-        AddNote(
-            lineNumber,
-            CrontabSeverity.Error,
-            extraFieldsHint is null ? message : $"{message.Split(':')[0]}: {extraFieldsHint}"
-        );
+        var text = extraFieldsHint is null ? message : $"{message.Split(':')[0]}: {extraFieldsHint}";
+        AddNote(lineNumber, CrontabSeverity.Error, text);
         return false;
     }
 
@@ -389,6 +346,8 @@ internal sealed class WatchedCrontabParser(
     // ran under cron, so it gets warnings instead.
     private void AddHint(int line, string message) =>
         (file.IsStandalone ? notes : hints).Add(new CrontabNote(line, CrontabSeverity.Warning, message, ""));
+
+    private void AddHint(string message) => AddHint(lineNumber, message);
 
     private void Warn(string message) => AddNote(lineNumber, CrontabSeverity.Warning, message);
 

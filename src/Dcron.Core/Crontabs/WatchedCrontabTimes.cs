@@ -27,22 +27,16 @@ internal static partial class WatchedCrontabTimes
             if ((isExtension ? fields[i] : NormalizeLikeCron(fields[i], i, notes)) is not { } field)
             {
                 var (name, low, high) = CrontabTimes.Fields[i];
-                notes(
-                    CrontabSeverity.Error,
-                    $"bad {name.Replace(' ', '-')}: expected *, numbers from {low} to {high}, "
-                        + "ranges, or a step after * or a range"
-                );
+                var expected = $"*, numbers from {low} to {high}, ranges, or a step after * or a range";
+                notes(CrontabSeverity.Error, $"bad {name.Replace(' ', '-')}: expected {expected}");
                 return null;
             }
 
             normalized[i] = field;
         }
 
-        if (
-            normalized[2].Length > 0
-            && normalized[3].Length > 0
-            && !CrontabTimes.DayOccursInMonth(normalized[2], normalized[3])
-        )
+        var hasDayAndMonth = normalized[2].Length > 0 && normalized[3].Length > 0;
+        if (hasDayAndMonth && !CrontabTimes.DayOccursInMonth(normalized[2], normalized[3]))
             normalized[2] = "";
         // When both day fields are restricted, either may match. If one matches nothing, only the other applies.
         if (CrontabTimes.RestrictsBothDayFields(fields) && (normalized[2].Length == 0) != (normalized[4].Length == 0))
@@ -102,10 +96,8 @@ internal static partial class WatchedCrontabTimes
 
             if (shape.Length == item.Length)
                 continue;
-            notes(
-                CrontabSeverity.Warning,
-                $"the end of the {name} field is not cron syntax and is ignored, as in cron; remove it"
-            );
+            var warning = $"the end of the {name} field is not cron syntax and is ignored, as in cron; remove it";
+            notes(CrontabSeverity.Warning, warning);
             break;
         }
 

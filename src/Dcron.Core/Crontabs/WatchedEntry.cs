@@ -64,15 +64,8 @@ internal sealed record WatchedEntry(
             )
             .Where(part => part != ManualSchedule.Keyword)
             .DefaultIfEmpty(ManualSchedule.Keyword);
-        if (
-            !ScheduleParser.TryParse(
-                string.Join($" {UnionSchedule.Separator} ", parts),
-                TimeZone,
-                name,
-                out var schedule,
-                out _
-            )
-        )
+        var text = string.Join($" {UnionSchedule.Separator} ", parts);
+        if (!ScheduleParser.TryParse(text, TimeZone, name, out var schedule, out _))
             return null;
 
         var job = new JobDefinition
@@ -92,17 +85,15 @@ internal sealed record WatchedEntry(
                 IsLocal = !Directives.RunsOncePerCluster,
             },
         };
-        return new WatchedLine(
-            Directives.ApplyTo(job, Flags),
-            new CronLaunch
-            {
-                Flavor = file.Flavor,
-                CrontabLocationForLog = file.IsStandalone ? (file.Path, Line) : null,
-                SendmailProgram = file.IsStandalone ? null : file.SendmailPath,
-                MailsOnlyFailures = MailsOnlyFailures,
-                MayUseSecrets = file.IsOwnedByRoot,
-                InheritsEnvironment = file.IsStandalone,
-            }
-        );
+        var launch = new CronLaunch
+        {
+            Flavor = file.Flavor,
+            CrontabLocationForLog = file.IsStandalone ? (file.Path, Line) : null,
+            SendmailProgram = file.IsStandalone ? null : file.SendmailPath,
+            MailsOnlyFailures = MailsOnlyFailures,
+            MayUseSecrets = file.IsOwnedByRoot,
+            InheritsEnvironment = file.IsStandalone,
+        };
+        return new WatchedLine(Directives.ApplyTo(job, Flags), launch);
     }
 }

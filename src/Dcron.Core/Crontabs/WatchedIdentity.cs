@@ -6,21 +6,21 @@ namespace Dcron.Core.Crontabs;
 internal static class WatchedIdentity
 {
     /// <summary>Joins the <c>once</c> lines that differ only in their schedule.</summary>
-    public static List<WatchedEntry> MergeOnceLines(List<WatchedEntry> entries) =>
-        [
-            .. entries
-                .GroupBy(entry =>
-                    entry.Directives.RunsOncePerCluster
-                        ? (0, entry.Name, entry.OptionsHash, entry.Work)
-                        : (entry.Line, null, "", entry.Work)
-                )
-                .Select(equal =>
-                    equal.First() with
-                    {
-                        SourceEntries = [.. equal.SelectMany(entry => entry.SourceEntries)],
-                    }
-                ),
-        ];
+    public static List<WatchedEntry> MergeOnceLines(List<WatchedEntry> entries)
+    {
+        var groups = entries.GroupBy(entry =>
+            entry.Directives.RunsOncePerCluster
+                ? (0, entry.Name, entry.OptionsHash, entry.Work)
+                : (entry.Line, null, "", entry.Work)
+        );
+        return [.. groups.Select(Merge)];
+
+        static WatchedEntry Merge(IEnumerable<WatchedEntry> equal) =>
+            equal.First() with
+            {
+                SourceEntries = [.. equal.SelectMany(entry => entry.SourceEntries)],
+            };
+    }
 
     /// <summary>One identity for each entry, with distinct keys within an account.</summary>
     public static KnownLine[] AssignIdentities(
@@ -66,16 +66,8 @@ internal static class WatchedIdentity
     private static KnownLine ToKnownLine(WatchedEntry entry)
     {
         var slug = entry.Name is { } name ? WatchedSlugs.FromName(name) : WatchedSlugs.FromCommand(entry.Command);
-        var line = new KnownLine(
-            entry.Account,
-            "",
-            slug,
-            entry.Directives.RunsOncePerCluster,
-            "",
-            "",
-            "",
-            IsBroken: false
-        );
+        var isOnce = entry.Directives.RunsOncePerCluster;
+        var line = new KnownLine(entry.Account, "", slug, isOnce, "", "", "", IsBroken: false);
         if (line.IsOnce || entry.Name is not null)
             return line;
         return line with

@@ -22,15 +22,13 @@ public static class WatchedQuota
             {
                 if (byName.TryAdd(line.Job.Name, line))
                 {
-                    count = count + 1;
-                    size = size + GetSizeInBytes(line);
-                    ranked.Add(
-                        (
-                            line,
-                            !file.IsOwnedByRoot,
-                            Math.Max(count / WatchedCrontabs.MaxLinesPerNode, size / WatchedCrontabs.MaxBytesPerNode)
-                        )
+                    count++;
+                    size += GetSizeInBytes(line);
+                    var share = Math.Max(
+                        count / WatchedCrontabs.MaxLinesPerNode,
+                        size / WatchedCrontabs.MaxBytesPerNode
                     );
+                    ranked.Add((line, !file.IsOwnedByRoot, share));
                 }
                 else if (byName[line.Job.Name].Job.Crontab is { } first && first.Digest != line.Job.Crontab!.Digest)
                 {

@@ -107,25 +107,17 @@ internal static partial class WatchedSlugs
         {
             var word = words[i];
             var name = word.TrimEnd('/').Split('/')[^1];
+            var unversioned = name.AsSpan().TrimEnd("0123456789.").ToString();
+            var isOptionOrAssignment = word[0] == '-' || word.Contains('=');
             if (word is ['-', var option] && valued.Contains(option))
                 i++;
-            else if (
-                word[0] == '-'
-                || word.Contains('=')
-                || ShellKeywords.Contains(word)
-                || NumberPattern().IsMatch(word)
-            )
+            else if (isOptionOrAssignment || ShellKeywords.Contains(word) || NumberPattern().IsMatch(word))
                 continue;
             else if (awaitsLockFile)
                 awaitsLockFile = false;
             else if (SetupCommands.Contains(name))
                 return null;
-            else if (
-                ValueOptionsByWrapperProgram.TryGetValue(
-                    name.AsSpan().TrimEnd("0123456789.").ToString(),
-                    out var options
-                )
-            )
+            else if (ValueOptionsByWrapperProgram.TryGetValue(unversioned, out var options))
             {
                 valued = options;
                 awaitsLockFile = name == "flock";

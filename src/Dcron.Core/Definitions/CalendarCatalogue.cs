@@ -10,10 +10,7 @@ public sealed class CalendarCatalogue
     /// <summary>Dates are limited across all calendars, because every partition holds all of them.</summary>
     public const int MaxTotalDates = 50_000;
 
-    public static readonly CalendarCatalogue Empty = new(
-        0,
-        ImmutableSortedDictionary<CalendarId, CalendarDefinition>.Empty
-    );
+    public static readonly CalendarCatalogue Empty = Create(0, []);
 
     private readonly ImmutableArray<CalendarDefinition> blackouts;
 
@@ -50,12 +47,10 @@ public sealed class CalendarCatalogue
         foreach (var name in job.Calendars)
             if (Find(name) is { } calendar)
                 applied.Add(calendar);
+        if (job.IgnoreBlackouts)
+            return applied.DrainToImmutable();
         foreach (var blackout in blackouts)
-            if (
-                !job.IgnoreBlackouts
-                && !job.Calendars.Contains(blackout.Name)
-                && blackout.Blackout!.AppliesTo(job.Labels)
-            )
+            if (!job.Calendars.Contains(blackout.Name) && blackout.Blackout!.AppliesTo(job.Labels))
                 applied.Add(blackout);
         return applied.DrainToImmutable();
     }

@@ -70,10 +70,8 @@ public sealed class Exclusions
                 if (start is { } from)
                     reason ??=
                         $"{calendar.DisplayName}: its window from {Instants.Format(from)}, {DurationText.Format(window.Duration)} long";
-                until = Instants.Earlier(
-                    until,
-                    start + window.Duration ?? window.Start.GetNextDueTime(instant) ?? DateTimeOffset.MaxValue
-                );
+                var change = start + window.Duration ?? window.Start.GetNextDueTime(instant);
+                until = Instants.Earlier(until, change ?? DateTimeOffset.MaxValue);
             }
         }
 
@@ -206,13 +204,11 @@ public sealed class Exclusions
         return end > instant.UtcTicks ? FromUtcTicks(end) : DateTimeOffset.MaxValue;
     }
 
-    private static DateOnly GetLocalDate(ZoneClock zone, DateTimeOffset instant) =>
-        DateOnly.FromDayNumber(
-            (int)(
-                Math.Clamp(instant.UtcTicks + zone.GetPeriodAt(instant.UtcTicks).Offset, 0, DateTime.MaxValue.Ticks)
-                / TimeSpan.TicksPerDay
-            )
-        );
+    private static DateOnly GetLocalDate(ZoneClock zone, DateTimeOffset instant)
+    {
+        var localTicks = instant.UtcTicks + zone.GetPeriodAt(instant.UtcTicks).Offset;
+        return DateOnly.FromDayNumber((int)(Math.Clamp(localTicks, 0, DateTime.MaxValue.Ticks) / TimeSpan.TicksPerDay));
+    }
 
     private static long MidnightTicks(DateOnly day) => day.DayNumber * TimeSpan.TicksPerDay;
 

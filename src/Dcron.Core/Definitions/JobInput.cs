@@ -49,14 +49,7 @@ public sealed record JobInput(
             _ when value.Contains(SecretReferences.Prefix, StringComparison.Ordinal) => "must not name a secret",
             InputKind.Number when !IsNumber(value) => "must be a number, such as 12 or -0.5",
             InputKind.Boolean when value is not ("true" or "false") => "must be true or false",
-            InputKind.Date
-                when !DateOnly.TryParseExact(
-                    value,
-                    "yyyy-MM-dd",
-                    CultureInfo.InvariantCulture,
-                    DateTimeStyles.None,
-                    out _
-                ) => "must be a date, such as 2027-01-31",
+            InputKind.Date when !IsDate(value) => "must be a date, such as 2027-01-31",
             InputKind.Choice when !Choices.Contains(value) => $"must be one of {NameList.Summarize(Choices)}",
             InputKind.Text or InputKind.Secret when value.Length == 0 && Default is not "" => "must not be empty",
             _ => null,
@@ -65,6 +58,9 @@ public sealed record JobInput(
     public bool Equals(JobInput? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Name, Kind);
+
+    private static bool IsDate(string text) =>
+        DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _);
 
     private static bool IsNumber(string text) =>
         (text.StartsWith('-') ? text[1..] : text)

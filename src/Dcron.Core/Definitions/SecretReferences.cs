@@ -11,10 +11,7 @@ public static partial class SecretReferences
 
     /// <summary>If false, <see cref="Resolve"/> would read no secret and change nothing.</summary>
     public static bool MayContainReference(HttpWork http) =>
-        http.Body?.Contains(Prefix, StringComparison.Ordinal) == true
-        || (
-            !http.Headers.IsEmpty && http.Headers.Values.Any(value => value.Contains(Prefix, StringComparison.Ordinal))
-        );
+        HasPrefix(http.Body) || (!http.Headers.IsEmpty && http.Headers.Values.Any(HasPrefix));
 
     /// <summary>Replaces references with their values. References inside those values are not resolved.</summary>
     public static WorkSpec Resolve(WorkSpec work, Func<string, string> valueOf)
@@ -27,9 +24,7 @@ public static partial class SecretReferences
                 Stdin = shell.Stdin is null ? null : ResolveText(shell.Stdin),
                 Arguments =
                 [
-                    .. shell.Arguments.Select(
-                        (argument, i) => i < FirstArgumentIndex(shell) ? argument : ResolveText(argument)
-                    ),
+                    .. shell.Arguments.Select((text, i) => i < FirstArgumentIndex(shell) ? text : ResolveText(text)),
                 ],
             },
             HttpWork http => http with
@@ -81,6 +76,8 @@ public static partial class SecretReferences
             _ => [],
         };
 
+    private static bool HasPrefix(string? text) => text?.Contains(Prefix, StringComparison.Ordinal) == true;
+
     private static int FirstArgumentIndex(ShellWork shell) => shell.Command is null ? 1 : 0;
 
     private static string? FindFirstReference(IEnumerable<string> texts) =>
@@ -90,10 +87,6 @@ public static partial class SecretReferences
 
     // A name must start with a letter. This leaves ${secret:-none} and ${secret:4} to the shell, and prevents path
     // traversal.
-    [GeneratedRegex(
-        @"\$?\$\{secret:[A-Za-z][A-Za-z0-9._-]*\}",
-        RegexOptions.None,
-        matchTimeoutMilliseconds: Timeout.Infinite
-    )]
+    [GeneratedRegex(@"\$?\$\{secret:[A-Za-z][A-Za-z0-9._-]*\}", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex ReferencePattern();
 }

@@ -19,15 +19,11 @@ public static class CalendarDocument
     )
     {
         const string example = """{"dates": ["2026-12-25", "01-01"], "weekly": ["sat", "sun"]}""";
-        definition = JsonObjectReader.ReadDocument(
-            root,
-            example,
-            document => CalendarDocumentReader.Read(document, nameFromUrl),
-            out problems
-        );
-        if (problems.Count > 0)
-            definition = null;
+        var read = JsonObjectReader.ReadDocument(root, example, ReadCalendar, out problems);
+        definition = problems.Count == 0 ? read : null;
         return definition is not null;
+
+        CalendarDefinition? ReadCalendar(JsonObjectReader json) => CalendarDocumentReader.Read(json, nameFromUrl);
     }
 
     /// <summary>
@@ -40,11 +36,8 @@ public static class CalendarDocument
             writer.WriteString("description", calendar.Description);
         if (calendar.TimeZone is { } zone)
             writer.WriteString("timezone", zone);
-        WriteArray(
-            writer,
-            "dates",
-            [.. calendar.Yearly.Select(y => y.ToString()), .. calendar.Dates.Select(CalendarDocumentReader.FormatDate)]
-        );
+        var dates = calendar.Dates.Select(CalendarDocumentReader.FormatDate);
+        WriteArray(writer, "dates", [.. calendar.Yearly.Select(y => y.ToString()), .. dates]);
         WriteArray(writer, "weekly", [.. FormatWeekdays(calendar.Weekly)]);
         WriteWindows(writer, calendar);
         if (calendar.Blackout is not { } blackout)

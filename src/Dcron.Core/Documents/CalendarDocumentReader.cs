@@ -61,20 +61,16 @@ internal static class CalendarDocumentReader
         if (document.ReadString("name", new TextRule(4 * CalendarId.MaxLength, "holidays")) is not { } text)
             return null;
         if (!CalendarId.TryParse(text, out var name))
-            document.AddProblem(
-                "name",
-                $"is not a valid calendar name: expected {CalendarId.DescribeNameError(text)}",
-                "holidays"
-            );
-        else if (nameFromUrl is { } url && url != name)
-            document.AddProblem(
-                "name",
-                $"does not match the name in the URL, '{url}'; omit it or use the same name",
-                url.Value
-            );
-        else
-            return name;
-        return null;
+            return Reject($"is not a valid calendar name: expected {CalendarId.DescribeNameError(text)}", "holidays");
+        if (nameFromUrl is { } url && url != name)
+            return Reject($"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
+        return name;
+
+        CalendarId? Reject(string message, string example)
+        {
+            document.AddProblem("name", message, example);
+            return null;
+        }
     }
 
     private static string? ReadZone(JsonObjectReader from)
@@ -99,26 +95,10 @@ internal static class CalendarDocumentReader
             ?? [];
         foreach (var text in texts)
         {
-            if (
-                DateOnly.TryParseExact(
-                    text,
-                    DateFormat,
-                    CultureInfo.InvariantCulture,
-                    DateTimeStyles.None,
-                    out var date
-                )
-            )
+            if (TryParseDate(text, out var date))
                 dates.Add(date);
             // 2000 is a leap year, so 29 February is accepted.
-            else if (
-                DateOnly.TryParseExact(
-                    "2000-" + text,
-                    DateFormat,
-                    CultureInfo.InvariantCulture,
-                    DateTimeStyles.None,
-                    out var day
-                )
-            )
+            else if (TryParseDate("2000-" + text, out var day))
                 yearly.Add(new YearlyDate(day.Month, day.Day));
             else
                 document.AddProblem(
@@ -132,17 +112,17 @@ internal static class CalendarDocumentReader
         return (dates.ToImmutable(), yearly.ToImmutable());
     }
 
+    private static bool TryParseDate(string text, out DateOnly date) =>
+        DateOnly.TryParseExact(text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out date);
+
     private static ImmutableSortedSet<DayOfWeek> ReadWeekdays(JsonObjectReader document)
     {
         var days = ImmutableSortedSet.CreateBuilder<DayOfWeek>();
+        var names = string.Join(", ", WeekdayNames.All);
         foreach (var text in document.ReadStrings("weekly", 7, WeekdayRule, """["sat", "sun"]""") ?? [])
         {
             if (WeekdayNames.Parse(text) is not { } day)
-                document.AddProblem(
-                    "weekly",
-                    $"must contain only {string.Join(", ", WeekdayNames.All)}, not '{TextRule.ToPrintable(text)}'",
-                    "sat"
-                );
+                document.AddProblem("weekly", $"must contain only {names}, not '{TextRule.ToPrintable(text)}'", "sat");
             else if (!days.Add(day))
                 document.AddProblem("weekly", $"lists {text} twice; remove one");
         }
@@ -156,13 +136,8 @@ internal static class CalendarDocumentReader
         // 'H' in a window's start is derived from the calendar's name, as it is from the job's name in a job's
         // schedule.
         var hashSeed = JobId.Parse(name?.Value ?? "calendar");
-        foreach (
-            var item in document.ReadObjects(
-                "windows",
-                CalendarDefinition.MaxWindows,
-                """[{"start": "0 22 * * FRI", "duration": "8h"}]"""
-            )
-        )
+        const string example = """[{"start": "0 22 * * FRI", "duration": "8h"}]""";
+        foreach (var item in document.ReadObjects("windows", CalendarDefinition.MaxWindows, example))
             if (ReadWindow(item, hashSeed, zone) is { } window)
                 windows.Add(window);
         return windows.ToImmutable();
@@ -173,12 +148,8 @@ internal static class CalendarDocumentReader
         item.ReportIfMissing("start", WindowStartRule.Example);
         item.ReportIfMissing("duration", "8h");
         var own = ReadZone(item);
-        var duration = item.ReadDuration(
-            "duration",
-            TimeSpan.FromSeconds(1),
-            CalendarDefinition.MaxWindowDuration,
-            "8h"
-        );
+        var shortest = TimeSpan.FromSeconds(1);
+        var duration = item.ReadDuration("duration", shortest, CalendarDefinition.MaxWindowDuration, "8h");
         if (duration?.Ticks % TimeSpan.TicksPerSecond > 0)
             item.AddProblem("duration", "must be a whole number of seconds", "8h");
         var start = item.ReadString("start", WindowStartRule) is { } text
@@ -194,11 +165,8 @@ internal static class CalendarDocumentReader
         {
             if (start is not (ManualSchedule or ClusterStartSchedule))
                 return start;
-            item.AddProblem(
-                "start",
-                $"{start.Text} is not a time-based schedule, so no window would ever start",
-                WindowStartRule.Example
-            );
+            var message = $"{start.Text} is not a time-based schedule, so no window would ever start";
+            item.AddProblem("start", message, WindowStartRule.Example);
         }
 
         foreach (var problem in wrong)
@@ -211,21 +179,14 @@ internal static class CalendarDocumentReader
         var blackout = document.ReadBoolean("blackout") ?? false;
         if (document.ReadObject("appliesTo", """{"labels": {"team": "billing"}}""") is not { } to)
             return blackout ? Blackout.AllJobs : null;
-        var labels = to.ReadMap("labels", 20, LabelValueRule, """{"team": "billing"}""", name =>
-            new TextRule(128).Validate(name)
-        );
+        const string example = """{"team": "billing"}""";
+        var labels = to.ReadMap("labels", 20, LabelValueRule, example, name => new TextRule(128).Validate(name));
         if (labels is null or { Count: 0 })
-            to.AddProblem(
-                "labels",
-                "is missing; a blackout without appliesTo applies to every job",
-                """{"team": "billing"}"""
-            );
+            to.AddProblem("labels", "is missing; a blackout without appliesTo applies to every job", example);
         to.ReportUnknownMembers();
+        const string onlyBlackouts = "requires blackout: true; other calendars apply to the jobs that reference them";
         if (!blackout)
-            document.AddProblem(
-                "appliesTo",
-                "requires blackout: true; other calendars apply to the jobs that reference them"
-            );
+            document.AddProblem("appliesTo", onlyBlackouts);
         return new Blackout(labels ?? ImmutableSortedDictionary<string, string>.Empty);
     }
 

@@ -66,11 +66,7 @@ public static class ChannelDocument
         var name = GetMemberName(field);
         return field.Kind switch
         {
-            ChannelFieldKind.Flag => parent.ReadBoolean(name) is { } flag
-                ? flag
-                    ? "on"
-                    : "off"
-                : null,
+            ChannelFieldKind.Flag => parent.ReadBoolean(name) is { } flag ? (flag ? "on" : "off") : null,
             ChannelFieldKind.Number => parent
                 .ReadInteger(name, 0, int.MaxValue, 60)
                 ?.ToString(CultureInfo.InvariantCulture),

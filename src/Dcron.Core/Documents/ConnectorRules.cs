@@ -26,10 +26,8 @@ public static class ConnectorRules
     /// <exception cref="JsonException"/>
     public static List<JsonElement> ParseGrpcRequests(string body)
     {
-        var reader = new Utf8JsonReader(
-            Encoding.UTF8.GetBytes(body),
-            new JsonReaderOptions { AllowMultipleValues = true }
-        );
+        var options = new JsonReaderOptions { AllowMultipleValues = true };
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(body), options);
         var requests = new List<JsonElement>();
         while (reader.Read())
             requests.Add(JsonElement.ParseValue(ref reader));
@@ -43,7 +41,7 @@ public static class ConnectorRules
         foreach (var field in kind.Fields)
         {
             var wrong =
-                work.Fields.TryGetValue(field.Name, out var value) ? WhyInvalidField(work, kind, field, value)
+                work.Fields.TryGetValue(field.Name, out var value) ? WhyInvalid(work, kind, field, value)
                 : field.Example is null ? null
                 : MissingFieldMessage;
             if (wrong is not null)
@@ -58,12 +56,9 @@ public static class ConnectorRules
         var trusts = work.Text("tls.caFile") is not null;
         if (skips && trusts)
             yield return new Problem("tls.caFile", "is not used when skipVerify is true; keep one of them");
-        if (
-            (skips || trusts)
-            && work.Text("url") is { } url
-            && ServerUrls.WhyInvalid(url, kind) is null
-            && !ServerUrls.HasTls(work.Servers()[0])
-        )
+        if (!(skips || trusts) || work.Text("url") is not { } url)
+            yield break;
+        if (ServerUrls.WhyInvalid(url, kind) is null && !ServerUrls.HasTls(work.Servers()[0]))
             yield return new Problem("tls", $"is only used with a url such as {kind.Schemes[1]}://; leave it out");
     }
 
@@ -76,12 +71,7 @@ public static class ConnectorRules
         return value.All(c => c is >= ' ' and <= '~') ? null : "must be one line of ASCII";
     }
 
-    private static string? WhyInvalidField(
-        ConnectorWork work,
-        ConnectorKind kind,
-        ConnectorField field,
-        string value
-    ) =>
+    private static string? WhyInvalid(ConnectorWork work, ConnectorKind kind, ConnectorField field, string value) =>
         field.Name switch
         {
             _ when !field.Words.IsEmpty && !field.Words.Contains(value) =>

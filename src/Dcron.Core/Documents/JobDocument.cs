@@ -37,15 +37,11 @@ public static class JobDocument
         out IReadOnlyList<Problem> problems
     )
     {
-        definition = JsonObjectReader.ReadDocument(
-            root,
-            Example,
-            document => JobDocumentFields.Read(document, nameFromUrl),
-            out problems
-        );
-        if (problems.Count > 0)
-            definition = null;
+        var read = JsonObjectReader.ReadDocument(root, Example, ReadJob, out problems);
+        definition = problems.Count == 0 ? read : null;
         return definition is not null;
+
+        JobDefinition ReadJob(JsonObjectReader document) => JobDocumentFields.Read(document, nameFromUrl);
     }
 
     /// <summary>Reads an exported document, which may include the job's pause.</summary>
@@ -58,20 +54,16 @@ public static class JobDocument
     )
     {
         Pause? pause = null;
-        definition = JsonObjectReader.ReadDocument(
-            root,
-            Example,
-            document =>
-            {
-                pause = ReadPause(document);
-                return JobDocumentFields.Read(document, null);
-            },
-            out problems
-        );
+        var read = JsonObjectReader.ReadDocument(root, Example, ReadPauseAndJob, out problems);
         paused = pause;
-        if (problems.Count > 0)
-            definition = null;
+        definition = problems.Count == 0 ? read : null;
         return definition is not null;
+
+        JobDefinition ReadPauseAndJob(JsonObjectReader document)
+        {
+            pause = ReadPause(document);
+            return JobDocumentFields.Read(document, null);
+        }
     }
 
     /// <summary>Adds a job's pause to its document, for <see cref="TryReadExported"/>.</summary>

@@ -7,31 +7,25 @@ namespace Dcron.Core.Documents;
 internal static class JobDocumentAfter
 {
     private const string Example = """{"jobs": ["extract"], "on": "success"}""";
+    private const string JobsExample = """["extract"]""";
 
     public static JobDefinition Read(JsonObjectReader document, JobDefinition job)
     {
         if (!document.Has("after"))
             return job;
+        const string hasSchedule =
+            "cannot be combined with schedule; a job runs either on a schedule or after upstream jobs";
+        const string hasZone = "has no effect with after, because due times come from the upstream jobs; omit it";
         if (document.Has("schedule"))
-            document.AddProblem(
-                "after",
-                "cannot be combined with schedule; a job runs either on a schedule or after upstream jobs"
-            );
+            document.AddProblem("after", hasSchedule);
         if (document.Has("timezone"))
-            document.AddProblem(
-                "timezone",
-                "has no effect with after, because due times come from the upstream jobs; omit it"
-            );
+            document.AddProblem("timezone", hasZone);
         if (document.ReadObject("after", Example) is not { } after)
             return job;
 
-        after.ReportIfMissing("jobs", """["extract"]""");
-        var named = after.ReadStrings(
-            "jobs",
-            AfterSchedule.MaxParentJobs,
-            new TextRule(4 * JobId.MaxLength, "extract"),
-            """["extract"]"""
-        );
+        after.ReportIfMissing("jobs", JobsExample);
+        var nameRule = new TextRule(4 * JobId.MaxLength, "extract");
+        var named = after.ReadStrings("jobs", AfterSchedule.MaxParentJobs, nameRule, JobsExample);
         var jobs = named is { } texts ? ReadJobs(after, texts, job.Name) : null;
         var on = after.ReadEnum("on", JobDocumentWords.AfterOn) ?? AfterOn.Success;
         var join = after.ReadEnum("join", JobDocumentWords.AfterJoin) ?? AfterJoin.All;
@@ -60,16 +54,13 @@ internal static class JobDocumentAfter
         var jobs = ImmutableArray.CreateBuilder<JobId>(names.Length);
         foreach (var (i, name) in names.Index())
         {
+            var field = $"jobs[{i}]";
             if (!JobId.TryParse(name, out var job))
-                after.AddProblem(
-                    $"jobs[{i}]",
-                    $"is not a valid job name: expected {JobId.WhyInvalid(name)}",
-                    "extract"
-                );
+                after.AddProblem(field, $"is not a valid job name: expected {JobId.WhyInvalid(name)}", "extract");
             else if (job == ownName)
-                after.AddProblem($"jobs[{i}]", "is the job itself; a job cannot depend on itself");
+                after.AddProblem(field, "is the job itself; a job cannot depend on itself");
             else if (jobs.Contains(job))
-                after.AddProblem($"jobs[{i}]", $"lists '{job}' twice; remove one");
+                after.AddProblem(field, $"lists '{job}' twice; remove one");
             else
                 jobs.Add(job);
         }

@@ -10,13 +10,12 @@ internal static class JobDocumentConnectors
 
     public static ConnectorWork Read(JsonObjectReader document, ConnectorKind kind)
     {
-        var work = kind.Fields.Aggregate(new ConnectorWork { Connector = kind.Name }, (before, field) =>
-            before.With(field.Name, Read(document, field))
-        );
+        var work = new ConnectorWork { Connector = kind.Name };
+        foreach (var field in kind.Fields)
+            work = work.With(field.Name, Read(document, field));
         if (document.ReadMap("headers", 100, HeaderValueRule, """{"region": "eu"}""", _ => null) is { } headers)
-            work = headers.Aggregate(work, (before, header) =>
-                before.With(ConnectorWork.Header + header.Key, header.Value)
-            );
+            foreach (var (name, value) in headers)
+                work = work.With(ConnectorWork.Header + name, value);
         if (document.ReadObject("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is { } tls)
         {
             work = work.With("tls.skipVerify", tls.ReadBoolean("skipVerify") == true ? "true" : null)
@@ -25,12 +24,9 @@ internal static class JobDocumentConnectors
         }
 
         // A field that is present but unreadable has already been reported, so do not also report it as missing.
-        foreach (
-            var problem in ConnectorRules
-                .Validate(work)
-                .Where(problem => problem.Message != ConnectorRules.MissingFieldMessage || !document.Has(problem.Field))
-        )
-            document.AddProblem(problem.Field, problem.Message, problem.Example);
+        foreach (var problem in ConnectorRules.Validate(work))
+            if (problem.Message != ConnectorRules.MissingFieldMessage || !document.Has(problem.Field))
+                document.AddProblem(problem.Field, problem.Message, problem.Example);
         return work;
     }
 
@@ -73,14 +69,12 @@ internal static class JobDocumentConnectors
         {
             FieldType.Flag => document.ReadBoolean(field.Name)?.ToString().ToLowerInvariant(),
             FieldType.Whole => document.ReadInteger(field.Name, 0, field.Most, 0)?.ToString(),
-            _ => document.ReadString(
-                field.Name,
-                new TextRule(
-                    field.Most,
-                    field.Example ?? field.Default,
-                    AllowsLineBreaks: field.Content,
-                    AllowsEmpty: field.Content || field.Empty
-                )
-            ),
+            _ => document.ReadString(field.Name, CreateTextRule(field)),
         };
+
+    private static TextRule CreateTextRule(ConnectorField field)
+    {
+        var example = field.Example ?? field.Default;
+        return new(field.Most, example, AllowsLineBreaks: field.Content, AllowsEmpty: field.Content || field.Empty);
+    }
 }

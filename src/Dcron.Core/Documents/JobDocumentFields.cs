@@ -20,20 +20,12 @@ internal static class JobDocumentFields
     );
 
     private const int MaxCalendars = 20;
+    private const string RunbookExample = "https://wiki.example.org/runbooks/backup";
 
     private static readonly TextRule JobNameRule = new(4 * JobId.MaxLength, "nightly-backup");
     private static readonly TextRule DescriptionRule = new(4096, AllowsLineBreaks: true, AllowsEmpty: true);
-    private static readonly TextRule RunbookRule = new(
-        2048,
-        "https://wiki.example.org/runbooks/backup",
-        AllowsEmpty: true
-    );
-    private static readonly TextRule ForeignValueRule = new(
-        512 * 1024,
-        "{}",
-        AllowsLineBreaks: true,
-        AllowsEmpty: true
-    );
+    private static readonly TextRule RunbookRule = new(2048, RunbookExample, AllowsEmpty: true);
+    private static readonly TextRule ForeignRule = new(512 * 1024, "{}", AllowsLineBreaks: true, AllowsEmpty: true);
     private static readonly TextRule ScheduleRule = new(1024, "0 3 * * *");
     private static readonly TextRule CalendarNameRule = new(4 * CalendarId.MaxLength, "holidays");
 
@@ -85,7 +77,7 @@ internal static class JobDocumentFields
         .Add("alerts", AlertsFormat, j => j.Alerts, (j, v) => j with { Alerts = v })
         .Add(
             "foreign",
-            Map(20, ForeignValueRule, """{"dkron": "{}"}""", WhyInvalidLabelName),
+            Map(20, ForeignRule, """{"dkron": "{}"}""", WhyInvalidLabelName),
             j => j.Foreign,
             (j, v) => j with { Foreign = v }
         )
@@ -122,20 +114,19 @@ internal static class JobDocumentFields
         if (document.ReadString("name", JobNameRule) is not { } text)
             return null;
         if (!JobId.TryParse(text, out var name))
-            document.AddProblem(
-                "name",
-                $"is not a valid job name: expected {JobId.WhyInvalid(text)}",
-                JobNameRule.Example
-            );
-        else if (urlName != default && urlName != name)
-            document.AddProblem(
-                "name",
+            return Reject($"is not a valid job name: expected {JobId.WhyInvalid(text)}", JobNameRule.Example);
+        if (urlName != default && urlName != name)
+            return Reject(
                 $"does not match the name in the URL, '{urlName}'; omit it or use the same name",
                 urlName.Value
             );
-        else
-            return name;
-        return null;
+        return name;
+
+        JobId? Reject(string message, string? example)
+        {
+            document.AddProblem("name", message, example);
+            return null;
+        }
     }
 
     private static JobDefinition ReadSchedule(JsonObjectReader document, JobDefinition job)
@@ -235,16 +226,12 @@ internal static class JobDocumentFields
     {
         if (job.Cooldown == TimeSpan.Zero)
             return;
+        const string notTimed = "applies only to timed schedules, not to 'after', '@manually' or '@reboot'; remove it";
+        const string notSkipping = "requires the overlap policy 'skip'; set 'overlap: skip', or remove the cooldown";
         if (job.Schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
-            document.AddProblem(
-                "cooldown",
-                "applies only to timed schedules, not to 'after', '@manually' or '@reboot'; remove it"
-            );
+            document.AddProblem("cooldown", notTimed);
         else if (job.Overlap != OverlapPolicy.Skip)
-            document.AddProblem(
-                "cooldown",
-                "requires the overlap policy 'skip'; set 'overlap: skip', or remove the cooldown"
-            );
+            document.AddProblem("cooldown", notSkipping);
     }
 
     private static void CheckAlertThreshold(JsonObjectReader document, JobDefinition job)

@@ -56,13 +56,9 @@ internal static class JobDocumentHttp
     private static void WriteExpectedStatus(Utf8JsonWriter writer, HttpWork http)
     {
         if (http.AnyStatus)
-        {
             writer.WriteString("expectedStatus", JobDocumentWords.AnyStatus);
-        }
         else if (http.ExpectedStatus is [var only])
-        {
             writer.WriteNumber("expectedStatus", only);
-        }
         else if (!http.ExpectedStatus.IsDefaultOrEmpty)
         {
             writer.WriteStartArray("expectedStatus");
@@ -89,12 +85,10 @@ internal static class JobDocumentHttp
 
     private static void CheckHeaders(JsonObjectReader work, HttpWork http)
     {
+        const string duplicate = "is specified twice (header names are case-insensitive); remove one";
         foreach (var spellings in http.Headers.Keys.GroupBy(name => name, StringComparer.OrdinalIgnoreCase))
             if (spellings.Count() > 1)
-                work.AddProblem(
-                    $"headers.{spellings.Last()}",
-                    "is specified twice (header names are case-insensitive); remove one"
-                );
+                work.AddProblem($"headers.{spellings.Last()}", duplicate);
         foreach (var (name, value) in http.Headers)
             if (!value.All(char.IsAscii))
                 work.AddProblem($"headers.{name}", "must be ASCII", HeaderValueRule.Example);
@@ -126,9 +120,7 @@ internal static class JobDocumentHttp
     private static string? WhyInvalidUrl(string url)
     {
         if (
-            !Uri.TryCreate(url, UriKind.Absolute, out var uri)
-            || uri.Scheme is not ("http" or "https")
-            || uri.Host.Length == 0
+            !Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri is not { Scheme: "http" or "https", Host: not "" }
         )
             return "must be an absolute http or https URL";
         if (url.Any(char.IsWhiteSpace))

@@ -22,25 +22,17 @@ internal static class JobDocumentInputs
         ("secret", InputKind.Secret)
     );
 
-    private static readonly DocumentFields<JobInput> Fields = new DocumentFields<JobInput>(
-        new JobInput("", InputKind.Text)
-    )
+    private static readonly JobInput Defaults = new("", InputKind.Text);
+    private static readonly TextRule ChoiceRule = new(256, "eu");
+    private static readonly TextRule DescriptionRule = new(512, AllowsEmpty: true);
+
+    private static readonly DocumentFields<JobInput> Fields = new DocumentFields<JobInput>(Defaults)
         .Add("name", Text(ReadName), i => i.Name, (i, v) => i with { Name = v })
         .Require("region")
         .Add("kind", OneOf(Kinds), i => i.Kind, (i, v) => i with { Kind = v })
-        .Add(
-            "choices",
-            Strings(100, new TextRule(256, "eu"), ChoicesExample),
-            i => i.Choices,
-            (i, v) => i with { Choices = v }
-        )
+        .Add("choices", Strings(100, ChoiceRule, ChoicesExample), i => i.Choices, (i, v) => i with { Choices = v })
         .Add("default", Text(ReadDefault), i => i.Default, (i, v) => i with { Default = v })
-        .Add(
-            "description",
-            Text(new TextRule(512, AllowsEmpty: true)),
-            i => i.Description,
-            (i, v) => i with { Description = v }
-        )
+        .Add("description", Text(DescriptionRule), i => i.Description, (i, v) => i with { Description = v })
         .Check(CheckValues);
 
     public static readonly ValueFormat<ImmutableArray<JobInput>?> Format = Fields.AsArray(MaxInputs, Example);

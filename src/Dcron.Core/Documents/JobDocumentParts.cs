@@ -13,6 +13,8 @@ internal static class JobDocumentParts
     private static readonly TextRule EmailRule = OwnerRule with { Example = "ops@example.org" };
     private static readonly TextRule FolderRule = new(4096, "/var/log/jobs");
     private static readonly TextRule CrontabWordRule = new(256);
+    private static readonly ValueFormat<TimeSpan?> StartDelayFormat = Duration(Second, 30 * Day, "5m");
+    private static readonly ValueFormat<TimeSpan?> DampingFormat = Duration(TimeSpan.Zero, Day, "10m");
     private static readonly CrontabSource EmptyCrontab = new()
     {
         File = "",
@@ -81,24 +83,14 @@ internal static class JobDocumentParts
     public static readonly ValueFormat<Expectations> ExpectFormat = new DocumentFields<Expectations>(Expectations.None)
         .Add("doneBy", Formatted(ReadDoneBy, DayTime.Format), e => e.DoneBy, (e, v) => e with { DoneBy = v })
         .Add("timezone", Text(ReadDoneByZone), e => e.TimeZone, (e, v) => e with { TimeZone = v })
-        .Add(
-            "startsWithin",
-            Duration(Second, 30 * Day, "5m"),
-            e => e.StartsWithin,
-            (e, v) => e with { StartsWithin = v }
-        )
+        .Add("startsWithin", StartDelayFormat, e => e.StartsWithin, (e, v) => e with { StartsWithin = v })
         .Add("runsAtMost", DurationOrUsual("30m"), e => e.RunsAtMost, (e, v) => e with { RunsAtMost = v })
         .Add("runsAtLeast", DurationOrUsual("10s"), e => e.RunsAtLeast, (e, v) => e with { RunsAtLeast = v })
         .AsObject("""{"doneBy": "06:00", "runsAtMost": "usual"}""");
 
     public static readonly ValueFormat<AlertOptions> AlertsFormat = new DocumentFields<AlertOptions>(AlertOptions.None)
         .Add("afterFailures", FailureCount, a => a.AfterFailures, (a, v) => a with { AfterFailures = v })
-        .Add(
-            "keepFiringFor",
-            Duration(TimeSpan.Zero, Day, "10m"),
-            a => a.KeepFiringFor,
-            (a, v) => a with { KeepFiringFor = v }
-        )
+        .Add("keepFiringFor", DampingFormat, a => a.KeepFiringFor, (a, v) => a with { KeepFiringFor = v })
         .AsObject("""{"afterFailures": 3, "keepFiringFor": "10m"}""");
 
     /// <summary>Clients cannot set it, but the trash and earlier revisions are read from documents.</summary>
@@ -143,11 +135,9 @@ internal static class JobDocumentParts
 
     private static void WriteMaxAge(Utf8JsonWriter writer, HistoryPolicy history)
     {
-        if (history.MaxAge != HistoryPolicy.Default.MaxAge)
-            writer.WriteString(
-                "maxAge",
-                history.MaxAge is { } age ? DurationText.Format(age) : JobDocumentWords.NoLimit
-            );
+        if (history.MaxAge == HistoryPolicy.Default.MaxAge)
+            return;
+        writer.WriteString("maxAge", history.MaxAge is { } age ? DurationText.Format(age) : JobDocumentWords.NoLimit);
     }
 
     private static void CheckFolder(JsonObjectReader json, OutputCopy copy)

@@ -17,11 +17,8 @@ internal sealed class JobDocumentWords<T>(params (string Word, T Value)[] words)
             if (EqualityComparer<T>.Default.Equals(w.Value, value))
                 return w.Word;
 
-        throw new ArgumentOutOfRangeException(
-            nameof(value),
-            value,
-            $"{typeof(T).Name} {value} cannot be represented in a job document."
-        );
+        var message = $"{typeof(T).Name} {value} cannot be represented in a job document.";
+        throw new ArgumentOutOfRangeException(nameof(value), value, message);
     }
 
     public T? Parse(string word)

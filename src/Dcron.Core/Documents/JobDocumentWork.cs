@@ -11,12 +11,7 @@ internal static class JobDocumentWork
     internal const string Example = """{"kind": "shell", "command": "backup.sh"}""";
 
     private static readonly TextRule CommandRule = new(64 * 1024, "backup.sh", AllowsLineBreaks: true);
-    internal static readonly TextRule ArgumentRule = new(
-        64 * 1024,
-        "--verbose",
-        AllowsLineBreaks: true,
-        AllowsEmpty: true
-    );
+    internal static readonly TextRule ArgumentRule = CommandRule with { Example = "--verbose", AllowsEmpty = true };
     internal static readonly TextRule ContentRule = new(256 * 1024, AllowsLineBreaks: true, AllowsEmpty: true);
     internal static readonly TextRule VariableValueRule = new(32 * 1024, AllowsLineBreaks: true, AllowsEmpty: true);
     internal static readonly TextRule FilePathRule = new(4096, "/srv/backup");
@@ -148,11 +143,8 @@ internal static class JobDocumentWork
                 ForeignFields.Write(writer, foreign);
                 break;
             default:
-                throw new ArgumentOutOfRangeException(
-                    nameof(work),
-                    work.Kind,
-                    $"Job type {work.Kind} cannot be represented in a job document."
-                );
+                var message = $"Job type {work.Kind} cannot be represented in a job document.";
+                throw new ArgumentOutOfRangeException(nameof(work), work.Kind, message);
         }
 
         writer.WriteEndObject();
@@ -162,19 +154,14 @@ internal static class JobDocumentWork
     {
         var hasCommand = work.Has("command");
         var hasArguments = work.Has("arguments");
+        const string missing = "is missing; a shell job needs either command or arguments";
+        const string needless = "cannot be combined with arguments, which run without a shell; omit it, or use command";
         if (hasCommand && hasArguments)
             work.AddProblem("arguments", "cannot be combined with command; remove one");
         if (!hasCommand && !hasArguments)
-            work.AddProblem(
-                "command",
-                "is missing; a shell job needs either command or arguments",
-                CommandRule.Example
-            );
+            work.AddProblem("command", missing, CommandRule.Example);
         if (work.Has("shell") && hasArguments && !hasCommand)
-            work.AddProblem(
-                "shell",
-                "cannot be combined with arguments, which run without a shell; omit it, or use command"
-            );
+            work.AddProblem("shell", needless);
         return ShellFields.Read(work);
     }
 
@@ -198,16 +185,13 @@ internal static class JobDocumentWork
     {
         if (work.ReadString(name, NameRule with { Example = "512MiB" }) is not { } text)
             return null;
-        if (!ByteSizeText.TryParse(text, out var bytes))
-            work.AddProblem(name, $"is not a valid size: expected {ByteSizeText.FormatDescription}", "512MiB");
-        else if (bytes is < MinMemory or > MaxMemory)
-            work.AddProblem(
-                name,
-                $"must be from {ByteSizeText.Format(MinMemory)} to {ByteSizeText.Format(MaxMemory)}",
-                "512MiB"
-            );
-        else
+        var isSize = ByteSizeText.TryParse(text, out var bytes);
+        if (isSize && bytes is >= MinMemory and <= MaxMemory)
             return bytes;
+        var message = isSize
+            ? $"must be from {ByteSizeText.Format(MinMemory)} to {ByteSizeText.Format(MaxMemory)}"
+            : $"is not a valid size: expected {ByteSizeText.FormatDescription}";
+        work.AddProblem(name, message, "512MiB");
         return null;
     }
 

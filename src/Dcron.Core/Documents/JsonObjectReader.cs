@@ -94,18 +94,12 @@ public sealed class JsonObjectReader
 
     public bool? ReadBoolean(string name)
     {
-        switch (ReadRaw(name)?.ValueKind)
-        {
-            case null:
-                return null;
-            case JsonValueKind.True:
-                return true;
-            case JsonValueKind.False:
-                return false;
-            default:
-                AddProblem(name, $"must be true or false, not {DescribeKind(members[name])}", "true");
-                return null;
-        }
+        if (ReadRaw(name) is not { } element)
+            return null;
+        if (element.ValueKind is JsonValueKind.True or JsonValueKind.False)
+            return element.GetBoolean();
+        AddProblem(name, $"must be true or false, not {DescribeKind(element)}", "true");
+        return null;
     }
 
     public int? ReadInteger(string name, int min, int max, int example) =>
@@ -115,12 +109,8 @@ public sealed class JsonObjectReader
     {
         if (ReadRaw(name) is not { } element)
             return null;
-        if (
-            element.ValueKind == JsonValueKind.Number
-            && element.TryGetDouble(out var number)
-            && number >= min
-            && number <= max
-        )
+        var isNumber = element.ValueKind == JsonValueKind.Number;
+        if (isNumber && element.TryGetDouble(out var number) && number >= min && number <= max)
             return number;
         AddProblem(name, $"must be a number from {min} to {max}", example);
         return null;
@@ -165,11 +155,8 @@ public sealed class JsonObjectReader
         if (text is not null && words.Parse(text) is { } value)
             return value;
         var given = text is null ? DescribeKind(element) : $"'{TextRule.ToPrintable(text)}'";
-        AddProblem(
-            name,
-            $"must be one of {string.Join(", ", words.All)}, not {given}",
-            (text is null ? null : NearestWord.Find(text, words.All)) ?? words.All.First()
-        );
+        var near = text is null ? null : NearestWord.Find(text, words.All);
+        AddProblem(name, $"must be one of {string.Join(", ", words.All)}, not {given}", near ?? words.All.First());
         return null;
     }
 
@@ -191,13 +178,12 @@ public sealed class JsonObjectReader
         var read = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (key, element) in map.members)
         {
+            var isScalar = element.ValueKind is JsonValueKind.True or JsonValueKind.False or JsonValueKind.Number;
             if (whyInvalidKey(key) is { } wrong)
                 map.AddProblem(key, wrong, example);
             else if (element.ValueKind == JsonValueKind.Null)
                 continue;
-            else if (
-                acceptsScalars && element.ValueKind is JsonValueKind.True or JsonValueKind.False or JsonValueKind.Number
-            )
+            else if (acceptsScalars && isScalar)
             {
                 if (rule.Validate(element.GetRawText()) is { } invalid)
                     map.AddProblem(key, invalid, rule.Example);
@@ -261,18 +247,13 @@ public sealed class JsonObjectReader
     public void ReportUnknownMembers(Func<string, string?>? hint = null)
     {
         foreach (var name in members.Keys)
-        {
-            if (knownNames.Contains(name))
-                continue;
-            var fields = string.Join(", ", knownNames.Order(StringComparer.Ordinal));
-            var remedy = hint?.Invoke(name)
-                ?? (
-                    NearestWord.Find(name, knownNames) is { } near
-                        ? $"did you mean '{near}'?"
-                        : $"valid fields: {fields}"
-                );
-            AddProblem(name, "is not a known field; " + remedy);
-        }
+            if (!knownNames.Contains(name))
+                AddProblem(name, "is not a known field; " + (hint?.Invoke(name) ?? Suggest(name)));
+
+        string Suggest(string unknown) =>
+            NearestWord.Find(unknown, knownNames) is { } near
+                ? $"did you mean '{near}'?"
+                : $"valid fields: {string.Join(", ", knownNames.Order(StringComparer.Ordinal))}";
     }
 
     private static JsonObjectReader? Open(JsonElement element, string path, ProblemList problems, string example)
@@ -338,12 +319,8 @@ public sealed class JsonObjectReader
 
     private int? ParseInteger(JsonElement element, string name, int min, int max, int example)
     {
-        if (
-            element.ValueKind == JsonValueKind.Number
-            && element.TryGetInt32(out var number)
-            && number >= min
-            && number <= max
-        )
+        var isNumber = element.ValueKind == JsonValueKind.Number;
+        if (isNumber && element.TryGetInt32(out var number) && number >= min && number <= max)
             return number;
         AddProblem(name, $"must be a whole number from {min} to {max}", example.ToString());
         return null;

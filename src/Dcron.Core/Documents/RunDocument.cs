@@ -37,10 +37,9 @@ public sealed record RunDocument(bool IgnoresOverlapPolicy, RunOverrides Overrid
         var arguments = document.HasEmptyArray("arguments")
             ? []
             : document.ReadStrings("arguments", 1000, JobDocumentWork.ArgumentRule, """["--full"]""") ?? [];
-        var variables = AddInputVariables(
-            document,
-            environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
-        );
+        var variables = environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+        foreach (var (name, value) in ReadInputs(document) ?? ImmutableSortedDictionary<string, string>.Empty)
+            variables = variables.SetItem(JobInput.ToVariableName(name), value);
         var run = new RunDocument(document.ReadBoolean("force") ?? false, new RunOverrides(variables, arguments))
         {
             ReplacedExecutionId = ReadExecutionId(document, "inPlaceOf"),
@@ -51,10 +50,7 @@ public sealed record RunDocument(bool IgnoresOverlapPolicy, RunOverrides Overrid
     }
 
     // The job's partition validates these inputs, because only it has the current definition.
-    private static ImmutableSortedDictionary<string, string> AddInputVariables(
-        JsonObjectReader document,
-        ImmutableSortedDictionary<string, string> variables
-    ) =>
+    private static ImmutableSortedDictionary<string, string>? ReadInputs(JsonObjectReader document) =>
         document.ReadMap(
             "inputs",
             JobDocumentInputs.MaxInputs,
@@ -62,12 +58,7 @@ public sealed record RunDocument(bool IgnoresOverlapPolicy, RunOverrides Overrid
             """{"region": "eu"}""",
             JobInput.WhyInvalidName,
             acceptsScalars: true
-        )
-            is { } inputs
-            ? variables.SetItems(
-                inputs.Select(input => KeyValuePair.Create(JobInput.ToVariableName(input.Key), input.Value))
-            )
-            : variables;
+        );
 
     private static ExecutionId? ReadExecutionId(JsonObjectReader document, string name)
     {

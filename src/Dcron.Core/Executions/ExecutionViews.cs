@@ -9,13 +9,8 @@ public static class ExecutionViews
     public static ExecutionView FromRecord(RecordedExecution recorded, bool withOutput = true)
     {
         var decisive = GetDecidingAttempt(recorded);
-        var attempts = GetRelevantAttempts(recorded).Select(a => ToAttemptView(a, withOutput));
-        return new ExecutionView(
-            recorded.Id,
-            decisive.Trigger,
-            recorded.Attempts.Max(a => a.Revision),
-            SortByNodeAndNumber(attempts)
-        )
+        var attempts = SortByNodeAndNumber(GetRelevantAttempts(recorded).Select(a => ToAttemptView(a, withOutput)));
+        return new ExecutionView(recorded.Id, decisive.Trigger, recorded.Attempts.Max(a => a.Revision), attempts)
         {
             Outcome = decisive.Result.Outcome,
             Reason = decisive.Result.Reason,
@@ -27,20 +22,16 @@ public static class ExecutionViews
     public static ExecutionView MergeWithRecord(ExecutionView open, RecordedExecution? recorded, bool withOutput = true)
     {
         var ended = (recorded?.Attempts ?? []).Where(a => !IsSkipWithoutNode(a)).ToDictionary(a => a.Id);
-        var attempts = open
-            .Attempts.Select(a =>
-                ended.Remove(a.Id, out var record)
-                    ? ToAttemptView(record, withOutput) with
-                    {
-                        PlannedStartAt = a.PlannedStartAt,
-                    }
-                    : a
-            )
-            .ToList();
-        return open with
+        var attempts = open.Attempts.Select(Merge).ToList();
+        attempts.AddRange(ended.Values.Select(a => ToAttemptView(a, withOutput)));
+        return open with { Attempts = SortByNodeAndNumber(attempts) };
+
+        AttemptView Merge(AttemptView attempt)
         {
-            Attempts = SortByNodeAndNumber(attempts.Concat(ended.Values.Select(a => ToAttemptView(a, withOutput)))),
-        };
+            if (!ended.Remove(attempt.Id, out var record))
+                return attempt;
+            return ToAttemptView(record, withOutput) with { PlannedStartAt = attempt.PlannedStartAt };
+        }
     }
 
     /// <summary>Adds the nodes' explanations to attempts that should have started by now.</summary>
@@ -53,20 +44,16 @@ public static class ExecutionViews
         IReadOnlyDictionary<string, string>? waitReasons = null
     )
     {
-        return open with
-        {
-            Attempts = [.. open.Attempts.Select(a => IsOverdueToStart(a, now) ? WithWaitReason(a) : a)],
-        };
+        var attempts = open.Attempts.Select(a => IsOverdueToStart(a, now) ? WithWaitReason(a) : a);
+        return open with { Attempts = [.. attempts] };
 
-        AttemptView WithWaitReason(AttemptView attempt) =>
-            waitReasons?.GetValueOrDefault(attempt.Id.Node) is { } reason
-                ? attempt with
-                {
-                    State = AttemptState.Queued,
-                    Reason = reason,
-                }
-            : nodes.FirstOrDefault(n => n.Name == attempt.Id.Node) is { } node ? WithReasonFromNode(attempt, node)
-            : attempt;
+        AttemptView WithWaitReason(AttemptView attempt)
+        {
+            if (waitReasons?.GetValueOrDefault(attempt.Id.Node) is { } reason)
+                return attempt with { State = AttemptState.Queued, Reason = reason };
+            var node = nodes.FirstOrDefault(n => n.Name == attempt.Id.Node);
+            return node is null ? attempt : WithReasonFromNode(attempt, node);
+        }
     }
 
     /// <summary>Whether an attempt is armed though it should have started.</summary>

@@ -48,17 +48,11 @@ public sealed record RunOverrides(
         };
 
     /// <summary>Sets <see cref="SecretInputs"/> from the inputs that the job declares.</summary>
-    public RunOverrides WithSecretInputsFromJob(JobDefinition job) =>
-        this with
-        {
-            SecretInputs =
-            [
-                .. job
-                    .Inputs.Where(input => input.Kind == InputKind.Secret)
-                    .Select(input => input.Variable)
-                    .Where(Environment.ContainsKey),
-            ],
-        };
+    public RunOverrides WithSecretInputsFromJob(JobDefinition job)
+    {
+        var secrets = job.Inputs.Where(input => input.Kind == InputKind.Secret).Select(input => input.Variable);
+        return this with { SecretInputs = [.. secrets.Where(Environment.ContainsKey)] };
+    }
 
     /// <summary>Why these overrides cannot be applied to the work, or null if they can.</summary>
     public string? WhyNotApplicable(WorkSpec work) =>
@@ -78,15 +72,13 @@ public sealed record RunOverrides(
             };
 
     /// <summary>A copy for display, which masks secret inputs and variables whose names suggest a secret.</summary>
-    public RunOverrides WithSecretsMasked() =>
-        Environment.Keys.Any(IsSecret)
-            ? this with
-            {
-                Environment = Environment.SetItems(
-                    Environment.Keys.Where(IsSecret).Select(name => KeyValuePair.Create(name, SecretNames.Mask))
-                ),
-            }
-            : this;
+    public RunOverrides WithSecretsMasked()
+    {
+        if (!Environment.Keys.Any(IsSecret))
+            return this;
+        var masked = Environment.Keys.Where(IsSecret).Select(name => KeyValuePair.Create(name, SecretNames.Mask));
+        return this with { Environment = Environment.SetItems(masked) };
+    }
 
     public bool Equals(RunOverrides? other) =>
         other is not null

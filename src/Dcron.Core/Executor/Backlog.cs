@@ -38,24 +38,14 @@ internal sealed class Backlog
     /// see how long the job has not started.</summary>
     public List<(LedgerItem Item, string Why)> FindExcessAttemptsToSkip(DateTimeOffset now)
     {
-        var skipped = items
-            .Where(item => IsMisfire(item, now))
-            .SkipLast(1)
-            .Select(item => (item, TooLateReason))
-            .ToList();
+        var misfires = items.Where(item => IsMisfire(item, now)).SkipLast(1);
+        var skipped = misfires.Select(item => (item, TooLateReason)).ToList();
         var excess = items.Count(IsAutomaticFirstAttempt) - skipped.Count - MisfirePolicy.MaxCatchUp;
         if (excess <= 0)
             return skipped;
-        var oldest = items
-            .Where(IsAutomaticFirstAttempt)
-            .Except(skipped.Select(skip => skip.item))
-            .Take(excess)
-            .ToList();
-        return
-        [
-            .. skipped,
-            .. oldest.Select(item => (item, $"at most {MisfirePolicy.MaxCatchUp} attempts of a job may wait")),
-        ];
+        var oldest = items.Where(IsAutomaticFirstAttempt).Except(skipped.Select(skip => skip.item)).Take(excess);
+        var why = $"at most {MisfirePolicy.MaxCatchUp} attempts of a job may wait";
+        return [.. skipped, .. oldest.Select(item => (item, why))];
     }
 
     /// <summary>The attempts to skip when the job gets a slot again, or null if there are none. A job with nothing

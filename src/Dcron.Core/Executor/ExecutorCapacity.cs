@@ -51,16 +51,9 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
 
         // If file descriptors are scarce, a third of them is kept for requests.
         var commands = CreatePool(maxRunning, (spare - (spare / 3)) / FileDescriptorsPerCommand);
-        return commands with
-        {
-            RequestPoolCapacity = CreatePool(
-                DefaultRequestSlotLimit,
-                (spare - commands.RequiredFileDescriptors) / FileDescriptorsPerRequest
-            ) with
-            {
-                MaxRecentStarts = DefaultSlotLimit,
-            },
-        };
+        var spareForRequests = spare - commands.RequiredFileDescriptors;
+        var requests = CreatePool(DefaultRequestSlotLimit, spareForRequests / FileDescriptorsPerRequest);
+        return commands with { RequestPoolCapacity = requests with { MaxRecentStarts = DefaultSlotLimit } };
 
         ExecutorCapacity CreatePool(int wanted, long affordable)
         {
@@ -68,11 +61,8 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
             // trying.
             var limit = (int)Math.Clamp(affordable, 1, wanted);
             var reserve = reserved is { } count ? (int)((long)count * limit / wanted) : limit / 5;
-            return new ExecutorCapacity(
-                limit,
-                Math.Min(reserve, limit - 1),
-                isConfigured && reserved is null && limit == wanted
-            )
+            var singleJobMayUseAll = isConfigured && reserved is null && limit == wanted;
+            return new ExecutorCapacity(limit, Math.Min(reserve, limit - 1), singleJobMayUseAll)
             {
                 OpenFileLimit = limit < wanted ? files?.Limit : null,
             };

@@ -172,9 +172,8 @@ public sealed class ExecutorLedger
                 return MarkRunning(item, now);
         }
 
-        return (commandSlots.GrantNextWaiting(now) ?? requestSlots.GrantNextWaiting(now)) is { } waited
-            ? MarkRunning(waited, now)
-            : null;
+        var waited = commandSlots.GrantNextWaiting(now) ?? requestSlots.GrantNextWaiting(now);
+        return waited is null ? null : MarkRunning(waited, now);
     }
 
     /// <summary>Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkippedAttempts"/>
@@ -250,12 +249,8 @@ public sealed class ExecutorLedger
     public IReadOnlyList<Report.Finished> GetUnacknowledgedResults(DateTimeOffset endedBefore)
     {
         finishedItems.RemoveAll(item => item.IsAckedByScheduler);
-        return
-        [
-            .. finishedItems
-                .Where(item => item.Result!.FinishedAt < endedBefore)
-                .Select(item => new Report.Finished(item.Attempt.Id, item.Result!)),
-        ];
+        var overdue = finishedItems.Where(item => item.Result!.FinishedAt < endedBefore);
+        return [.. overdue.Select(item => new Report.Finished(item.Attempt.Id, item.Result!))];
     }
 
     /// <summary>Whether nothing is running and all results have been acknowledged.</summary>

@@ -67,19 +67,13 @@ internal sealed class ExecutorSlots
     {
         var name = item.Attempt.Id.Execution.Job;
         // A no-op holds no slot, so it cannot delay waiting attempts. This is the hot path, and allocates nothing.
-        if (
-            item.Attempt.Work is NoopWork
-            && SlotsInUse < Capacity.SlotLimit
-            && (WaitingCount == 0 || !jobShares.ContainsKey(name))
-        )
+        var isFreeNoop = item.Attempt.Work is NoopWork && SlotsInUse < Capacity.SlotLimit;
+        if (isFreeNoop && (WaitingCount == 0 || !jobShares.ContainsKey(name)))
             return true;
 
         var job = RegisterWithJobAndHost(item);
-        if (
-            WaitingCount == 0
-            && !IsStartRateLimited
-            && HasFreeSlotBeyondReserve(GetTotalReserve(job, item.SlotHostShare!))
-        )
+        var mayStartAtOnce = WaitingCount == 0 && !IsStartRateLimited;
+        if (mayStartAtOnce && HasFreeSlotBeyondReserve(GetTotalReserve(job, item.SlotHostShare!)))
         {
             GrantSlot(item, job);
             return true;
@@ -204,12 +198,8 @@ internal sealed class ExecutorSlots
         {
             Release(item);
             var waited = TimeSpan.FromSeconds(Math.Max(0, (long)(now - item.Attempt.ExpectedStartAt).TotalSeconds));
-            skippedAttempts.Add(
-                new SkippedAttempt(
-                    item.Attempt,
-                    $"misfire: it waited {DurationText.Format(waited)} for a free slot; {why}"
-                )
-            );
+            var reason = $"misfire: it waited {DurationText.Format(waited)} for a free slot; {why}";
+            skippedAttempts.Add(new SkippedAttempt(item.Attempt, reason));
         }
     }
 

@@ -94,13 +94,9 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAl
     {
         for (var other = FindLastOfSameJob(item); other is not null; other = other.PreviousOfSameJob)
         {
-            if (
-                other == item
-                || other.OverlapState == OverlapState.SkippingOrCancelling
-                || !IsReplacedBy(other, item, now)
-            )
-                continue;
-            MarkAttemptToEnd(other, Outcome.Cancelled, $"replaced by {item.Attempt.Id.Execution}");
+            var isEnding = other.OverlapState == OverlapState.SkippingOrCancelling;
+            if (other != item && !isEnding && IsReplacedBy(other, item, now))
+                MarkAttemptToEnd(other, Outcome.Cancelled, $"replaced by {item.Attempt.Id.Execution}");
         }
     }
 
@@ -108,9 +104,7 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAl
         other.Phase switch
         {
             LedgerPhase.Running => true,
-            LedgerPhase.Armed => IsRetry(other)
-                || IsAboutToStart(other, now)
-                || (other.OverlapState == OverlapState.WaitingForOtherAttempt && HasPriorityOver(other, item)),
+            LedgerPhase.Armed => IsRetry(other) || IsAboutToStart(other, now) || WaitsAheadOf(other, item),
             _ => false,
         };
 
@@ -143,17 +137,11 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAl
             case LedgerPhase.Running:
                 return true;
             case LedgerPhase.Finished:
-                return other
-                        is {
-                            IsAckedByScheduler: false,
-                            Attempt.RetryPossible: true,
-                            Result.Outcome: Outcome.Failed or Outcome.TimedOut
-                        }
+                return other is { IsAckedByScheduler: false, Attempt.RetryPossible: true }
+                    && other.Result?.Outcome is Outcome.Failed or Outcome.TimedOut
                     && other.Attempt.Id.Execution != item.Attempt.Id.Execution;
             case LedgerPhase.Armed when other.OverlapState != OverlapState.SkippingOrCancelling:
-                return IsAboutToStart(other, now)
-                    || (IsRetry(other) && !IsRetry(item))
-                    || (other.OverlapState == OverlapState.WaitingForOtherAttempt && HasPriorityOver(other, item));
+                return IsAboutToStart(other, now) || (IsRetry(other) && !IsRetry(item)) || WaitsAheadOf(other, item);
             default:
                 return false;
         }
@@ -172,13 +160,13 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAl
     {
         LedgerItem? first = null;
         for (var item = items.FindLast(job); item is not null; item = item.PreviousOfSameJob)
-            if (
-                item.OverlapState == OverlapState.WaitingForOtherAttempt
-                && (first is null || HasPriorityOver(item, first))
-            )
+            if (WaitsAheadOf(item, first))
                 first = item;
         return first;
     }
+
+    private static bool WaitsAheadOf(LedgerItem item, LedgerItem? rival) =>
+        item.OverlapState == OverlapState.WaitingForOtherAttempt && (rival is null || HasPriorityOver(item, rival));
 
     private static bool HasPriorityOver(LedgerItem a, LedgerItem b)
     {

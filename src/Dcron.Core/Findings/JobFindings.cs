@@ -62,19 +62,13 @@ public static class JobFindings
                 same.Take(MaxFindingsPerCode).Concat(SummarizeOmitted([.. same.Skip(MaxFindingsPerCode)]))
             );
 
-    private static IEnumerable<Finding> SummarizeOmitted(List<Finding> rest) =>
-        rest is not [var first, ..]
-            ? []
-            :
-            [
-                new Finding(
-                    first.CheckName,
-                    OmittedJobsSummaryCode,
-                    first.Severity,
-                    $"also {first.Code}: {NameList.Summarize([.. rest.Select(one => one.JobName!)])}",
-                    "Run 'dcron job list'."
-                ),
-            ];
+    private static IEnumerable<Finding> SummarizeOmitted(List<Finding> rest)
+    {
+        if (rest is not [var first, ..])
+            return [];
+        var cause = $"also {first.Code}: {NameList.Summarize([.. rest.Select(one => one.JobName!)])}";
+        return [new Finding(first.CheckName, OmittedJobsSummaryCode, first.Severity, cause, "Run 'dcron job list'.")];
+    }
 
     // Needed because an alert lags its result by a second or two, and a 0.2.0 scheduler reports no alerts.
     private static FailingJob? FromLastRun(JobView job)
@@ -90,12 +84,8 @@ public static class JobFindings
             return FromMissedRun(job, StoredReason.Classify(last.Reason), last.Reason, last.At);
         if (job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures)
             return null;
-        var failed = FromAlert(
-            job,
-            last.Outcome == Outcome.Lost ? AlertKind.Lost : AlertKind.Failed,
-            last.Reason,
-            last.At
-        );
+        var kind = last.Outcome == Outcome.Lost ? AlertKind.Lost : AlertKind.Failed;
+        var failed = FromAlert(job, kind, last.Reason, last.At);
         return last.Outcome == Outcome.TimedOut ? failed with { StatusText = "timed out" } : failed;
     }
 
@@ -111,28 +101,18 @@ public static class JobFindings
             MissReason.NotStarted or MissReason.LimitFull => ("work", Severity.Warning, "not starting"),
             _ => ("work", Severity.Critical, "cannot run"),
         };
-        var finding = new Finding(
-            check,
-            problem.Reason.ToCode(),
-            severity,
-            problem.Cause,
-            problem.Reason.GetRemedy(job.Definition.Name.Value)
-        );
+        var remedy = problem.Reason.GetRemedy(job.Definition.Name.Value);
+        var finding = new Finding(check, problem.Reason.ToCode(), severity, problem.Cause, remedy);
         return CreateFailingJob(job, what, finding, problem.Since);
     }
 
     private static FailingJob FromMissedRun(JobView job, MissReason reason, string cause, DateTimeOffset at)
     {
         // The line or node is available again, or the job would be blocked. Use the misfire remedy.
-        var remedy = (reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason).GetRemedy(
-            job.Definition.Name.Value
-        );
-        return CreateFailingJob(
-            job,
-            "did not run",
-            new Finding("work", reason.ToCode(), Severity.Warning, cause, remedy),
-            at
-        );
+        var remedied = reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason;
+        var remedy = remedied.GetRemedy(job.Definition.Name.Value);
+        var finding = new Finding("work", reason.ToCode(), Severity.Warning, cause, remedy);
+        return CreateFailingJob(job, "did not run", finding, at);
     }
 
     private static FailingJob FromAlert(JobView job, AlertKind kind, string cause, DateTimeOffset? at)
@@ -162,16 +142,11 @@ public static class JobFindings
         return CreateFailingJob(job, what, new Finding(check, kind.ToName(), Severity.Warning, cause, remedy), at);
     }
 
-    private static FailingJob CreateFailingJob(JobView job, string what, Finding finding, DateTimeOffset? since) =>
-        new(
-            job,
-            what,
-            finding.ForJob(job.Definition.Name) with
-            {
-                Cause = StoredReason.ToDisplayText(finding.Cause),
-                Since = since,
-            }
-        );
+    private static FailingJob CreateFailingJob(JobView job, string what, Finding finding, DateTimeOffset? since)
+    {
+        var cause = StoredReason.ToDisplayText(finding.Cause);
+        return new(job, what, finding.ForJob(job.Definition.Name) with { Cause = cause, Since = since });
+    }
 
     private static int GetAlertPriority(AlertKind kind) =>
         kind switch

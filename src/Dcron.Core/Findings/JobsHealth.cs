@@ -33,14 +33,7 @@ public sealed record JobsHealth(int TotalCount, int PausedCount, ImmutableArray<
                 failing.Add(problem);
         }
 
-        return new JobsHealth(
-            total,
-            paused,
-            [
-                .. failing
-                    .OrderBy(job => (!job.FailedAfterStarting, job.IsOutcomeUnreported))
-                    .ThenByDescending(job => job.Finding.Since),
-            ]
-        );
+        var grouped = failing.OrderBy(job => (!job.FailedAfterStarting, job.IsOutcomeUnreported));
+        return new JobsHealth(total, paused, [.. grouped.ThenByDescending(job => job.Finding.Since)]);
     }
 }

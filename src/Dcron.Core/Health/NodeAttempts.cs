@@ -18,12 +18,8 @@ public sealed record NodeAttempts(ImmutableArray<AttemptView> Items, int Running
     public static NodeAttempts FromAttempts(IEnumerable<AttemptView> attempts, int maxListed)
     {
         var all = attempts.ToList();
-        return new NodeAttempts(
-            [.. all.Take(maxListed)],
-            Count(AttemptState.Running),
-            Count(AttemptState.Queued),
-            Count(AttemptState.Armed)
-        );
+        var running = Count(AttemptState.Running);
+        return new([.. all.Take(maxListed)], running, Count(AttemptState.Queued), Count(AttemptState.Armed));
 
         int Count(AttemptState state) => all.Count(a => a.State == state);
     }

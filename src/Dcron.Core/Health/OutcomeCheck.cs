@@ -55,10 +55,9 @@ public static class OutcomeCheck
     /// <returns>Null if every due time is accounted for, or the job is not supposed to run.</returns>
     public static JobProblem? FindProblem(JobState job, IOutcomeContext context, TimeSpan late)
     {
-        if (
-            job is not { Pause: null, Deleted: false }
-            || (job.Definition.IsLocal && !context.IsNodeActive(GetCrontabNode(job)))
-        )
+        if (job is not { Pause: null, Deleted: false })
+            return null;
+        if (job.Definition.IsLocal && !context.IsNodeActive(GetCrontabNode(job)))
             return null;
         if (job.Definition.Crontab is not null && context.WhyCrontabLineInactive(job) is { } why)
             return new(MissReason.LineInactive, why);
@@ -76,10 +75,8 @@ public static class OutcomeCheck
             : null;
         if (until is null || job.Definition.NextDue(context.Now) is not { } due || due > until || job.IsPlanned(due))
             return null;
-        return new(
-            MissReason.ClockSetBack,
-            $"the clock was set back, so the job does not run before {Instants.Format(until.Value)}"
-        );
+        var cause = $"the clock was set back, so the job does not run before {Instants.Format(until.Value)}";
+        return new(MissReason.ClockSetBack, cause);
     }
 
     private static JobProblem? CheckStuckRuns(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
@@ -101,14 +98,11 @@ public static class OutcomeCheck
         return waiting;
     }
 
-    private static JobProblem CreateHungProblem(DateTimeOffset started) =>
-        new(
-            MissReason.Hung,
-            $"the run that started at {Instants.Format(started)} has not finished, and holds back later runs"
-        )
-        {
-            Since = started,
-        };
+    private static JobProblem CreateHungProblem(DateTimeOffset started)
+    {
+        var cause = $"the run that started at {Instants.Format(started)} has not finished, and holds back later runs";
+        return new(MissReason.Hung, cause) { Since = started };
+    }
 
     private static bool IsHung(JobState job, DateTimeOffset started, DateTimeOffset now)
     {
@@ -214,18 +208,11 @@ public static class OutcomeCheck
             };
         if (job.Definition.GetPlannedStart(due) + context.GetMaxWaitForEligibleNode(job) > cutoff)
             return null;
-        var revoked = job
-            .Open.SelectMany(open => open.Attempts)
-            .FirstOrDefault(attempt => attempt.Phase == AttemptPhase.Revoking);
-        return revoked is null
-            ? new(MissReason.NoRecord, $"the run due at {time} was neither started nor skipped") { Since = due }
-            : new(
-                MissReason.NotStarted,
-                $"the run due at {time} has not started: node {revoked.Id.Node} has not confirmed a change"
-            )
-            {
-                Since = due,
-            };
+        var revoked = job.Open.SelectMany(open => open.Attempts).FirstOrDefault(a => a.Phase == AttemptPhase.Revoking);
+        if (revoked is null)
+            return new(MissReason.NoRecord, $"the run due at {time} was neither started nor skipped") { Since = due };
+        var cause = $"the run due at {time} has not started: node {revoked.Id.Node} has not confirmed a change";
+        return new(MissReason.NotStarted, cause) { Since = due };
     }
 
     private static string GetCrontabNode(JobState job) => job.Definition.Crontab!.Nodes[0];
