@@ -80,12 +80,8 @@ public static class SchedulerHosting
                     .Create(() => new SchedulerActor(settings, options, features, clock))
                     .WithBackoffSupervisor();
                 var singleton = ClusterSingletonManagerSettings.Create(system).WithRole(NodeRoles.Scheduler);
-                registry.Register<SchedulerActor>(
-                    system.ActorOf(
-                        ClusterSingletonManager.Props(scheduler, PoisonPill.Instance, singleton),
-                        SingletonManagerName
-                    )
-                );
+                var manager = ClusterSingletonManager.Props(scheduler, PoisonPill.Instance, singleton);
+                registry.Register<SchedulerActor>(system.ActorOf(manager, SingletonManagerName));
             }
         );
 
@@ -94,10 +90,8 @@ public static class SchedulerHosting
         builder.WithActors(
             (system, registry) =>
             {
-                var proxy = ClusterSingletonProxy.Props(
-                    $"/user/{SingletonManagerName}",
-                    ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler)
-                );
+                var singleton = ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler);
+                var proxy = ClusterSingletonProxy.Props($"/user/{SingletonManagerName}", singleton);
                 registry.Register<SchedulerProxy>(system.ActorOf(proxy, ProxyName));
             }
         );

@@ -101,10 +101,8 @@ internal sealed class EvictionDetector : UntypedActor
         var verdict = EvictionRule.Decide(known, answers, isQuarantinedBySchedulerNode);
         answers.Clear();
         var isMember = IsMember;
-        consecutiveEvictedRounds =
-            isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded
-                ? consecutiveEvictedRounds + 1
-                : 0;
+        var isEvicted = isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded;
+        consecutiveEvictedRounds = isEvicted ? consecutiveEvictedRounds + 1 : 0;
         // Seed discovery can be expensive, so skip it while membership is confirmed.
         var others = verdict == EvictionVerdict.Member ? [] : findSeeds();
         if (consecutiveEvictedRounds == RequiredEvictedRounds)

@@ -18,12 +18,8 @@ internal sealed class GossipReader
     {
         this.cluster = cluster;
         unreachableThreshold = stableAfter;
-        unreachableTracker = new UnreachableTracker(
-            cluster.SelfUniqueAddress,
-            reachability,
-            stableAfter,
-            cluster.Settings.MonitoredByNrOfMembers
-        );
+        var monitorsPerMember = cluster.Settings.MonitoredByNrOfMembers;
+        unreachableTracker = new(cluster.SelfUniqueAddress, reachability, stableAfter, monitorsPerMember);
     }
 
     public void HandleEvent(ClusterEvent.IClusterDomainEvent happened, TimeSpan now)
@@ -39,11 +35,8 @@ internal sealed class GossipReader
             return GossipView.None;
         // Members that were present before this node joined count as long-time observers.
         var metOthers = firstSeenAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
-        foreach (var member in members)
-            firstSeenAt.TryAdd(
-                member.UniqueAddress,
-                member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers
-            );
+        foreach (var address in members.Select(m => m.UniqueAddress))
+            firstSeenAt.TryAdd(address, address == cluster.SelfUniqueAddress ? now : metOthers);
         var voters = ReachabilityTracker
             .GetRelevantMembers(cluster)
             .ConvertAll(m =>

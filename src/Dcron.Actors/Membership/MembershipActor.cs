@@ -117,12 +117,8 @@ internal sealed class MembershipActor : UntypedActor
                 OnSchedulerPortClosed(m);
                 break;
             case CompleteLeaseConfirmation m:
-                Sender.Tell(
-                    m.Confirmation with
-                    {
-                        MembershipStatus = coordinator.GetLeaseVerdict(m.Confirmation.Recipient, Now),
-                    }
-                );
+                var verdict = coordinator.GetLeaseVerdict(m.Confirmation.Recipient, Now);
+                Sender.Tell(m.Confirmation with { MembershipStatus = verdict });
                 break;
             case AskMembership m:
                 AnswerMembershipQuery(m);
@@ -169,17 +165,15 @@ internal sealed class MembershipActor : UntypedActor
             {
                 using var timeout = new CancellationTokenSource(StoreTimeout, clock);
                 var stored = await store.HeartbeatAndReadAsync(beat, timeout.Token).WaitAsync(StoreTimeout, clock);
-                return new PollCompleted(
-                    new MembershipObservation(
-                        stored.Table,
-                        stored.Heartbeats,
-                        asked,
-                        Now - asked,
-                        stored.IsNewStore,
-                        stored.OwnHeartbeatCount
-                    ),
-                    null
+                var observation = new MembershipObservation(
+                    stored.Table,
+                    stored.Heartbeats,
+                    asked,
+                    Now - asked,
+                    stored.IsNewStore,
+                    stored.OwnHeartbeatCount
                 );
+                return new PollCompleted(observation, null);
             }
             catch (Exception e)
             {
@@ -218,17 +212,11 @@ internal sealed class MembershipActor : UntypedActor
         if (shouldPollAgain)
             Poll();
         else
-            timer.WakeAt(
-                clock.Now()
-                    + (
-                        coordinator.IsMembershipChanging
-                        || portRefusals.Count > 0
-                        || cluster.State.Unreachable.Count > 0
-                            ? BusyPollInterval
-                            : PollInterval
-                    )
-            );
+            timer.WakeAt(clock.Now() + (IsBusy ? BusyPollInterval : PollInterval));
     }
+
+    private bool IsBusy =>
+        coordinator.IsMembershipChanging || portRefusals.Count > 0 || cluster.State.Unreachable.Count > 0;
 
     private void WriteTable(MembershipStep.Write step)
     {
@@ -239,11 +227,8 @@ internal sealed class MembershipActor : UntypedActor
             try
             {
                 using var timeout = new CancellationTokenSource(StoreTimeout, clock);
-                return new WriteCompleted(
-                    await store
-                        .TryReplaceAsync(step.NextTable, step.ExpiredHeartbeats, timeout.Token)
-                        .WaitAsync(StoreTimeout, clock)
-                );
+                var write = store.TryReplaceAsync(step.NextTable, step.ExpiredHeartbeats, timeout.Token);
+                return new WriteCompleted(await write.WaitAsync(StoreTimeout, clock));
             }
             catch (Exception)
             {
@@ -299,12 +284,10 @@ internal sealed class MembershipActor : UntypedActor
 
     private void RemoveMembers(MembershipStep.RemoveMembers step)
     {
-        foreach (
-            var member in cluster.State.Members.Where(m =>
-                m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == IncarnationOf(m))
-            )
-        )
+        foreach (var member in cluster.State.Members)
         {
+            if (member.Status == MemberStatus.Down || !step.Nodes.Any(n => n.Process == IncarnationOf(member)))
+                continue;
             if (downedProcesses.Add(IncarnationOf(member)))
                 log.Warning("Node {0} was downed: {1}.", NameOf(member), step.Reason);
             NodeRemoval.Remove(cluster, member, hasCrashed: portRefusals.ContainsKey(IncarnationOf(member)));
@@ -385,12 +368,7 @@ internal sealed class MembershipActor : UntypedActor
 
     private void AnswerMembershipQuery(AskMembership asked)
     {
-        if (
-            !coordinator.IsMember
-            || isShuttingDown
-            || coordinator.Table is not { } list
-            || !list.Contains(self.Process)
-        )
+        if (!coordinator.IsMember || isShuttingDown || coordinator.Table?.Contains(self.Process) != true)
             return;
         Sender.Tell(new MembershipSaid(cluster.State.Members.Any(m => IncarnationOf(m) == asked.From)));
     }

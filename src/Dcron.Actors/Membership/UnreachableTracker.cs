@@ -46,14 +46,8 @@ internal sealed class UnreachableTracker(
         var counted = reachability.GetPairsUnreachableFor(stableAfter, now);
         // The report from the other end of a broken link arrives later. Count it too, or the node that was never cut
         // off would be considered lost.
-        counted =
-        [
-            .. counted.Union(
-                counted
-                    .Select(c => new UnreachablePair(c.Subject, c.Observer))
-                    .Where(reachability.UnreachablePairs.Contains)
-            ),
-        ];
+        var reversed = counted.Select(c => new UnreachablePair(c.Subject, c.Observer));
+        counted = [.. counted.Union(reversed.Where(reachability.UnreachablePairs.Contains))];
         if (now - schedulerMissingSince >= stableAfter)
         {
             var reachable = ids.Where(id => !complaints.Contains(id)).ToHashSet();

@@ -98,12 +98,9 @@ internal sealed class CrashDetector : UntypedActor
         var member = cluster.State.Members.FirstOrDefault(m =>
             m.Address == address && m.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Joining
         );
-        if (
-            member is null
-            || member.UniqueAddress == cluster.SelfUniqueAddress
-            || address.Host is not { } host
-            || address.Port is not { } port
-        )
+        if (member is null || member.UniqueAddress == cluster.SelfUniqueAddress)
+            return;
+        if (address.Host is not { } host || address.Port is not { } port)
             return;
         if (probe is null || !membersBeingProbed.Add(member.UniqueAddress))
             return;
@@ -145,29 +142,24 @@ internal sealed class CrashDetector : UntypedActor
     {
         var members = GetActiveMembers().ToList();
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler));
-        if (
-            votes.CountVote(
-                vote,
-                [.. schedulers.Select(IncarnationOf)],
-                [.. members.Select(IncarnationOf)],
-                clock.Now()
-            )
-            is not { } died
-        )
+        var died = votes.CountVote(
+            vote,
+            [.. schedulers.Select(IncarnationOf)],
+            [.. members.Select(IncarnationOf)],
+            clock.Now()
+        );
+        if (died is null)
             return;
         if (isMembershipTableAuthoritative && IsScheduler(died.Node))
         {
-            Context.System.EventStream.Publish(
-                new SchedulerPortClosed(died.Node, IsConfirmedByMajority: true, died.StoppedBy)
-            );
+            var closed = new SchedulerPortClosed(died.Node, IsConfirmedByMajority: true, died.StoppedBy);
+            Context.System.EventStream.Publish(closed);
             return;
         }
 
         DeclareDead(died);
-        if (
-            cluster.State.Members.FirstOrDefault(m => m.UniqueAddress.Uid == vote.Of.Value) is not { } member
-            || member.Status == MemberStatus.Down
-        )
+        var member = cluster.State.Members.FirstOrDefault(m => m.UniqueAddress.Uid == vote.Of.Value);
+        if (member is null || member.Status == MemberStatus.Down)
             return;
         log.Warning(
             "Node {0} has crashed: its connections were lost, and a majority of scheduler nodes find its port closed. Downing it.",

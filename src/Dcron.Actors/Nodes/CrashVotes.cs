@@ -46,10 +46,8 @@ internal sealed class CrashVotes
         // Prefer the stop times from scheduler nodes: only they receive lease requests, and so have measured the
         // suspect's clock.
         var measured = voters.Where(schedulers.Contains).ToList();
-        return new NodeDied(
-            vote.Of,
-            GetLatestStopTime([.. (measured.Count > 0 ? measured : voters).Select(s => votes[(vote.Of, s)].StoppedBy)])
-        );
+        var witnesses = measured.Count > 0 ? measured : voters;
+        return new NodeDied(vote.Of, GetLatestStopTime([.. witnesses.Select(s => votes[(vote.Of, s)].StoppedBy)]));
     }
 
     public void RecordDeath(NodeDied died)

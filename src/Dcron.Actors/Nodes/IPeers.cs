@@ -146,12 +146,9 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public static Address ToAkkaAddress(Address self, string hostAndPort)
     {
         var colon = hostAndPort.LastIndexOf(':');
-        return new Address(
-            self.Protocol,
-            self.System,
-            hostAndPort[..colon],
-            int.Parse(hostAndPort.AsSpan(colon + 1), CultureInfo.InvariantCulture)
-        );
+        var host = hostAndPort[..colon];
+        var port = int.Parse(hostAndPort.AsSpan(colon + 1), CultureInfo.InvariantCulture);
+        return new Address(self.Protocol, self.System, host, port);
     }
 
     private IEnumerable<Member> GetReachableSchedulers()

@@ -119,30 +119,13 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
 
     private void ConfirmLease(PulseRequest m)
     {
-        if (
-            !members.Values.Any(x =>
-                x.UniqueAddress.Uid == m.From.Value
-                && x.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.WeaklyUp
-            )
-        )
+        var member = members.Values.FirstOrDefault(x => x.UniqueAddress.Uid == m.From.Value && MayHoldLease(x));
+        if (member is null)
             return;
         var offset = clockOffsets.AddSampleAndEstimate(m.From, m.Clock - clock.Now());
         if (clockOffsets.ShouldWarn(m.From, offset))
             log.Warning("Node {0}: {1}.", m.Node, NodeView.FormatClockWarning(offset));
-        loads[m.From] = new Load(
-            m.Armed,
-            m.Running,
-            m.Queued,
-            offset,
-            m.Capacity,
-            m.InheritsAllVariables,
-            m.CouldAdopt,
-            m.Adoptable,
-            m.ShimProblem,
-            m.CrontabProblem,
-            m.MaxRequests,
-            m.RunningRequests
-        );
+        loads[m.From] = new Load(m, offset);
         Context.System.EventStream.Publish(new NodeClock(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);
         if (membership is null)
@@ -150,6 +133,9 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         else
             membership.Forward(new CompleteLeaseConfirmation(pulse));
     }
+
+    private static bool MayHoldLease(Member member) =>
+        member.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.WeaklyUp;
 
     private void OnMemberEvent(ClusterEvent.IMemberEvent e)
     {
@@ -193,10 +179,8 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
 
     private void OnMemberReloaded(MemberReloaded news)
     {
-        if (
-            news.Profile.Revision <= profiles.GetValueOrDefault(news.From)?.Revision
-            || members.Values.All(m => IncarnationOf(m) != news.From)
-        )
+        var isOutdated = news.Profile.Revision <= profiles.GetValueOrDefault(news.From)?.Revision;
+        if (isOutdated || members.Values.All(m => IncarnationOf(m) != news.From))
             return;
         profiles[news.From] = news.Profile;
         CompareSettings();
@@ -269,12 +253,8 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         var dead = members.Values.Where(m => asked.Nodes.Contains(NameOf(m))).ToList();
         foreach (var member in dead)
         {
-            log.Warning(
-                "Node {0} ({1}) is now considered down: {2}.",
-                NameOf(member),
-                AddressOf(member.Address),
-                asked.Why
-            );
+            var address = AddressOf(member.Address);
+            log.Warning("Node {0} ({1}) is now considered down: {2}.", NameOf(member), address, asked.Why);
             if (!isMembershipTableAuthoritative)
                 NodeRemoval.Remove(cluster, member);
         }
@@ -334,19 +314,16 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
     private ImmutableArray<NodeView> BuildLinkedViews()
     {
         var drained = drains.Nodes.ToDictionary(drain => drain.Node);
-        return
-        [
-            .. linkedNodes
-                .Nodes.Select(node =>
-                    drained.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node
-                )
-                .Order(NodeNameComparer),
-        ];
+        var views = linkedNodes.Nodes.Select(node =>
+            drained.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node
+        );
+        return [.. views.Order(NodeNameComparer)];
     }
 
     private NodeView BuildMemberView(Member member)
     {
         var load = loads.GetValueOrDefault(IncarnationOf(member));
+        var pulse = load?.Pulse;
         var status = unreachableAddresses.Contains(member.Address)
             ? NodeStatus.Unreachable
             : NodeStatusNames.Parse(member.Status.ToString());
@@ -358,37 +335,24 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             NodeRoles.DecodeRoles(member.Roles),
             ProfileOf(member)?.Tags ?? NodeRoles.DecodeTags(member.Roles),
             status,
-            load?.ArmedCount,
-            load?.RunningCount,
-            load?.QueuedCount,
+            pulse?.Armed,
+            pulse?.Running,
+            pulse?.Queued,
             load?.ClockOffset
         )
         {
-            MaxRunning = load?.Capacity is > 0 and var most ? most : null,
-            MaxRequests = load?.MaxRequests ?? 0,
-            RunningRequests = load?.RunningRequests ?? 0,
-            InheritsAllVariables = load is { InheritsAllVariables: true },
-            CouldAdopt = load is { CouldEnableAdoption: true },
-            Adoptable = load?.AdoptableCount ?? 0,
-            Problems = NodeProblems.Create(load?.ShimProblem, ProfileOf(member), load?.CrontabProblem),
+            MaxRunning = pulse?.Capacity is > 0 and var most ? most : null,
+            MaxRequests = pulse?.MaxRequests ?? 0,
+            RunningRequests = pulse?.RunningRequests ?? 0,
+            InheritsAllVariables = pulse is { InheritsAllVariables: true },
+            CouldAdopt = pulse is { CouldAdopt: true },
+            Adoptable = pulse?.Adoptable ?? 0,
+            Problems = NodeProblems.Create(pulse?.ShimProblem, ProfileOf(member), pulse?.CrontabProblem),
             Drain = drains.Find(name),
             Version = member.AppVersion is { } version && !version.Equals(AppVersion.Zero) ? version.ToString() : null,
             Disagreement = differs.Count > 0 ? string.Join("; ", differs) : null,
         };
     }
 
-    private sealed record Load(
-        int ArmedCount,
-        int RunningCount,
-        int QueuedCount,
-        TimeSpan ClockOffset,
-        int Capacity,
-        bool InheritsAllVariables,
-        bool CouldEnableAdoption,
-        int AdoptableCount,
-        string? ShimProblem,
-        string? CrontabProblem,
-        int MaxRequests,
-        int RunningRequests
-    );
+    private sealed record Load(PulseRequest Pulse, TimeSpan ClockOffset);
 }

@@ -38,11 +38,9 @@ internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
     }
 
     // Scheduler nodes serve the node list, and every member compares the scheduler nodes' settings.
-    private bool IsRecipient(Member member) =>
-        NodeRoles.SupportsProfiles(member.Roles)
-        && (
-            member.HasRole(NodeRoles.Scheduler)
-            || cluster.SelfRoles.Contains(NodeRoles.Scheduler)
-            || member.Address == cluster.SelfAddress
-        );
+    private bool IsRecipient(Member member)
+    {
+        var involvesScheduler = member.HasRole(NodeRoles.Scheduler) || cluster.SelfRoles.Contains(NodeRoles.Scheduler);
+        return NodeRoles.SupportsProfiles(member.Roles) && (involvesScheduler || member.Address == cluster.SelfAddress);
+    }
 }

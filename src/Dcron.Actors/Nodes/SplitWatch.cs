@@ -18,8 +18,7 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     private const string StableTimerKey = "stable";
     private const string OverdueTimerKey = "overdue";
 
-    // If reachability keeps changing, decide after this many stable-after periods, from the reports that have
-    // persisted.
+    // If reachability keeps changing, decide from the persistent reports after this many stable-after periods.
     private const int MaxStabilityPeriods = 3;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -93,26 +92,19 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         Timers.CancelAll();
         ScheduleDecision();
         var members = ReachabilityTracker.GetRelevantMembers(cluster);
-        if (
-            members.Find(m => m.UniqueAddress == cluster.SelfUniqueAddress) is not { } self
-            || DefersToMembershipTable(self, members)
-        )
+        var self = members.Find(m => m.UniqueAddress == cluster.SelfUniqueAddress);
+        if (self is null || DefersToMembershipTable(self, members))
             return;
         var lasting = reachability.GetPairsUnreachableFor(stableAfter, clock.MonotonicClock);
-        var survivors = Survivors.FindSurvivingMembers(
-            members.ConvertAll(ReachabilityTracker.ToVoter),
-            lasting,
-            cluster.Settings.MonitoredByNrOfMembers
-        );
+        var voters = members.ConvertAll(ReachabilityTracker.ToVoter);
+        var survivors = Survivors.FindSurvivingMembers(voters, lasting, cluster.Settings.MonitoredByNrOfMembers);
         if (!survivors.Contains(self.UniqueAddress))
         {
-            log.Warning(
-                "This node is shutting down because {0}. Connectivity: {1}.",
-                survivors.IsEmpty
-                    ? "no side of the network partition has a quorum"
-                    : "a quorum of scheduler nodes is continuing without it",
-                DescribeConnectivity(members, lasting)
-            );
+            var reason = survivors.IsEmpty
+                ? "no side of the network partition has a quorum"
+                : "a quorum of scheduler nodes is continuing without it";
+            var connectivity = DescribeConnectivity(members, lasting);
+            log.Warning("This node is shutting down because {0}. Connectivity: {1}.", reason, connectivity);
             NodeRemoval.RemoveSelf(cluster);
         }
         else if (self.HasRole(NodeRoles.Scheduler))
@@ -143,13 +135,10 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     private static string DescribeConnectivity(List<Member> members, List<UnreachablePair> unheard)
     {
         var names = members.ToDictionary(m => m.UniqueAddress, NameOf);
-        return string.Join(
-            "; ",
-            unheard
-                .Where(u => names.ContainsKey(u.Observer) && names.ContainsKey(u.Subject))
-                .GroupBy(u => names[u.Observer], u => names[u.Subject])
-                .Select(g => $"{g.Key} cannot reach {string.Join(", ", g)}")
-        );
+        var byObserver = unheard
+            .Where(u => names.ContainsKey(u.Observer) && names.ContainsKey(u.Subject))
+            .GroupBy(u => names[u.Observer], u => names[u.Subject]);
+        return string.Join("; ", byObserver.Select(g => $"{g.Key} cannot reach {string.Join(", ", g)}"));
     }
 
     private sealed class DecisionDue : INoSerializationVerificationNeeded

@@ -30,10 +30,8 @@ internal static class Survivors
         }
     }
 
-    /// <summary>
-    /// Members that this node's side of the partition cannot reach, majority or not. Null if this node itself is
-    /// faulty.
-    /// </summary>
+    /// <summary>Members that this node's side of the partition cannot reach, majority or not. Null if this node itself
+    /// is faulty.</summary>
     /// <param name="lasting">The reports that have persisted.</param>
     /// <param name="complaints">All reports, including newer ones, which can confirm the persistent ones.</param>
     public static ImmutableHashSet<UniqueAddress>? FindUnreachableFrom(
@@ -69,15 +67,12 @@ internal static class Survivors
             // No observer is itself unreachable. If all members monitor each other, a majority of a side must agree
             // that a member is unreachable.
             if (suspects.Count == 0 && members.Count <= watchers + 1)
-                suspects = FindObserversInMinority(
-                    remaining,
-                    complaints,
-                    [
-                        .. members
-                            .Where(m => m.CanDetectUnreachable && here.Contains(m.Id) && !there.Contains(m.Id))
-                            .Select(m => m.Id),
-                    ]
+            {
+                var observers = members.Where(m =>
+                    m.CanDetectUnreachable && here.Contains(m.Id) && !there.Contains(m.Id)
                 );
+                suspects = FindObserversInMinority(remaining, complaints, [.. observers.Select(m => m.Id)]);
+            }
             if (suspects.Count == 0)
                 return (here.Except(there), there);
 
@@ -122,8 +117,7 @@ internal static class Survivors
             .Id;
     }
 
-    // The other side may count a joining or leaving member differently, so such a member only ever counts against this
-    // side.
+    // The other side may count a joining or leaving member differently, so it only ever counts against this side.
     private static bool HasMajority(IReadOnlyList<Voter> members, ImmutableHashSet<UniqueAddress> part)
     {
         var schedulers = members.Where(m => m.IsScheduler).ToList();

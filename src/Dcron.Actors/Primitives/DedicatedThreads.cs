@@ -10,15 +10,10 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
 {
     public override ExecutorService Produce(string id)
     {
-        var isBackground = !Config
-            .GetString("dedicated-thread-pool.threadtype", "")
-            .Equals("foreground", StringComparison.OrdinalIgnoreCase);
-        return new Pool(
-            id,
-            Config.GetInt("dedicated-thread-pool.thread-count", 1),
-            isBackground,
-            Prerequisites.EventStream
-        );
+        var threadType = Config.GetString("dedicated-thread-pool.threadtype", "");
+        var isBackground = !threadType.Equals("foreground", StringComparison.OrdinalIgnoreCase);
+        var threads = Config.GetInt("dedicated-thread-pool.thread-count", 1);
+        return new Pool(id, threads, isBackground, Prerequisites.EventStream);
     }
 
     private sealed class Pool : ExecutorService

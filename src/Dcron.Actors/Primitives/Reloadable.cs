@@ -20,9 +20,7 @@ public sealed class Reloadable<T>(T initialValue)
         }
     }
 
-    /// <summary>
-    /// Calls <paramref name="onValue"/> with the current value, and then with each new one, in order.
-    /// </summary>
+    /// <summary>Calls <paramref name="onValue"/> with the current value, and then each new one, in order.</summary>
     public IDisposable Subscribe(Action<T> onValue)
     {
         lock (gate)

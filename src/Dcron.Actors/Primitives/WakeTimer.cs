@@ -5,20 +5,13 @@ namespace Dcron.Actors.Primitives;
 internal sealed class WakeTimer : IDisposable
 {
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Never = Timeout.InfiniteTimeSpan;
 
     private readonly TimeProvider clock;
     private readonly ITimer timer;
 
     public WakeTimer(TimeProvider clock, IActorRef actor)
-        : this(
-            clock,
-            clock.CreateTimer(
-                _ => actor.Tell(Wake.Instance, ActorRefs.NoSender),
-                null,
-                Timeout.InfiniteTimeSpan,
-                Timeout.InfiniteTimeSpan
-            )
-        ) { }
+        : this(clock, clock.CreateTimer(_ => actor.Tell(Wake.Instance, ActorRefs.NoSender), null, Never, Never)) { }
 
     private WakeTimer(TimeProvider clock, ITimer timer)
     {
@@ -38,7 +31,7 @@ internal sealed class WakeTimer : IDisposable
     {
         if (when is not { } instant)
         {
-            timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            timer.Change(Never, Never);
             return;
         }
 
@@ -50,7 +43,7 @@ internal sealed class WakeTimer : IDisposable
         // Timers truncate to whole milliseconds. Rounding up avoids a wake-up just before the time.
         timer.Change(
             timer is PunctualTimer ? wait : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)),
-            Timeout.InfiniteTimeSpan
+            Never
         );
     }
 

@@ -58,10 +58,8 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
         OnChangeAwaited(change);
         try
         {
-            using var late = new CancellationTokenSource(
-                Current.IsComplete ? LocalChangesTimeout : firstLoadTimeout,
-                clock
-            );
+            var timeout = Current.IsComplete ? LocalChangesTimeout : firstLoadTimeout;
+            using var late = new CancellationTokenSource(timeout, clock);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
             for (var shown = latestPublished; !shown.IncludesChange(change); shown = latestPublished)
                 await shown.ReplacedSignal.Task.WaitAsync(either.Token);

@@ -1,11 +1,9 @@
 namespace Dcron.Actors.Projection;
 
 /// <summary>Filter and sort order for a job list. Null filters are ignored.</summary>
-/// <param name="SearchText">Words that must all occur in the name, the description, the labels or the command, whatever their
-/// case.</param>
+/// <param name="SearchText">Words that must all occur, in any case, in name, description, labels or command.</param>
 /// <param name="State">One of <see cref="JobView.StateNames"/>.</param>
-/// <param name="LastOutcome">How the latest execution ended: the name of an
-/// <see cref="Dcron.Core.Primitives.Outcome"/>.</param>
+/// <param name="LastOutcome">The name of the latest execution's <see cref="Dcron.Core.Primitives.Outcome"/>.</param>
 /// <param name="Node">Matches jobs with an attempt that is armed or running on this node.</param>
 public sealed record JobQuery(
     string? SearchText,
@@ -27,8 +25,7 @@ public sealed record JobQuery(
     public IReadOnlySet<JobId>? PinnedJobs { get; init; }
 }
 
-/// <summary>Sort key for job lists. Ties sort by name, and jobs without the time come last in either
-/// direction.</summary>
+/// <summary>Sort key for job lists. Ties sort by name. Jobs without the time come last in either direction.</summary>
 public enum JobSort
 {
     Name = 0,

@@ -97,8 +97,7 @@ public sealed class JobReadModel
     public bool IsExecutionOpen(ExecutionId execution) =>
         GetOpenExecutions(execution.Job).Any(open => open.Id == execution);
 
-    /// <summary>Whether the history's record of the execution may be incomplete, and so does not show its
-    /// outcome.</summary>
+    /// <summary>Whether the execution's history record may be incomplete, and so does not show its outcome.</summary>
     public bool IsOpenOrUnrecorded(ExecutionId execution) =>
         IsExecutionOpen(execution)
         || (LeftoversByJob.TryGetValue(execution.Job, out var remains) && remains.NotYetInHistory.Contains(execution));
@@ -120,13 +119,9 @@ public sealed class JobReadModel
             job is null ? LeftoversByJob.Values
             : LeftoversByJob.TryGetValue(job.Value, out var its) ? [its]
             : [];
-        return
-        [
-            .. open.Concat(remains.SelectMany(r => r.NotYetInHistory))
-                .Where(id => id.Due >= from && id.Due < to)
-                .OrderByDescending(id => id.Due)
-                .Take(limit),
-        ];
+        var inRange = open.Concat(remains.SelectMany(r => r.NotYetInHistory))
+            .Where(id => id.Due >= from && id.Due < to);
+        return [.. inRange.OrderByDescending(id => id.Due).Take(limit)];
     }
 
     /// <summary>Includes those of deleted jobs.</summary>
@@ -177,10 +172,8 @@ public sealed class JobReadModel
                 if (!filter.Matches(row))
                     continue;
                 total++;
-                var key =
-                    query.PinnedJobs?.Contains(row.Name) == true
-                        ? long.MinValue
-                        : row.GetSortKey(query.Sort, query.Descending);
+                var isPinned = query.PinnedJobs?.Contains(row.Name) == true;
+                var key = isPinned ? long.MinValue : row.GetSortKey(query.Sort, query.Descending);
                 var position = new Position(key, InSortDirection(2 * index));
                 if (cursor is { } b && position.CompareTo(b) >= 0)
                     continue;

@@ -1,7 +1,6 @@
 namespace Dcron.Actors.Projection;
 
-/// <summary>Filters a node's read models for a caller with restricted access. Only changed blocks are filtered
-/// again.</summary>
+/// <summary>Filters a node's read models for a restricted caller. Only changed blocks are filtered again.</summary>
 /// <param name="filterJob">Returns the caller's view of a job, or null to hide it. It must not change the fields that lists
 /// search and sort by.</param>
 /// <param name="filterJobLeftovers">Does the same for a job's leftover executions. The second argument is whether the job is

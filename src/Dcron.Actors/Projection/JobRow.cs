@@ -29,16 +29,8 @@ internal sealed record JobRow(
         var nextTicks = job.NextDueTimes.IsEmpty ? 0 : job.NextDueTimes[0].UtcTicks;
         var lastTicks = job.LastOutcomes.IsEmpty ? 0 : job.LastOutcomes[0].At.UtcTicks;
         Outcome? lastOutcome = job.LastOutcomes.IsEmpty ? null : job.LastOutcomes[0].Outcome;
-        return new(
-            job.Definition.Name,
-            job,
-            text,
-            nextTicks,
-            lastTicks,
-            lastOutcome,
-            (byte)JobView.StateNames.IndexOf(job.State),
-            job.IsRunning
-        );
+        var stateIndex = (byte)JobView.StateNames.IndexOf(job.State);
+        return new(job.Definition.Name, job, text, nextTicks, lastTicks, lastOutcome, stateIndex, job.IsRunning);
     }
 
     /// <summary>Smaller keys sort first.</summary>
@@ -55,22 +47,21 @@ internal sealed record JobRow(
     /// <summary>The line that represents a label in <see cref="SearchText"/>.</summary>
     public static string FormatLabelLine(JobLabel label) => $"\n{label}\n".ToLowerInvariant();
 
-    private static string BuildSearchText(JobDefinition job) =>
-        string.Join(
-                '\n',
-                [
-                    job.Name.Value,
-                    job.Description,
-                    .. job.Labels.Select(l => $"{l.Key}={l.Value}"),
-                    .. GetCommandSearchTerms(job.Work),
-                    .. GetCrontabSearchTerms(job),
-                    "",
-                ]
-            )
-            .ToLowerInvariant();
-
-    private static IEnumerable<string> GetCrontabSearchTerms(JobDefinition job) =>
-        job.Crontab is { } source ? [source.File, .. source.Nodes] : [];
+    private static string BuildSearchText(JobDefinition job)
+    {
+        var labels = job.Labels.Select(l => $"{l.Key}={l.Value}");
+        string?[] crontab = job.Crontab is { } source ? [source.File, .. source.Nodes] : [];
+        string?[] lines =
+        [
+            job.Name.Value,
+            job.Description,
+            .. labels,
+            .. GetCommandSearchTerms(job.Work),
+            .. crontab,
+            "",
+        ];
+        return string.Join('\n', lines).ToLowerInvariant();
+    }
 
     private static IEnumerable<string> GetCommandSearchTerms(WorkSpec work) =>
         work switch

@@ -65,9 +65,8 @@ internal sealed class JobRows
         {
             var from = done;
             // Changes that sort before the next block's first row belong to this block.
-            while (
-                done < sorted.Count && (i + 1 >= blocks.Length || sorted[done].Key.CompareTo(blocks[i + 1][0].Name) < 0)
-            )
+            var isLastBlock = i + 1 >= blocks.Length;
+            while (done < sorted.Count && (isLastBlock || sorted[done].Key.CompareTo(blocks[i + 1][0].Name) < 0))
                 done++;
             var block = i < blocks.Length ? blocks[i] : [];
             if (done == from)

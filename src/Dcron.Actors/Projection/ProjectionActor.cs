@@ -89,10 +89,8 @@ internal sealed class ProjectionActor : UntypedActor
 
         foreach (var job in gone.Where(update.IsJobInPartition))
             unpublishedChanges[job] = null;
-        UpdateLeftovers(
-            update,
-            gone.Where(update.IsJobInPartition).Concat(update.Jobs.Select(job => job.Definition.Name))
-        );
+        var updatedJobs = update.Jobs.Select(job => job.Definition.Name);
+        UpdateLeftovers(update, gone.Where(update.IsJobInPartition).Concat(updatedJobs));
         foreach (var job in update.Jobs)
         {
             var before = FindJob(job.Definition.Name);
@@ -108,25 +106,19 @@ internal sealed class ProjectionActor : UntypedActor
         foreach (var job in jobs)
         {
             if (left.Contains(job) || unrecorded.Contains(job))
-                leftoversByJob = leftoversByJob.SetItem(
-                    job,
-                    new LeftoverExecutions([.. left[job]], [.. unrecorded[job]])
-                );
+                leftoversByJob = leftoversByJob.SetItem(job, new([.. left[job]], [.. unrecorded[job]]));
             else
                 leftoversByJob = leftoversByJob.Remove(job);
         }
     }
 
     // Remote updates deserialize an unchanged definition into a new object each time. Reuse the existing one.
-    private static JobView ReuseDefinition(JobView job, JobView? before) =>
-        before is null
-        || ReferenceEquals(before.Definition, job.Definition)
-        || !before.Definition.Equals(job.Definition)
-            ? job
-            : job with
-            {
-                Definition = before.Definition,
-            };
+    private static JobView ReuseDefinition(JobView job, JobView? before)
+    {
+        if (before is null || ReferenceEquals(before.Definition, job.Definition))
+            return job;
+        return before.Definition.Equals(job.Definition) ? job with { Definition = before.Definition } : job;
+    }
 
     private IEnumerable<JobId> GetKnownJobs(JobsUpdate update) =>
         readModel
@@ -171,13 +163,8 @@ internal sealed class ProjectionActor : UntypedActor
 
     private void RenewSubscription(DateTimeOffset now, bool soon)
     {
-        scheduler.Tell(
-            new FollowJobs(
-                [.. partitionFeeds.Index().Where(f => f.Item.HasGap).Select(f => f.Index)],
-                awaitedChangeNumber
-            ),
-            Self
-        );
+        var withGaps = partitionFeeds.Index().Where(f => f.Item.HasGap).Select(f => f.Index);
+        scheduler.Tell(new FollowJobs([.. withGaps], awaitedChangeNumber), Self);
         renewAt = now + (soon ? FastRenewInterval : RenewInterval);
     }
 
@@ -186,13 +173,9 @@ internal sealed class ProjectionActor : UntypedActor
         readModel = readModel.WithChanges(unpublishedChanges, leftoversByJob, IsComplete, stale);
 
         // Publish less often under load: many changes touch every block, which costs as much as a full rebuild.
-        var pause = TimeSpan.FromMilliseconds(
-            Math.Clamp(
-                unpublishedChanges.Count,
-                MinPublishInterval.TotalMilliseconds,
-                MaxPublishInterval.TotalMilliseconds
-            )
-        );
+        var minPause = MinPublishInterval.TotalMilliseconds;
+        var maxPause = MaxPublishInterval.TotalMilliseconds;
+        var pause = TimeSpan.FromMilliseconds(Math.Clamp(unpublishedChanges.Count, minPause, maxPause));
         unpublishedChanges.Clear();
         publishedChangeNumber = mark;
         publishAt = now + pause;

@@ -1,25 +1,19 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>
-/// Client to a history actor: executions of a job, newest due time first, without output; answered by
-/// <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.
-/// </summary>
+/// <summary>Client to a history actor: executions of a job, newest due time first, without output. Answered by
+/// <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.</summary>
 /// <param name="Cursor">The previous <see cref="Page{T}.Next"/>. Null for the first page.</param>
 public sealed record ListExecutions(JobId Job, string? Cursor, int Limit);
 
 public sealed record ExecutionsListed(Page<RecordedExecution> Page);
 
-/// <summary>
-/// Client to a history actor: executions of all jobs, newest due time first, without output. Answered by
-/// <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.
-/// </summary>
+/// <summary>Client to a history actor: executions of all jobs, newest due time first, without output. Answered by
+/// <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.</summary>
 /// <param name="Cursor">The previous <see cref="Page{T}.Next"/>. Null for the first page.</param>
 public sealed record SearchExecutions(ExecutionQuery Query, string? Cursor, int Limit);
 
-/// <summary>
-/// Client to a history actor: executions counted by due time; answered by <see cref="ChartRead"/> or
-/// <see cref="HistoryFailed"/>.
-/// </summary>
+/// <summary>Client to a history actor: executions counted by due time. Answered by <see cref="ChartRead"/> or
+/// <see cref="HistoryFailed"/>.</summary>
 /// <param name="Job">Null for all jobs.</param>
 public sealed record ReadChart(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, JobId? Job)
 {
@@ -61,10 +55,8 @@ public sealed record DeleteHistory(JobId Job);
 
 public sealed record HistoryDeleted(JobId Job);
 
-/// <summary>
-/// Client to a history actor: one step of deleting output; answered by <see cref="OutputDeleted"/> or
-/// <see cref="HistoryFailed"/>.
-/// </summary>
+/// <summary>Client to a history actor: one step of deleting output. Answered by <see cref="OutputDeleted"/> or
+/// <see cref="HistoryFailed"/>.</summary>
 /// <param name="Execution">Null for all of the job's executions, newest first.</param>
 /// <param name="Cursor">As returned in <see cref="OutputDeleted.Next"/>; null for the first step.</param>
 public sealed record DeleteOutput(JobId Job, ExecutionId? Execution, string? Cursor);
@@ -106,14 +98,12 @@ public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int F
     /// <summary>False if the node's release does not support <see cref="ReadSummary"/>.</summary>
     public bool Summarizes { get; init; }
 
-    /// <summary>Describes the records that this node evicted in the last day for the store's size limit. Empty if
-    /// none.</summary>
+    /// <summary>Describes this node's evictions for the store's size limit in the last day. Empty if none.</summary>
     public string Eviction { get; init; } = "";
 
     /// <summary>A warning that this node's history disk is nearly full. Empty if it is not.</summary>
     public string LowSpace { get; init; } = "";
 
-    /// <summary>A warning that this node cannot trim the history or free its space, with the cause. Empty
-    /// otherwise.</summary>
+    /// <summary>A warning of why this node cannot trim the history or free its space. Empty if it can.</summary>
     public string CleanupFailure { get; init; } = "";
 }

@@ -16,10 +16,8 @@ public sealed record TermKnown(long Term);
 /// 0 if there is none.</summary>
 public sealed record AskTerm;
 
-/// <summary>
-/// Client to a node directory: leave the cluster by a graceful shutdown. Answered by <see cref="Departing"/>
-/// beforehand.
-/// </summary>
+/// <summary>Client to a node directory: leave the cluster by a graceful shutdown. Answered by <see cref="Departing"/>
+/// beforehand.</summary>
 /// <param name="Rejoin">Start again at once, as the youngest member.</param>
 /// <param name="Why">The reason, for the node's log.</param>
 public sealed record LeaveCluster(bool Rejoin, string Why);

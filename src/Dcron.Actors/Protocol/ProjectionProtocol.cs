@@ -24,8 +24,7 @@ public sealed record JobsUpdate(
     /// <summary>All executions of the deleted jobs that are still running.</summary>
     public ImmutableArray<ExecutionView> Left { get; init; } = [];
 
-    /// <summary>Finished executions of the listed or deleted jobs whose history record may still be
-    /// incomplete.</summary>
+    /// <summary>Finished executions of the listed or deleted jobs whose history record may be incomplete.</summary>
     public ImmutableArray<ExecutionId> Unrecorded { get; init; } = [];
 
     /// <summary>True once every job of the partition has been sent since number 1.</summary>

@@ -139,8 +139,7 @@ public sealed record AskOpen(ExecutionId Id);
 /// <param name="Execution">Null if the execution is not open.</param>
 public sealed record OpenFound(ExecutionView? Execution)
 {
-    /// <summary>The execution, with all results, if it just ended and may not be in the history yet. Otherwise
-    /// null.</summary>
+    /// <summary>The execution with all results, only if it just ended and may not be in the history yet.</summary>
     public ExecutionView? Closed { get; init; }
 }
 
@@ -200,8 +199,7 @@ public sealed record LiftPause(string Id);
 /// <param name="Unreached">Nodes that did not confirm the revocation of their armed attempts in time.</param>
 public sealed record PauseAnswer(JobChange Change, PauseRule? Rule, ImmutableArray<string> Unreached);
 
-/// <summary>Client to scheduler: list the executions waiting for a slot. Answered by
-/// <see cref="QueueShown"/>.</summary>
+/// <summary>Client to scheduler: list executions waiting for a slot. Answered by <see cref="QueueShown"/>.</summary>
 public sealed record AskQueue(int Limit);
 
 /// <param name="Waiting">The head of the queue, in the order of service.</param>

@@ -30,11 +30,8 @@ internal abstract record GatewayConnectResult(string Address)
             var host = address[..colon].Trim('[', ']');
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             opened = socket;
-            await socket.ConnectAsync(
-                host,
-                int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture),
-                timeout.Token
-            );
+            var port = int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture);
+            await socket.ConnectAsync(host, port, timeout.Token);
             timeout.CancelAfter(HandshakeTimeout);
             var peer = new PeerSocket(socket, trust);
             opened = peer;
@@ -45,9 +42,8 @@ internal abstract record GatewayConnectResult(string Address)
             if (peer.Tls?.Peer.HasRole(NodeRoles.Scheduler) == false)
                 throw new AuthenticationException("its certificate lacks the scheduler role");
             await peer.Stream.WriteAsync(LinkConnection.Preamble.ToArray(), timeout.Token);
-            var view =
-                (await line.ReadAsync(cancel: timeout.Token)).Message as GatewayView
-                ?? throw new InvalidDataException("it sent no handshake");
+            var (greeting, _) = await line.ReadAsync(cancel: timeout.Token);
+            var view = greeting as GatewayView ?? throw new InvalidDataException("it sent no handshake");
             return view.Self != address || peer.Tls?.PeerCertificateMatchesHost(host) != false
                 ? new Answered(address, line, view)
                 : throw new AuthenticationException($"its certificate does not include its host name {host}");

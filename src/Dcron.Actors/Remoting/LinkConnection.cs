@@ -73,12 +73,8 @@ internal sealed class LinkConnection : IDisposable
                 throw new InvalidDataException($"it sent a frame of {length} bytes");
             var body = new byte[length];
             await ReadExactlyAsync(body, cancel);
-            if (
-                !WireTable.ByManifest.TryGetValue(
-                    Encoding.ASCII.GetString(headerBuffer.AsSpan(8).TrimEnd((byte)0)),
-                    out var row
-                )
-            )
+            var manifest = Encoding.ASCII.GetString(headerBuffer.AsSpan(8).TrimEnd((byte)0));
+            if (!WireTable.ByManifest.TryGetValue(manifest, out var row))
                 continue;
             if (role is not null && !WireSenders.AllowedRolesByType[row.Type].Contains(role))
                 throw new InvalidDataException($"the {role} role is not allowed to send {row.Type.Name}");

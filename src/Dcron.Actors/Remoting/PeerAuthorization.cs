@@ -8,10 +8,8 @@ namespace Dcron.Actors.Remoting;
 /// <param name="Roles">As <see cref="NodeRoles"/> encodes them.</param>
 internal sealed record KnownMember(NodeProcessId Process, IReadOnlyCollection<string> Roles);
 
-/// <summary>
-/// Authorizes a connection's peer and its messages by its certificate. Each check returns the reason for rejection, or
-/// null if allowed.
-/// </summary>
+/// <summary>Authorizes a connection's peer and its messages by its certificate. Each check returns the reason for
+/// rejection, or null if allowed.</summary>
 /// <param name="process">The identity that the peer claimed in the handshake.</param>
 internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process)
 {
@@ -73,14 +71,9 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
             return FormatMissingRoleMessage(needed);
         try
         {
-            return RefuseIfImpersonating(
-                RefersOnlyToSender(
-                    message.MessageType.Deserialize(message.Body.ToArray()),
-                    peer.Name,
-                    process.Incarnation,
-                    other => FindNodeName(other, members)
-                )
-            );
+            var body = message.MessageType.Deserialize(message.Body.ToArray());
+            var isOwn = RefersOnlyToSender(body, peer.Name, process.Incarnation, other => FindNodeName(other, members));
+            return RefuseIfImpersonating(isOwn);
         }
         catch (Exception e)
         {

@@ -52,9 +52,8 @@ internal sealed class RemotingConnection(
     {
         if (peer.Tls is not { IsTrusted: false })
             return;
-        transport.RefusalLog.Warn(
-            $"Closed the connection to node {PeerDescription}: its certificate is no longer trusted"
-        );
+        var warning = $"Closed the connection to node {PeerDescription}: its certificate is no longer trusted";
+        transport.RefusalLog.Warn(warning);
         _ = abortSource.CancelAsync();
     }
 

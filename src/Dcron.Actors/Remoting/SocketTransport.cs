@@ -59,11 +59,11 @@ internal sealed class SocketTransport : Transport
         if (local.Equals(IPAddress.IPv6Any))
             listener.Server.DualMode = true;
         listener.Start(Config.GetInt("backlog"));
+        var advertisedHost = Config.GetString("public-hostname") is { Length: > 0 } publicHost ? publicHost : host;
+        var publicPort = Config.GetInt("public-port");
         Address = CreateAddress(
-            Config.GetString("public-hostname") is { Length: > 0 } publicHost ? publicHost : host,
-            Config.GetInt("public-port") is > 0 and var publicPort
-                ? publicPort
-                : ((IPEndPoint)listener.LocalEndpoint).Port
+            advertisedHost,
+            publicPort > 0 ? publicPort : ((IPEndPoint)listener.LocalEndpoint).Port
         );
         trust?.Changed += CloseRevokedConnections;
         acceptLoopTask = Task.Run(() => RunAcceptLoopAsync(listener), CancellationToken.None);
@@ -166,11 +166,8 @@ internal sealed class SocketTransport : Transport
             }
 
             var listener = await associationListener.Task.WaitAsync(timeout.Token);
-            listener.Notify(
-                new InboundAssociation(
-                    StartConnection(peer, CreateAddress(from.Address.ToString(), from.Port), opening)
-                )
-            );
+            var remote = CreateAddress(from.Address.ToString(), from.Port);
+            listener.Notify(new InboundAssociation(StartConnection(peer, remote, opening)));
         }
         catch (Exception e)
         {

@@ -8,10 +8,7 @@ namespace Dcron.Actors.Remoting;
 internal sealed class TlsSession(Socket socket, NodeTrust trust)
 {
     // Cached, because creating a context builds a certificate chain, which is too expensive for every port probe.
-    private static readonly ConditionalWeakTable<
-        NodeCredentials,
-        SslStreamCertificateContext
-    > CertificateContextCache = [];
+    private static readonly ConditionalWeakTable<NodeCredentials, SslStreamCertificateContext> ContextCache = [];
 
     private X509Certificate2? peerCertificate;
     private string? rejectionReason;
@@ -25,42 +22,38 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     public bool IsTrusted => trust.Current.MayKeepConnection(peerCertificate!);
 
     private SslStreamCertificateContext OwnCertificateContext =>
-        CertificateContextCache.GetValue(trust.Current, own =>
+        ContextCache.GetValue(trust.Current, own =>
             SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates, .. own.Roots], offline: true)
         );
 
     /// <exception cref="AuthenticationException">The peer is rejected. The message gives the reason.</exception>
-    public Task AuthenticateAsClientAsync(string host, CancellationToken cancel) =>
-        AwaitHandshakeAsync(
-            Stream.AuthenticateAsClientAsync(
-                new SslClientAuthenticationOptions
-                {
-                    TargetHost = host,
-                    ClientCertificateContext = OwnCertificateContext,
-                    RemoteCertificateValidationCallback = ValidatePeerCertificate,
-                    CertificateChainPolicy = CreateOfflinePolicy(),
-                    AllowTlsResume = false,
-                    AllowRenegotiation = false,
-                },
-                cancel
-            )
-        );
+    public Task AuthenticateAsClientAsync(string host, CancellationToken cancel)
+    {
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            ClientCertificateContext = OwnCertificateContext,
+            RemoteCertificateValidationCallback = ValidatePeerCertificate,
+            CertificateChainPolicy = CreateOfflinePolicy(),
+            AllowTlsResume = false,
+            AllowRenegotiation = false,
+        };
+        return AwaitHandshakeAsync(Stream.AuthenticateAsClientAsync(options, cancel));
+    }
 
     /// <inheritdoc cref="AuthenticateAsClientAsync"/>
-    public Task AuthenticateAsServerAsync(CancellationToken cancel) =>
-        AwaitHandshakeAsync(
-            Stream.AuthenticateAsServerAsync(
-                new SslServerAuthenticationOptions
-                {
-                    ServerCertificateContext = OwnCertificateContext,
-                    ClientCertificateRequired = true,
-                    RemoteCertificateValidationCallback = ValidatePeerCertificate,
-                    CertificateChainPolicy = CreateOfflinePolicy(),
-                    AllowTlsResume = false,
-                },
-                cancel
-            )
-        );
+    public Task AuthenticateAsServerAsync(CancellationToken cancel)
+    {
+        var options = new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = OwnCertificateContext,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = ValidatePeerCertificate,
+            CertificateChainPolicy = CreateOfflinePolicy(),
+            AllowTlsResume = false,
+        };
+        return AwaitHandshakeAsync(Stream.AuthenticateAsServerAsync(options, cancel));
+    }
 
     public bool PeerCertificateMatchesHost(string host) => NodeCredentials.MatchesHost(peerCertificate!, host);
 
@@ -82,19 +75,13 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
         catch (AuthenticationException e)
         {
             var cause = e.GetBaseException().Message.TrimEnd('.');
-            throw new AuthenticationException(
-                rejectionReason ?? $"TLS failed ({cause}). If that node has no certificate, add it with dcrond join",
-                e
-            );
+            var reason = rejectionReason
+                ?? $"TLS failed ({cause}). If that node has no certificate, add it with dcrond join";
+            throw new AuthenticationException(reason, e);
         }
     }
 
-    private bool ValidatePeerCertificate(
-        object sender,
-        X509Certificate? shown,
-        X509Chain? chain,
-        SslPolicyErrors errors
-    )
+    private bool ValidatePeerCertificate(object _, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
         // A copy, since SslStream disposes of its own.
         peerCertificate = shown is null ? null : X509CertificateLoader.LoadCertificate(shown.GetRawCertData());

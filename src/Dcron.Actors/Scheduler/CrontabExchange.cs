@@ -2,8 +2,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Sends one <see cref="CrontabReport"/> to all partitions and to the history, and merges their
-/// answers.</summary>
+/// <summary>Sends one <see cref="CrontabReport"/> to all partitions and the history, and merges the answers.</summary>
 internal static class CrontabExchange
 {
     /// <summary>Applies separately to the partitions and to the history.</summary>
@@ -39,41 +38,32 @@ internal static class CrontabExchange
     }
 
     /// <summary>Removes the parts of the report that the node is not authorized to send.</summary>
-    public static CrontabReport SanitizeReport(CrontabReport report, string node) =>
-        report with
+    public static CrontabReport SanitizeReport(CrontabReport report, string node)
+    {
+        var declaration = report.Declaration is { } declared ? SanitizeDeclaration(declared, node) : null;
+        var results = report.Results with
         {
-            Declaration = report.Declaration is not { } declared
-                ? null
-                : declared with
-                {
-                    Lines =
-                    [
-                        .. from line in declared
-                            .Lines.Take(WatchedCrontabs.MaxLinesPerNode)
-                            .DistinctBy(line => line.Job.Name)
-                        let job = WatchedJobs.SanitizeDeclaration(line.Job, node)
-                        where job is not null
-                        select line with
-                        {
-                            Job = job,
-                        },
-                    ],
-                    Inactive =
-                    [
-                        .. declared
-                            .Inactive.Take(WatchedCrontabs.MaxLinesPerNode)
-                            .DistinctBy(line => line.Job)
-                            .Select(TruncateCause),
-                    ],
-                },
-            Results = report.Results with
-            {
-                Runs = report.Results.Runs.RemoveAll(run =>
-                    run.Execution is { IsScheduled: false, Trigger: not Trigger.Manual }
-                ),
-                Records = report.Results.Records.RemoveAll(record => record.Id.Node != node),
-            },
+            Runs = report.Results.Runs.RemoveAll(run =>
+                run.Execution is { IsScheduled: false, Trigger: not Trigger.Manual }
+            ),
+            Records = report.Results.Records.RemoveAll(record => record.Id.Node != node),
         };
+        return report with { Declaration = declaration, Results = results };
+    }
+
+    private static CrontabDeclaration SanitizeDeclaration(CrontabDeclaration declared, string node)
+    {
+        var lines =
+            from line in declared.Lines.Take(WatchedCrontabs.MaxLinesPerNode).DistinctBy(line => line.Job.Name)
+            let job = WatchedJobs.SanitizeDeclaration(line.Job, node)
+            where job is not null
+            select line with
+            {
+                Job = job,
+            };
+        var inactive = declared.Inactive.Take(WatchedCrontabs.MaxLinesPerNode).DistinctBy(line => line.Job);
+        return declared with { Lines = [.. lines], Inactive = [.. inactive.Select(TruncateCause)] };
+    }
 
     public static CrontabOrders MergeAnswers(IReadOnlyList<CrontabsAnswered> answers)
     {
@@ -122,7 +112,6 @@ internal sealed record CrontabsAnswered(CrontabOrders Orders)
     /// <summary>The revisions of the jobs that mirror the node's per-node lines.</summary>
     public ImmutableDictionary<JobId, long> Revisions { get; init; } = ImmutableDictionary<JobId, long>.Empty;
 
-    /// <summary>Unrelated jobs with the same name as a line. The line's output must not appear in their
-    /// history.</summary>
+    /// <summary>Unrelated jobs that share a line's name. The line's output must not appear in their history.</summary>
     public ImmutableHashSet<JobId> NameClashingJobs { get; init; } = [];
 }

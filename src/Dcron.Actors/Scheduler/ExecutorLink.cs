@@ -12,8 +12,7 @@ namespace Dcron.Actors.Scheduler;
 /// the connection may have broken.</summary>
 internal sealed class ExecutorLink : UntypedActor
 {
-    /// <summary>The term of the link between a node's local planner and its local executor. A scheduler's terms begin
-    /// at 1.</summary>
+    /// <summary>The term of the link between a node's local planner and executor. Scheduler terms begin at 1.</summary>
     public const long LocalPlannerTerm = 0;
 
     private const int MaxOrdersPerBatch = 500;
@@ -146,8 +145,7 @@ internal sealed class ExecutorLink : UntypedActor
         resendTimer.WakeAt(clock.Now() + ResendInterval);
     }
 
-    // The parts of one ledger come in order. A repeated hello is answered by the whole ledger again, from its first
-    // part.
+    // A ledger's parts come in order. A repeated hello is answered by the whole ledger again, from its first part.
     private void CollectLedgerPart(LedgerReport report)
     {
         if (isHandshakeComplete)

@@ -71,20 +71,14 @@ internal sealed class ExecutorLinks(
     {
         if (memberExecutors.FindLink(member) is { } known)
             return known;
-        var node = new NodeInfo(
-            ClusterMembers.NameOf(member),
-            ClusterMembers.IncarnationOf(member),
-            NodeRoles.DecodeTags(member.Roles)
-        );
-        var executor = context.System.ActorSelection(
-            new RootActorPath(member.Address) / "user" / ClusterPeers.ExecutorName
-        );
+        var name = ClusterMembers.NameOf(member);
+        var node = new NodeInfo(name, ClusterMembers.IncarnationOf(member), NodeRoles.DecodeTags(member.Roles));
+        var path = new RootActorPath(member.Address) / "user" / ClusterPeers.ExecutorName;
+        var executor = context.System.ActorSelection(path);
         var term = state.Term;
         var all = partitions.Partitions;
-        var link = context.ActorOf(
-            Props.Create(() => new ExecutorLink(term, node, executor, all, clock)),
-            $"link-{node.Incarnation}"
-        );
+        var props = Props.Create(() => new ExecutorLink(term, node, executor, all, clock));
+        var link = context.ActorOf(props, $"link-{node.Incarnation}");
         memberExecutors.Add(member, link);
         return link;
     }
@@ -168,9 +162,8 @@ internal sealed class ExecutorLinks(
                 return;
             var node = new NodeInfo(routed.Node.Name, routed.Node.Process, routed.Node.Tags);
             // Avoid the expression overload of Props.Create, which is too slow for thousands of links.
-            linkedExecutorLinks[node.Incarnation] = link = context.ActorOf(
-                Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions.Partitions, clock)
-            );
+            var props = Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions.Partitions, clock);
+            linkedExecutorLinks[node.Incarnation] = link = context.ActorOf(props);
         }
 
         link.Tell(routed);

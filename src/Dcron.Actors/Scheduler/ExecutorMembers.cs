@@ -21,9 +21,8 @@ internal sealed class ExecutorMembers
     {
         var incarnation = ClusterMembers.IncarnationOf(member);
         links.Remove(incarnation);
-        leaseExpiries[incarnation] = stopTimesOfDeadProcesses.ContainsKey(incarnation)
-            ? DateTimeOffset.MinValue
-            : leaseEnds;
+        var isDead = stopTimesOfDeadProcesses.ContainsKey(incarnation);
+        leaseExpiries[incarnation] = isDead ? DateTimeOffset.MinValue : leaseEnds;
     }
 
     /// <summary>Records a confirmed death, so the lease need not expire first. A process that is still a member counts
@@ -43,14 +42,11 @@ internal sealed class ExecutorMembers
         var gone = leaseExpiries.Where(x => x.Value <= now).Select(x => x.Key).ToList();
         foreach (var incarnation in gone)
             leaseExpiries.Remove(incarnation);
-        return
-        [
-            .. gone.Select(g =>
-                list?.FindDowningChange(g) is { Free: false } && !stopTimesOfDeadProcesses.ContainsKey(g)
-                    ? NodeGone.CreateUnfenced(g)
-                    : new NodeGone(g, stopTimesOfDeadProcesses.GetValueOrDefault(g))
-            ),
-        ];
+        return gone.ConvertAll(g =>
+            list?.FindDowningChange(g) is { Free: false } && !stopTimesOfDeadProcesses.ContainsKey(g)
+                ? NodeGone.CreateUnfenced(g)
+                : new NodeGone(g, stopTimesOfDeadProcesses.GetValueOrDefault(g))
+        );
     }
 
     /// <summary>Processes that may still start armed attempts.</summary>

@@ -3,8 +3,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>The scheduler's features in one term: starts them in the order given, and passes them their
-/// messages.</summary>
+/// <summary>The scheduler's features in one term: starts them in the given order and routes their messages.</summary>
 internal sealed class FeatureRouter(
     IReadOnlyList<SchedulerFeature> features,
     Func<SchedulerFeature, IActorRef> startFeature

@@ -1,11 +1,8 @@
 namespace Dcron.Actors.Scheduler;
 
-// Messages about job dependencies between the scheduler and its partitions. They never leave the node, so they have no
-// serializer.
+// Job dependency messages between the scheduler and its partitions. They stay on the node and have no serializer.
 
-/// <summary>
-/// Scheduler to partitions: each job's dependents. A partition starts no round before it has received this.
-/// </summary>
+/// <summary>Scheduler to partitions: each job's dependents. A partition starts no round before it has these.</summary>
 /// <param name="ChangedParents">The parents whose dependents have changed. Null if any may have.</param>
 internal sealed record DependentsKnown(
     ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents,
@@ -16,10 +13,8 @@ internal sealed record DependentsKnown(
 /// <param name="ReservationNumber">The reservation of the command that this answers, or 0 if there is none.</param>
 internal sealed record ParentsSaved(JobId Job, long ReservationNumber, ImmutableArray<JobId> Parents);
 
-/// <summary>
-/// Results of a parent job, sent through the scheduler to a dependent job's partition. Resent until answered by
-/// <see cref="ParentResultsAcknowledged"/>.
-/// </summary>
+/// <summary>Results of a parent job, sent through the scheduler to a dependent job's partition. Resent until answered
+/// by <see cref="ParentResultsAcknowledged"/>.</summary>
 /// <param name="UnacknowledgedResults">All results that the dependent job has not acknowledged, oldest first.</param>
 internal sealed record ParentResults(
     JobId Dependent,

@@ -3,8 +3,7 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Checks the storage format and the dependencies before it routes a put, delete or mark-succeeded
-/// command.</summary>
+/// <summary>Checks the storage format and dependencies before routing a put, delete or mark-succeeded.</summary>
 /// <param name="persistAndRoute">Writes a job's parents to the scheduler's journal, then routes its command.</param>
 internal sealed class JobCommandRouter(
     IActorRef self,
@@ -64,10 +63,8 @@ internal sealed class JobCommandRouter(
             asker.Tell(reply);
     }
 
-    /// <summary>
-    /// A job that release 0.2.0 cannot read needs format 3. Returns true if the request is refused or waits for the
-    /// store's upgrade.
-    /// </summary>
+    /// <summary>A job that release 0.2.0 cannot read needs format 3. Returns true if the request is refused or waits
+    /// for the store's upgrade.</summary>
     /// <param name="mayWait">False if the request has already waited for one upgrade attempt, because its client would
     /// not wait longer.</param>
     private bool DeferOrRefuseForStorageFormat(JobCommand.Put put, IActorRef asker, bool mayWait)

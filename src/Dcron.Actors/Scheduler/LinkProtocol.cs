@@ -14,10 +14,8 @@ internal sealed record LinkEnded(NodeGone? NodeGoneMessage);
 /// rest.</summary>
 internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders);
 
-/// <summary>
-/// Link to partitions: the executor has sent its ledger and can accept work. Each partition gets the entries of its own
-/// jobs.
-/// </summary>
+/// <summary>Link to partitions: the executor has sent its ledger and can accept work. Each partition gets the entries
+/// of its own jobs.</summary>
 /// <param name="Predecessors">Earlier processes of the node. An attempt planned on one of them never started unless it
 /// is among the entries.</param>
 internal sealed record NodeReady(
@@ -43,9 +41,7 @@ internal sealed record NodeUnavailable(Incarnation Process, bool IsRemoved = fal
 /// <summary>To partitions: the node is about to leave, so its armed attempts move to other nodes.</summary>
 internal sealed record NodeLeaving(Incarnation Process);
 
-/// <summary>
-/// To partitions: the node is gone and its last lease has expired, so its armed attempts can no longer start.
-/// </summary>
+/// <summary>To partitions: the node is gone and its last lease expired, so its armed attempts cannot start.</summary>
 /// <param name="StoppedNoLaterThan">The node started nothing after this time, by its own clock. If null, it may have started
 /// attempts until now.</param>
 internal sealed record NodeGone(Incarnation Process, DateTimeOffset? StoppedNoLaterThan = null)
@@ -101,9 +97,7 @@ internal sealed record LoadsWanted;
 /// <summary>Scheduler to partitions: the load of each node. Sent every two seconds once requested.</summary>
 internal sealed record NodeLoads(ImmutableArray<NodeView> Nodes);
 
-/// <summary>
-/// Partition to scheduler: the slot usage of changed jobs. Sent only if there are concurrency limits.
-/// </summary>
+/// <summary>Partition to scheduler: slot usage of changed jobs. Sent only if there are concurrency limits.</summary>
 /// <param name="StartSequenceNr">For a full report, the journal sequence number at which the partition started. Null for an
 /// incremental one.</param>
 /// <param name="LastAppliedGrant">The last grant that the partition has applied.</param>

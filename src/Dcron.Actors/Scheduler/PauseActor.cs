@@ -92,14 +92,13 @@ internal sealed class PauseActor(
         if (rule == known)
             AnswerWhenApplied(asker, JobChange.None, rule);
         else if (!FitsSizeLimit(rule))
-            asker.Tell(
-                new JobReply.Refused(
-                    $"Label pauses would exceed {MaxTotalRuleBytes} bytes in total. Resume some of them first."
-                )
-            );
+            asker.Tell(TooLargeRefusal);
         else
             PersistChange(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
     }
+
+    private static JobReply.Refused TooLargeRefusal =>
+        new($"Label pauses would exceed {MaxTotalRuleBytes} bytes in total. Resume some of them first.");
 
     // The pause of all jobs is the emergency stop, so it is never refused.
     private bool FitsSizeLimit(PauseRule rule) =>

@@ -44,8 +44,7 @@ internal static class ResponseSizeLimiter
         };
     }
 
-    /// <summary>Alerts, open alerts and silences get a quarter of the message each, and the deliveries get the
-    /// rest.</summary>
+    /// <summary>Alerts, open alerts and silences get a quarter of the message each. Deliveries get the rest.</summary>
     public static AlertsShown FitToMessageSize(AlertsShown shown)
     {
         if (MessageSize.OfMessage(shown) <= MessageSize.MaxBytes)
@@ -60,20 +59,9 @@ internal static class ResponseSizeLimiter
             Deliveries = [],
         };
         var ids = alerts.Select(alert => alert.Id).ToHashSet();
-        var deliveries = shown.Deliveries.Select(delivery =>
-            delivery with
-            {
-                Alerts = [.. delivery.Alerts.Where(ids.Contains)],
-            }
-        );
-        return page with
-        {
-            Deliveries = MessageBudget.TakeWhileFits(
-                deliveries,
-                MessageSize.Of,
-                MessageSize.MaxBytes - MessageSize.OfMessage(page)
-            ),
-        };
+        var deliveries = shown.Deliveries.Select(one => one with { Alerts = [.. one.Alerts.Where(ids.Contains)] });
+        var room = MessageSize.MaxBytes - MessageSize.OfMessage(page);
+        return page with { Deliveries = MessageBudget.TakeWhileFits(deliveries, MessageSize.Of, room) };
     }
 
     private static JobReply.Refused TooLargeRefusal =>
@@ -87,9 +75,8 @@ internal static class ResponseSizeLimiter
         var budget = new MessageBudget(MessageSize.MaxBytes);
         var jobs = ImmutableArray.CreateBuilder<JobView>();
         var isCut = false;
-        foreach (
-            var job in listed.Items.Select(job => FitToMessageSize(job, MessageSize.MaxBytes, log)).OfType<JobView>()
-        )
+        var fitted = listed.Items.Select(job => FitToMessageSize(job, MessageSize.MaxBytes, log));
+        foreach (var job in fitted.OfType<JobView>())
         {
             if (isCut = !budget.TryAdd(MessageSize.Of(job)))
                 break;
@@ -136,14 +123,12 @@ internal static class ResponseSizeLimiter
         var bare = found with { Job = found.Job is { } job ? WithoutExecutions(job) : null, Left = [], Closed = [] };
         // The length prefix of the job grows with its executions.
         var room = MessageSize.MaxBytes - MessageSize.OfMessage(bare) - sizeof(int);
+        var view = bare.Job;
+        if (view is not null)
+            view = view with { OpenExecutions = TakeExecutionsThatFit(found.Job!.OpenExecutions, ref room) };
         return bare with
         {
-            Job = bare.Job is { } view
-                ? view with
-                {
-                    OpenExecutions = TakeExecutionsThatFit(found.Job!.OpenExecutions, ref room),
-                }
-                : null,
+            Job = view,
             Left = TakeExecutionsThatFit(found.Left, ref room),
             Closed = TakeExecutionsThatFit(found.Closed, ref room),
         };
@@ -174,21 +159,13 @@ internal static class ResponseSizeLimiter
         return taken.DrainToImmutable();
     }
 
-    private static ExecutionView TruncateExecutionDetails(ExecutionView execution) =>
-        execution with
-        {
-            Attempts =
-            [
-                .. execution.Attempts.Select(a =>
-                    a.Result is { } result
-                        ? a with
-                        {
-                            Result = result with { Reason = TruncateReason(result.Reason) },
-                        }
-                        : a
-                ),
-            ],
-        };
+    private static ExecutionView TruncateExecutionDetails(ExecutionView execution)
+    {
+        return execution with { Attempts = [.. execution.Attempts.Select(Truncate)] };
+
+        static AttemptView Truncate(AttemptView a) =>
+            a.Result is { } result ? a with { Result = result with { Reason = TruncateReason(result.Reason) } } : a;
+    }
 
     private static string TruncateReason(string reason) => Excerpt.TakeAndAppendEllipsis(reason, MaxReasonLength);
 }

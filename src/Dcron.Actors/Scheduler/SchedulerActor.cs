@@ -157,12 +157,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         features.Start();
         if (rollbackRecovery.InitialPause is null)
             DeleteRollbackNotice();
-        mediator.Tell(
-            new Publish(
-                UpdatesTopic.Name,
-                new UpdateBatch([new Update.TermBegan(TermStartedAt, state.Term, settings.NodeName)])
-            )
-        );
+        var began = new Update.TermBegan(TermStartedAt, state.Term, settings.NodeName);
+        mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([began])));
         Context.System.EventStream.Subscribe(Self, typeof(NodeDied));
         Context.System.EventStream.Subscribe(Self, typeof(MemberList));
         Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}").Tell(new AskDead());
@@ -197,22 +193,20 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         return partition;
     }
 
-    private IActorRef StartFeature(SchedulerFeature feature) =>
-        Context.ActorOf(
-            feature.CreateProps(
-                new SchedulerTerm(
-                    state.Term,
-                    TermStartedAt,
-                    Self,
-                    partitions.Partitions,
-                    settings,
-                    Context.System,
-                    clock,
-                    options.FormatGate
-                )
-            ),
-            feature.Name
+    private IActorRef StartFeature(SchedulerFeature feature)
+    {
+        var term = new SchedulerTerm(
+            state.Term,
+            TermStartedAt,
+            Self,
+            partitions.Partitions,
+            settings,
+            Context.System,
+            clock,
+            options.FormatGate
         );
+        return Context.ActorOf(feature.CreateProps(term), feature.Name);
+    }
 
     protected override void OnCommand(object message)
     {
@@ -405,12 +399,9 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void ListJobsOfAllPartitions(ListJobs query)
     {
+        var timeout = settings.ClientTimeout;
         var asks = partitions.Partitions.Select(p =>
-            p.Ask<JobsListed>(
-                reply => new PartitionQuery(query.Evaluate, reply),
-                settings.ClientTimeout,
-                CancellationToken.None
-            )
+            p.Ask<JobsListed>(reply => new PartitionQuery(query.Evaluate, reply), timeout, CancellationToken.None)
         );
         var asker = Sender;
         _ = MergeAsync()
@@ -521,10 +512,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void CheckClusterStart()
     {
-        clusterStartDetector.ScheduleDecisionIfReady(
-            allPartitions: runningPartitionIndexes.Count == partitions.Count,
-            clock.Now()
-        );
+        var areAllPartitionsUp = runningPartitionIndexes.Count == partitions.Count;
+        clusterStartDetector.ScheduleDecisionIfReady(areAllPartitionsUp, clock.Now());
         SetTimer();
     }
 
@@ -559,28 +548,18 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private SchedulerShown BuildStatus()
     {
         var address = ClusterMembers.AddressOf(cluster.SelfAddress);
-        return features.AddFeatureStatuses(
-            new SchedulerShown(
-                settings.NodeName,
-                address,
-                state.Term,
-                TermStartedAt,
-                partitions.Count,
-                partitions.Count - runningPartitionIndexes.Count
-            )
-            {
-                Terms = state.RecentTerms,
-                Members = executors.MembershipTable,
-                // Not null, which means a release without stall detection. Empty is correct until the monitor's first
-                // report: no stall can be old enough yet.
-                Stalls = [],
-                Journals =
-                [
-                    new JournalView(PersistenceId, LastSequenceNr, snapshotSequenceNr, termWriteDuration),
-                    .. journalsByPartition.Values,
-                ],
-            }
-        );
+        var down = partitions.Count - runningPartitionIndexes.Count;
+        var journal = new JournalView(PersistenceId, LastSequenceNr, snapshotSequenceNr, termWriteDuration);
+        var status = new SchedulerShown(settings.NodeName, address, state.Term, TermStartedAt, partitions.Count, down)
+        {
+            Terms = state.RecentTerms,
+            Members = executors.MembershipTable,
+            // Not null, which means a release without stall detection. Empty is correct until the monitor's first
+            // report: no stall can be old enough yet.
+            Stalls = [],
+            Journals = [journal, .. journalsByPartition.Values],
+        };
+        return features.AddFeatureStatuses(status);
     }
 
     private sealed record ListCompleted(object Answer, IActorRef Asker);

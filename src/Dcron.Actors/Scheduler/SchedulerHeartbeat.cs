@@ -73,10 +73,8 @@ internal sealed class SchedulerHeartbeat : UntypedActor
                 SendHeartbeatAndPings();
                 break;
             case HeartbeatPong m:
-                lastAnsweredPingByTarget[m.TargetIndex] = Math.Max(
-                    lastAnsweredPingByTarget[m.TargetIndex],
-                    m.PingNumber
-                );
+                var lastAnswered = lastAnsweredPingByTarget[m.TargetIndex];
+                lastAnsweredPingByTarget[m.TargetIndex] = Math.Max(lastAnswered, m.PingNumber);
                 nextDueTimeByTarget[m.TargetIndex] = m.NextDueTime;
                 break;
             default:
@@ -91,13 +89,8 @@ internal sealed class SchedulerHeartbeat : UntypedActor
             .Range(0, pingTargets.Count)
             .Where(i => lastPingNumber - lastAnsweredPingByTarget[i] > WatchdogActor.HeartbeatTimeout.TotalSeconds)
             .Select(GetTargetName);
-        var beat = new SchedulerBeat(
-            term,
-            node,
-            clock.Now(),
-            [.. silent],
-            [.. nextDueTimeByTarget.OfType<ExpectedDue>()]
-        );
+        var dueTimes = nextDueTimeByTarget.OfType<ExpectedDue>();
+        var beat = new SchedulerBeat(term, node, clock.Now(), [.. silent], [.. dueTimes]);
         // Send no heartbeat if the scheduler itself is stuck, or the watchdogs would consider it healthy.
         if (!beat.Silent.Contains(GetTargetName(pingTargets.Count - 1)))
             foreach (var watchdog in getWatchdogs())

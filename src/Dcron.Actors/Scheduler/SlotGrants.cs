@@ -42,13 +42,7 @@ internal sealed class SlotGrants(SlotLimits limits, int partitionCount)
     {
         var shown = new QueueShown(queue.Limits, []);
         var room = MessageSize.MaxBytes - MessageSize.OfMessage(shown);
-        return shown with
-        {
-            Waiting = MessageBudget.TakeWhileFits(
-                queue.GetQueuedExecutions(now).Take(asked.Limit),
-                MessageSize.Of,
-                room
-            ),
-        };
+        var queued = queue.GetQueuedExecutions(now).Take(asked.Limit);
+        return shown with { Waiting = MessageBudget.TakeWhileFits(queued, MessageSize.Of, room) };
     }
 }

@@ -1,9 +1,7 @@
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>
-/// Executors that are shutting down gracefully, or have done so. A stopping node takes no new work and cannot be
-/// replaced yet, so that time does not count as an absence of the node.
-/// </summary>
+/// <summary>Executors that are shutting down gracefully, or have done so. A stopping node takes no new work and cannot
+/// be replaced yet, so that time does not count as an absence of the node.</summary>
 /// <param name="maxShutdownDuration">A node that is still stopping after this time is no longer expected to return
 /// soon.</param>
 internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
@@ -34,12 +32,10 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
     /// <summary>Forgets the stop once a new process of the node is ready.</summary>
     public void MarkReady(NodeInfo node)
     {
-        if (
-            stopsByNodeName.TryGetValue(node.Name, out var known)
-            && known.Node.Incarnation != node.Incarnation
-            && stopsByNodeName.Remove(node.Name)
-        )
-            cachedStoppedNodes = null;
+        if (!stopsByNodeName.TryGetValue(node.Name, out var known) || known.Node.Incarnation == node.Incarnation)
+            return;
+        stopsByNodeName.Remove(node.Name);
+        cachedStoppedNodes = null;
     }
 
     public ImmutableArray<StoppedNode> GetStoppedNodes(DateTimeOffset now)
@@ -55,11 +51,11 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
             .Values.Select(s => s.ShutdownEndsAt > now ? now : s.ShutdownEndsAt + Retention)
             .DefaultIfEmpty(now)
             .Min();
-        cachedStoppedNodes = (
-            [.. stopsByNodeName.Values.Select(s => new StoppedNode(s.Node, Instants.Earlier(now, s.ShutdownEndsAt)))],
-            now,
-            through
-        );
+        var stopped = stopsByNodeName.Values.Select(s => new StoppedNode(
+            s.Node,
+            Instants.Earlier(now, s.ShutdownEndsAt)
+        ));
+        cachedStoppedNodes = ([.. stopped], now, through);
         return cachedStoppedNodes.Value.Nodes;
     }
 

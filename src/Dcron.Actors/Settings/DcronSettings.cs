@@ -130,16 +130,15 @@ public sealed record DcronSettings
     {
         if (config.GetConfig("dcron.limits.labels") is not { IsEmpty: false } section)
             return [];
-        return
-        [
-            .. from entry in section.AsEnumerable()
+        var limits =
+            from entry in section.AsEnumerable()
             let text = entry.Key.Trim('"')
             let label = JobLabel.TryParse(text, out var read)
                 ? read
                 : throw new ConfigurationException(
                     $"dcron.limits.labels: '{text}' is not name=value, such as \"pool=db\" = 4."
                 )
-            select (label, entry.Value.GetInt()),
-        ];
+            select (label, entry.Value.GetInt());
+        return [.. limits];
     }
 }

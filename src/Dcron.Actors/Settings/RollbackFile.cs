@@ -7,8 +7,7 @@ namespace Dcron.Actors.Settings;
 /// <param name="Paused">The operator wants all jobs paused before anything runs.</param>
 public sealed record RollbackNotice(DateTimeOffset At, bool CatchUp, bool Paused);
 
-/// <summary>Keeps a <see cref="RollbackNotice"/> in the data directory across the restart that follows a
-/// rollback.</summary>
+/// <summary>Keeps a <see cref="RollbackNotice"/> in the data directory across the restart after a rollback.</summary>
 public sealed record RollbackFile(string Path)
 {
     /// <summary>Null without a data directory.</summary>

@@ -2,11 +2,9 @@ using System.Diagnostics;
 
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>
-/// Emits one trace per execution on the activity source <see cref="ActivitySourceName"/>. The trace IDs and the sampling decision
-/// derive from the execution ID, so all nodes and terms agree on them without sending or storing anything. A span is
-/// created after it has ended.
-/// </summary>
+/// <summary>Emits one trace per execution on the activity source <see cref="ActivitySourceName"/>. The trace IDs and
+/// the sampling decision derive from the execution ID, so all nodes and terms agree on them without sending or storing
+/// anything. A span is created after it has ended.</summary>
 /// <param name="clusterName">Separates the traces of clusters that have the same jobs.</param>
 /// <param name="samplingRatio">The fraction of executions to sample, from 0 to 1.</param>
 public sealed class ExecutionTraces(string clusterName, double samplingRatio)
@@ -19,8 +17,7 @@ public sealed class ExecutionTraces(string clusterName, double samplingRatio)
 
     private static readonly ActivitySource Source = new(ActivitySourceName);
 
-    /// <summary>The W3C <c>traceparent</c> that nests the job's own spans under the attempt's <c>run</c>
-    /// span.</summary>
+    /// <summary>The W3C <c>traceparent</c> that nests a job's own spans under its attempt's <c>run</c> span.</summary>
     internal string GetTraceParent(AttemptId attempt)
     {
         var hash = ComputeIdHash(attempt.Execution.ToString());
@@ -39,11 +36,9 @@ public sealed class ExecutionTraces(string clusterName, double samplingRatio)
         var hash = ComputeIdHash(id.ToString());
         if (!IsSampled(hash))
             return null;
-        return new(
-            id,
-            ActivityTraceId.CreateFromBytes(hash.AsSpan(0, TraceIdBytes)),
-            ActivitySpanId.CreateFromBytes(hash.AsSpan(TraceIdBytes, SpanIdBytes))
-        );
+        var traceId = ActivityTraceId.CreateFromBytes(hash.AsSpan(0, TraceIdBytes));
+        var rootSpanId = ActivitySpanId.CreateFromBytes(hash.AsSpan(TraceIdBytes, SpanIdBytes));
+        return new(id, traceId, rootSpanId);
     }
 
     internal ActivitySpanId GetRunSpanId(AttemptId attempt) =>
@@ -51,20 +46,13 @@ public sealed class ExecutionTraces(string clusterName, double samplingRatio)
 
     internal static void Emit(SampledExecution execution, TraceSpan span)
     {
-        var parent = new ActivityContext(
-            execution.TraceId,
-            span.Id == execution.RootSpanId ? default : execution.RootSpanId,
-            ActivityTraceFlags.Recorded
-        );
+        var parentId = span.Id == execution.RootSpanId ? default : execution.RootSpanId;
+        var parent = new ActivityContext(execution.TraceId, parentId, ActivityTraceFlags.Recorded);
         // Otherwise the root span would become a child of the request that woke this thread.
         Activity.Current = null;
         // Start and end may come from different clocks, so the start may be later than the end.
-        using var activity = Source.StartActivity(
-            span.Name,
-            ActivityKind.Internal,
-            parent,
-            startTime: span.StartTime < span.EndTime ? span.StartTime : span.EndTime
-        );
+        var start = span.StartTime < span.EndTime ? span.StartTime : span.EndTime;
+        using var activity = Source.StartActivity(span.Name, ActivityKind.Internal, parent, startTime: start);
         if (activity is null)
             return;
         if (span.Id is { } id)

@@ -15,8 +15,7 @@ internal static class StoredTrust
     }
 }
 
-/// <summary>Replays the <see cref="TrustActor"/> journal and stops. Read-only, so it needs no term or
-/// cluster.</summary>
+/// <summary>Replays the <see cref="TrustActor"/> journal and stops. Read-only, so needs no term or cluster.</summary>
 internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> result) : UntypedPersistentActor
 {
     private ClusterTrust? latestTrust;

@@ -67,24 +67,15 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
     private void HandleTrustCommand(TrustCommand command, IActorRef asker)
     {
         var members = cluster.State.Members.Select(member => NodeRoles.DecodeName(member.Roles)).OfType<string>();
-        var inFile = NodeRoles
-            .DecodeSettings(cluster.SelfRoles)
-            .GetValueOrDefault("store", "")
-            .StartsWith("SQLite", StringComparison.Ordinal);
-        var (next, refusal) = TrustRules.ApplyCommand(
-            state,
-            command,
-            new TrustContext(Clock.Now(), [.. members, .. LinkedExecutorNames], IsStoreShareable: !inFile)
-        );
+        var store = NodeRoles.DecodeSettings(cluster.SelfRoles).GetValueOrDefault("store", "");
+        var inFile = store.StartsWith("SQLite", StringComparison.Ordinal);
+        var context = new TrustContext(Clock.Now(), [.. members, .. LinkedExecutorNames], IsStoreShareable: !inFile);
+        var (next, refusal) = TrustRules.ApplyCommand(state, command, context);
         PersistIfChanged(next, () =>
-            asker.Tell(
-                new TrustAnswer(
-                    state,
-                    refusal,
-                    [.. state.Cluster.GetUnrevokedNodes().SelectMany(GetCertificateHolders).Where(HasOutdatedTrust)]
-                )
-            )
-        );
+        {
+            var holders = state.Cluster.GetUnrevokedNodes().SelectMany(GetCertificateHolders);
+            asker.Tell(new TrustAnswer(state, refusal, [.. holders.Where(HasOutdatedTrust)]));
+        });
     }
 
     private IEnumerable<string> GetCertificateHolders(TrustedNode node) =>
@@ -121,19 +112,10 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
                 )
             )
             {
-                var node = new TrustedNode(
-                    identity.Name,
-                    NodeKeys.ExportPublicKey(own),
-                    identity.Roles,
-                    report.Remoting,
-                    report.Https
-                );
-                return TrustRules.RecordNodeReport(
-                    state,
-                    node,
-                    SeenCertificate.FromCertificate(own, report.Trusts),
-                    Clock.Now()
-                );
+                var key = NodeKeys.ExportPublicKey(own);
+                var node = new TrustedNode(identity.Name, key, identity.Roles, report.Remoting, report.Https);
+                var seen = SeenCertificate.FromCertificate(own, report.Trusts);
+                return TrustRules.RecordNodeReport(state, node, seen, Clock.Now());
             }
         }
         catch (CryptographicException)
@@ -176,11 +158,8 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
                 node.Remoting,
                 string.Join(", ", node.Roles)
             );
-        foreach (
-            var node in state
-                .Cluster.Nodes.Where(n => n.RevokedAt is not null)
-                .IntersectBy(before.GetUnrevokedNodes().Select(n => n.Key), n => n.Key)
-        )
+        var revoked = state.Cluster.Nodes.Where(n => n.RevokedAt is not null);
+        foreach (var node in revoked.IntersectBy(before.GetUnrevokedNodes().Select(n => n.Key), n => n.Key))
             Log.Warning("Node {0} was revoked.", node.Name);
         if (state.Cluster.Authority != before.Authority)
             Log.Info("The cluster has a new certificate authority (CA); the old one is no longer trusted.");

@@ -8,10 +8,8 @@ internal static class MissedDueTimes
     /// <summary>Counting stops here, because an alarm needs no exact count.</summary>
     private const int MaxPerJob = 1000;
 
-    /// <summary>
-    /// Counts each job's due times from its last expected one through <paramref name="now"/>. Jobs without any are
-    /// omitted.
-    /// </summary>
+    /// <summary>Counts each job's due times from its last expected one through <paramref name="now"/>. Jobs without any
+    /// are omitted.</summary>
     public static ImmutableArray<(JobId Job, int DueTimes)> CountByJob(
         IEnumerable<ExpectedDue> expected,
         DateTimeOffset now

@@ -137,16 +137,12 @@ internal sealed class WatchdogActor : UntypedActor
             silence.TotalSeconds,
             DescribeMissedDueTimes(due)
         );
-        if (isFirstAlarm && shouldPublishUpdates(lastHeartbeat.Node))
-            publishUpdate(
-                new Update.SchedulerSilent(
-                    clock.Now(),
-                    lastHeartbeat.Term,
-                    lastHeartbeat.Node,
-                    "scheduler",
-                    due.Sum(d => d.DueTimes)
-                )
-            );
+        if (!isFirstAlarm || !shouldPublishUpdates(lastHeartbeat.Node))
+            return;
+        var missed = due.Sum(d => d.DueTimes);
+        publishUpdate(
+            new Update.SchedulerSilent(clock.Now(), lastHeartbeat.Term, lastHeartbeat.Node, "scheduler", missed)
+        );
     }
 
     private static string DescribeMissedDueTimes(ImmutableArray<(JobId Job, int DueTimes)> due) =>

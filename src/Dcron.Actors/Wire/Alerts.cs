@@ -39,13 +39,11 @@ internal static partial class WireMapper
 
     private static partial Proto.AlertLabel ToProto(JobLabel model);
 
-    public static AcknowledgeAlerts ToCore(Proto.AcknowledgeAlerts asked) =>
-        new(
-            asked.Labels.ToCoreItems(label => label.ToCore()),
-            asked.Subject,
-            asked.IsNode,
-            asked.Acknowledgement is { } given ? ToCore(given) : null
-        );
+    public static AcknowledgeAlerts ToCore(Proto.AcknowledgeAlerts asked)
+    {
+        var labels = asked.Labels.ToCoreItems(label => label.ToCore());
+        return new(labels, asked.Subject, asked.IsNode, asked.Acknowledgement is { } given ? ToCore(given) : null);
+    }
 
     public static Watch ToCore(this Proto.AlertWatch watch) =>
         new(watch.Key, ToInstant(watch.Seen), watch.Open.ToCoreItems(alert => ToCore(alert)))
@@ -144,21 +142,14 @@ internal static partial class WireMapper
             }
         );
 
-    private static Alert ToCore(Proto.Alert alert) =>
-        new(
-            RequireDefined((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind)),
-            alert.Subject,
-            ToInstant(alert.At),
-            alert.Cause
-        )
+    private static Alert ToCore(Proto.Alert alert)
+    {
+        var kind = RequireDefined((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind));
+        var earlierKinds = alert.ExactKinds.Count > 0 ? alert.ExactKinds.Skip(1) : alert.Was;
+        return new(kind, alert.Subject, ToInstant(alert.At), alert.Cause)
         {
             Id = alert.Id,
-            Was =
-            [
-                .. (alert.ExactKinds.Count > 0 ? alert.ExactKinds.Skip(1) : alert.Was).Select(kind =>
-                    RequireDefined((AlertKind)kind)
-                ),
-            ],
+            Was = [.. earlierKinds.Select(number => RequireDefined((AlertKind)number))],
             Labels = alert.Labels.ToCoreItems(),
             Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
             Execution = alert.Execution,
@@ -175,6 +166,7 @@ internal static partial class WireMapper
             ClearedAt = ToInstant(alert.HasClearedAt, alert.ClearedAt),
             SilencedUntil = ToInstant(alert.HasSilencedUntil, alert.SilencedUntil),
         };
+    }
 
     public static partial Proto.AlertDelivery ToProto(this Delivery model);
 

@@ -82,15 +82,12 @@ internal static partial class WireMapper
     [MapProperty(nameof(@CalendarWindow.Start.TimeZone), nameof(Proto.CalendarWindow.TimeZone))]
     private static partial Proto.CalendarWindow? ToProto(CalendarWindow model);
 
-    private static CalendarWindow ToCore(Proto.CalendarWindow window, CalendarId calendar) =>
-        new(
-            ScheduleParser.Parse(
-                window.Start,
-                window.HasTimeZone ? window.TimeZone : null,
-                JobId.Parse(calendar.Value)
-            ),
-            ToDuration(window.Duration)
-        );
+    private static CalendarWindow ToCore(Proto.CalendarWindow window, CalendarId calendar)
+    {
+        var timeZone = window.HasTimeZone ? window.TimeZone : null;
+        var start = ScheduleParser.Parse(window.Start, timeZone, JobId.Parse(calendar.Value));
+        return new(start, ToDuration(window.Duration));
+    }
 
     private static string ToCalendarName(CalendarId name) => name.Value;
 

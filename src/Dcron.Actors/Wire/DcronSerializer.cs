@@ -37,10 +37,8 @@ public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWith
         }
         catch (Exception e)
         {
-            throw new SerializationException(
-                $"{row.Type.Name} (manifest '{manifest}', {bytes.Length} bytes) cannot be read: {e.Message}",
-                e
-            );
+            var what = $"{row.Type.Name} (manifest '{manifest}', {bytes.Length} bytes)";
+            throw new SerializationException($"{what} cannot be read: {e.Message}", e);
         }
     }
 

@@ -43,13 +43,11 @@ internal static partial class WireMapper
 
     private static Schedule ReadSchedule(Proto.JobDefinition job)
     {
-        if (job.After is { } after)
-            return new AfterSchedule(
-                after.Jobs.ToCoreItems(ToJobId),
-                RequireDefined((AfterOn)(int)after.On),
-                RequireDefined((AfterJoin)(int)after.Join)
-            );
-        return ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, ToJobId(job.Name));
+        if (job.After is not { } after)
+            return ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, ToJobId(job.Name));
+        var parents = after.Jobs.ToCoreItems(ToJobId);
+        var on = RequireDefined((AfterOn)(int)after.On);
+        return new AfterSchedule(parents, on, RequireDefined((AfterJoin)(int)after.Join));
     }
 
     public static partial Proto.After ToProto(this AfterSchedule model);

@@ -30,15 +30,9 @@ internal static partial class WireMapper
             return DependencyInbox.None;
         var floor = inbox.HasFloorAt ? ToInstant(inbox.FloorAt) : DateTimeOffset.MinValue;
         var plannedThrough = inbox.HasPlannedThroughAt ? ToInstant(inbox.PlannedThroughAt) : DateTimeOffset.MinValue;
-        return new DependencyInbox(
-            inbox.Joins.ToCoreItems(ToCore),
-            inbox.Heard.ToCoreItems(ToCore),
-            floor,
-            plannedThrough
-        )
-        {
-            Missed = inbox.Missed.ToCoreItems(ToCore),
-        };
+        var joins = inbox.Joins.ToCoreItems(ToCore);
+        var offsets = inbox.Heard.ToCoreItems(ToCore);
+        return new DependencyInbox(joins, offsets, floor, plannedThrough) { Missed = inbox.Missed.ToCoreItems(ToCore) };
     }
 
     public static Proto.Telling? ToProto(this ParentOutbox outbox) =>

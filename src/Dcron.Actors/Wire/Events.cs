@@ -111,52 +111,32 @@ internal static partial class WireMapper
             case Kind.ExecutionPlanned:
                 return MapExecutionPlanned(job, at, fact.ExecutionPlanned);
             case Kind.AttemptPlanned:
-                return new JobEvent.AttemptPlanned(
-                    job,
-                    at,
-                    fact.AttemptPlanned.Execution.ToCore(job),
-                    ToCore(fact.AttemptPlanned.Attempt)
-                );
+                var planned = fact.AttemptPlanned;
+                return new JobEvent.AttemptPlanned(job, at, planned.Execution.ToCore(job), ToCore(planned.Attempt));
             case Kind.AttemptMoved:
                 return MapAttemptMoved(job, at, fact.AttemptMoved);
             case Kind.DueTimesSkipped:
                 return MapDueTimesSkipped(job, at, fact.DueTimesSkipped);
             case Kind.AttemptsRevoked:
-                return new JobEvent.AttemptsRevoked(
-                    job,
-                    at,
-                    fact.AttemptsRevoked.Attempts.ToCoreItems(a => a.ToCore(job)),
-                    fact.AttemptsRevoked.Reason
-                );
+                var revoked = fact.AttemptsRevoked.Attempts.ToCoreItems(a => a.ToCore(job));
+                return new JobEvent.AttemptsRevoked(job, at, revoked, fact.AttemptsRevoked.Reason);
             case Kind.AttemptDisarmed:
                 return new JobEvent.AttemptDisarmed(job, at, fact.AttemptDisarmed.Attempt.ToCore(job));
             case Kind.RevocationRefused:
                 return new JobEvent.RevocationRefused(job, at, fact.RevocationRefused.Attempt.ToCore(job));
             case Kind.AttemptFinished:
-                return new JobEvent.AttemptFinished(
-                    job,
-                    at,
-                    fact.AttemptFinished.Attempt.ToCore(job),
-                    fact.AttemptFinished.Result.ToCore()
-                );
+                var finished = fact.AttemptFinished;
+                return new JobEvent.AttemptFinished(job, at, finished.Attempt.ToCore(job), finished.Result.ToCore());
             case Kind.ExecutionEnded:
                 return MapExecutionEnded(job, at, fact.ExecutionEnded);
             case Kind.ExecutionKilled:
-                return new JobEvent.ExecutionKilled(
-                    job,
-                    at,
-                    fact.ExecutionKilled.Execution.ToCore(job),
-                    fact.ExecutionKilled.Reason
-                );
+                var killed = fact.ExecutionKilled;
+                return new JobEvent.ExecutionKilled(job, at, killed.Execution.ToCore(job), killed.Reason);
             case Kind.ParentEnded:
                 return MapParentEnded(fact.ParentEnded, job, at);
             case Kind.FollowerTold:
-                return new JobEvent.DependentNotified(
-                    job,
-                    at,
-                    ToJobId(fact.FollowerTold.Follower),
-                    fact.FollowerTold.Number
-                );
+                var notified = fact.FollowerTold;
+                return new JobEvent.DependentNotified(job, at, ToJobId(notified.Follower), notified.Number);
             case Kind.JoinSkipped:
                 return MapJoinSkipped(fact.JoinSkipped, job, at);
             case Kind.MarkedSucceeded:

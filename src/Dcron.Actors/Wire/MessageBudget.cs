@@ -22,10 +22,8 @@ internal sealed class MessageBudget(int maxBytes = MessageSize.TargetBatchBytes)
         return [.. items.TakeWhile(item => budget.TryAdd(sizeOf(item)))];
     }
 
-    /// <summary>
-    /// All items, in order, as batches of at most <paramref name="maxCount"/> items and
-    /// <see cref="MessageSize.TargetBatchBytes"/>.
-    /// </summary>
+    /// <summary>All items, in order, as batches of at most <paramref name="maxCount"/> items and
+    /// <see cref="MessageSize.TargetBatchBytes"/>.</summary>
     public static IEnumerable<ImmutableArray<T>> SplitIntoBatches<T>(List<T> items, int maxCount, Func<T, int> sizeOf)
     {
         for (var from = 0; from < items.Count; )

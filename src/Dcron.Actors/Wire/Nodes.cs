@@ -109,13 +109,11 @@ internal static partial class WireMapper
             Result: null
         );
 
-    public static JournalView ToCore(this Proto.JournalView journal) =>
-        new(
-            journal.Id,
-            journal.SequenceNr,
-            journal.Snapshot,
-            journal.HasLastWrite ? ToDuration(journal.LastWrite) : null
-        );
+    public static JournalView ToCore(this Proto.JournalView journal)
+    {
+        TimeSpan? lastWrite = journal.HasLastWrite ? ToDuration(journal.LastWrite) : null;
+        return new(journal.Id, journal.SequenceNr, journal.Snapshot, lastWrite);
+    }
 
     private static Proto.TermBegan? ToProto(TermView term) =>
         new()
@@ -130,13 +128,11 @@ internal static partial class WireMapper
     [MapProperty(nameof(ExpectedDue.Due), nameof(ExpectedDue.Due), Use = nameof(ToUnixSeconds))]
     private static partial Proto.ExpectedDue? ToProto(ExpectedDue model);
 
-    private static ExpectedDue ToCore(Proto.ExpectedDue expected) =>
-        new(
-            ToJobId(expected.Job),
-            ToDueTime(expected.Due),
-            expected.Schedule,
-            expected.HasTimeZone ? expected.TimeZone : null
-        );
+    private static ExpectedDue ToCore(Proto.ExpectedDue expected)
+    {
+        var timeZone = expected.HasTimeZone ? expected.TimeZone : null;
+        return new(ToJobId(expected.Job), ToDueTime(expected.Due), expected.Schedule, timeZone);
+    }
 
     public static Proto.Roster? ToProto(this Roster roster)
     {
@@ -152,10 +148,8 @@ internal static partial class WireMapper
     {
         if (roster is null)
             return Roster.None;
-        return new Roster(
-            roster.Changes.ToCoreItems(ToCore),
-            roster.HasKnownSinceAt ? ToInstant(roster.KnownSinceAt) : DateTimeOffset.MinValue
-        );
+        var changes = roster.Changes.ToCoreItems(ToCore);
+        return new Roster(changes, roster.HasKnownSinceAt ? ToInstant(roster.KnownSinceAt) : DateTimeOffset.MinValue);
     }
 
     public static partial Proto.RosterChange ToProto(this RosterChange model);

@@ -87,25 +87,19 @@ internal static partial class WireMapper
         return proto;
     }
 
-    public static Pulse ToCore(this Proto.Pulse pulse) =>
-        new(pulse.Term, ToIncarnation(pulse.To), pulse.Stamp)
-        {
-            MembershipStatus = new MembershipVerdict(
-                pulse.HasList,
-                pulse.Spares,
-                pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null
-            ),
-        };
+    public static Pulse ToCore(this Proto.Pulse pulse)
+    {
+        TimeSpan? age = pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null;
+        var verdict = new MembershipVerdict(pulse.HasList, pulse.Spares, age);
+        return new(pulse.Term, ToIncarnation(pulse.To), pulse.Stamp) { MembershipStatus = verdict };
+    }
 
-    private static LedgerEntry ToCore(Proto.LedgerEntry entry) =>
-        new(
-            entry.Id.ToCore(),
-            RequireDefined((LedgerPhase)(int)entry.Phase),
-            ToInstant(entry.HasStartedAt, entry.StartedAt)
-        )
-        {
-            Adopted = entry.Adopted,
-        };
+    private static LedgerEntry ToCore(Proto.LedgerEntry entry)
+    {
+        var id = entry.Id.ToCore();
+        var phase = RequireDefined((LedgerPhase)(int)entry.Phase);
+        return new(id, phase, ToInstant(entry.HasStartedAt, entry.StartedAt)) { Adopted = entry.Adopted };
+    }
 
     private static Proto.LedgerPhase Convert(LedgerPhase word) => (Proto.LedgerPhase)(int)RequireDefined(word);
 

@@ -88,14 +88,12 @@ internal static partial class WireMapper
     [MapNestedProperties(nameof(RangeRead.Range))]
     public static partial Proto.RangeRead ToProto(this RangeRead model);
 
-    public static RangeRead ToCore(this Proto.RangeRead read) =>
-        new(
-            new RecordedRange(
-                read.Executions.ToCoreItems(ToCore),
-                read.Skips.ToCoreItems(ToCore),
-                ToInstant(read.HasTrimmedThrough, read.TrimmedThrough)
-            )
-        );
+    public static RangeRead ToCore(this Proto.RangeRead read)
+    {
+        var executions = read.Executions.ToCoreItems(ToCore);
+        var skips = read.Skips.ToCoreItems(ToCore);
+        return new(new RecordedRange(executions, skips, ToInstant(read.HasTrimmedThrough, read.TrimmedThrough)));
+    }
 
     public static partial Proto.ReadSummary ToProto(this ReadSummary model);
 
@@ -134,14 +132,9 @@ internal static partial class WireMapper
             .Successes.Chunk(3)
             .Where(three => three.Length == 3)
             .Select(three => new DueSeries(three[0], three[1], (int)three[2]));
-        return new JobSummary(
-            ToJobId(summary.Job),
-            [.. successes],
-            summary.Others?.ToCore().Range ?? JobSummary.NoOtherRecords
-        )
-        {
-            IsOmitted = summary.IsOmitted,
-        };
+        var job = ToJobId(summary.Job);
+        var others = summary.Others?.ToCore().Range ?? JobSummary.NoOtherRecords;
+        return new JobSummary(job, [.. successes], others) { IsOmitted = summary.IsOmitted };
     }
 
     public static Proto.AskHistoryHealth ToProto(this AskHistoryHealth _) => new();
@@ -270,10 +263,9 @@ internal static partial class WireMapper
     private static Proto.OutcomeCount? ToProto(KeyValuePair<Outcome, int> count) =>
         new() { Outcome = MapEnum(count.Key), Count = count.Value };
 
-    private static ChartStep ToCore(Proto.ChartStep step, DateTimeOffset from) =>
-        new(
-            from,
-            step.Outcomes.ToImmutableSortedDictionary(o => MapEnum(o.Outcome), o => o.Count),
-            step.Lateness?.ToCore()
-        );
+    private static ChartStep ToCore(Proto.ChartStep step, DateTimeOffset from)
+    {
+        var outcomes = step.Outcomes.ToImmutableSortedDictionary(o => MapEnum(o.Outcome), o => o.Count);
+        return new(from, outcomes, step.Lateness?.ToCore());
+    }
 }

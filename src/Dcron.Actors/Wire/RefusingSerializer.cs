@@ -3,10 +3,8 @@ using Akka.Serialization;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>
-/// Replaces an Akka serializer that would instantiate any type that a payload names, under the same identifier. It
-/// refuses to write and to read, never inspects the payload, and never loads the named type.
-/// </summary>
+/// <summary>Replaces an Akka serializer that would instantiate any type that a payload names, under the same
+/// identifier. It refuses to write and to read, never inspects the payload, and never loads the named type.</summary>
 public abstract class RefusingSerializer(ExtendedActorSystem system, int identifier, string replacedSerializerName)
     : SerializerWithStringManifest(system)
 {
@@ -40,8 +38,6 @@ public sealed class JsonRefused : RefusingSerializer
 public sealed class ProtobufByNameRefused(ExtendedActorSystem system)
     : RefusingSerializer(system, 2, "protobuf by class name");
 
-/// <summary>
-/// Replaces the serializer for remote deployment, which would let another node create any actor here.
-/// </summary>
+/// <summary>Replaces the remote deployment serializer, which would let another node create any actor here.</summary>
 public sealed class RemoteDeploymentRefused(ExtendedActorSystem system)
     : RefusingSerializer(system, 3, "remote deployment");

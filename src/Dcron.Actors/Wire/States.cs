@@ -117,12 +117,9 @@ internal static partial class WireMapper
     }
 
     public static ClusterStateSnapshot ToCore(this Proto.KeeperSnapshot snapshot) =>
-        new(
-            snapshot.Term,
-            WireTable.ByManifest.TryGetValue(snapshot.Manifest, out var type)
-                ? type.Deserialize(snapshot.State.ToByteArray())
-                : throw UnknownKindError("Kept state", snapshot.Manifest)
-        );
+        WireTable.ByManifest.TryGetValue(snapshot.Manifest, out var type)
+            ? new(snapshot.Term, type.Deserialize(snapshot.State.ToByteArray()))
+            : throw UnknownKindError("Kept state", snapshot.Manifest);
 
     public static Proto.JobState ToProto(this JobState state)
     {
@@ -281,14 +278,9 @@ internal static partial class WireMapper
         var lastSuccess = ToInstant(tally.HasLastSuccess, tally.LastSuccess);
         var lastFailure = ToInstant(tally.HasLastFailure, tally.LastFailure);
         TimeSpan? lastDuration = tally.HasLastDuration ? TimeSpan.FromMilliseconds(tally.LastDuration) : null;
-        return new Counters(tally.Succeeded, tally.Failed, lastSuccess, lastFailure)
-        {
-            Durations = new Durations(
-                lastDuration,
-                TimeSpan.FromMilliseconds(tally.LongestDuration),
-                tally.DurationSamples
-            ),
-        };
+        var longest = TimeSpan.FromMilliseconds(tally.LongestDuration);
+        var durations = new Durations(lastDuration, longest, tally.DurationSamples);
+        return new Counters(tally.Succeeded, tally.Failed, lastSuccess, lastFailure) { Durations = durations };
     }
 
     public static Proto.LastOutcome ToProto(this LastOutcome last, JobId job) =>

@@ -120,12 +120,8 @@ internal static partial class WireMapper
     public static ExecutionView ToCore(this Proto.OpenExecutionView view, JobId within)
     {
         var id = view.Id.ToCore(within);
-        return new ExecutionView(
-            id,
-            MapEnum(view.Trigger),
-            view.Revision,
-            view.Attempts.ToCoreItems(a => ToCore(a, id.Job))
-        )
+        var trigger = MapEnum(view.Trigger);
+        return new ExecutionView(id, trigger, view.Revision, view.Attempts.ToCoreItems(a => ToCore(a, id.Job)))
         {
             Reason = view.KillReason,
             Request = new RunRequest(view.Forced, ToCoreOrNone(view.Overrides)) { By = view.By },
@@ -142,12 +138,8 @@ internal static partial class WireMapper
     public static ExecutionView ToCore(this Proto.ExecutionView view)
     {
         var id = view.Id.ToCore();
-        return new ExecutionView(
-            id,
-            MapEnum(view.Trigger),
-            view.Revision,
-            view.Attempts.ToCoreItems(a => ToCore(a, id))
-        )
+        var trigger = MapEnum(view.Trigger);
+        return new ExecutionView(id, trigger, view.Revision, view.Attempts.ToCoreItems(a => ToCore(a, id)))
         {
             Outcome = view.HasOutcome ? MapEnum(view.Outcome) : null,
             Reason = view.Reason,
@@ -267,25 +259,16 @@ internal static partial class WireMapper
     private static AttemptView ToCore(Proto.AttemptView view, ExecutionId execution)
     {
         var started = ToInstant(view.HasStartedAt, view.StartedAt);
+        int? exitCode = view.HasExitCode ? view.ExitCode : null;
         var result = view.HasOutcome
-            ? new AttemptResult(
-                MapEnum(view.Outcome),
-                view.HasExitCode ? view.ExitCode : null,
-                view.Reason,
-                started,
-                ToInstant(view.FinishedAt)
-            )
+            ? new AttemptResult(MapEnum(view.Outcome), exitCode, view.Reason, started, ToInstant(view.FinishedAt))
             {
                 Usage = view.Usage?.ToCore(),
             }
             : null;
-        return new AttemptView(
-            new AttemptId(execution, view.Node, view.Number),
-            ToAttemptState(view.State),
-            ToInstant(view.HasStartAt, view.StartAt),
-            started,
-            result
-        )
+        var id = new AttemptId(execution, view.Node, view.Number);
+        var state = ToAttemptState(view.State);
+        return new AttemptView(id, state, ToInstant(view.HasStartAt, view.StartAt), started, result)
         {
             Reason = view.Reason,
             Output = view.HasOutput ? view.Output : null,

@@ -56,11 +56,8 @@ internal static partial class WireMapper
     public static AttemptId ToCore(this Proto.AttemptId? id, JobId within)
     {
         RequireNotNull(id);
-        return new AttemptId(
-            new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix),
-            id.Node,
-            id.Number
-        );
+        var execution = new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix);
+        return new AttemptId(execution, id.Node, id.Number);
     }
 
     public static partial Proto.AttemptResult ToProto(this AttemptResult model);
@@ -68,16 +65,11 @@ internal static partial class WireMapper
     public static AttemptResult ToCore(this Proto.AttemptResult? result)
     {
         RequireNotNull(result);
-        return new AttemptResult(
-            MapEnum(result.Outcome),
-            result.HasExitCode ? result.ExitCode : null,
-            result.Reason,
-            ToInstant(result.HasStartedAt, result.StartedAt),
-            ToInstant(result.FinishedAt)
-        )
-        {
-            Usage = result.Usage?.ToCore(),
-        };
+        var outcome = MapEnum(result.Outcome);
+        int? exitCode = result.HasExitCode ? result.ExitCode : null;
+        var startedAt = ToInstant(result.HasStartedAt, result.StartedAt);
+        var finishedAt = ToInstant(result.FinishedAt);
+        return new(outcome, exitCode, result.Reason, startedAt, finishedAt) { Usage = result.Usage?.ToCore() };
     }
 
     public static partial Proto.ResourceUsage ToProto(this ResourceUsage model);

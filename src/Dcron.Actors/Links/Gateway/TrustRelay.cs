@@ -29,11 +29,10 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
             foreach (var line in open)
             {
                 line.Send(told.ForNode(line.Peer.Tls!.Peer.Name));
-                if (!line.Peer.Tls.IsTrusted)
-                    hub.Tell(
-                        new ExecutorConnections.ConnectionLost(line, "its certificate is no longer trusted"),
-                        ActorRefs.NoSender
-                    );
+                if (line.Peer.Tls.IsTrusted)
+                    continue;
+                var lost = new ExecutorConnections.ConnectionLost(line, "its certificate is no longer trusted");
+                hub.Tell(lost, ActorRefs.NoSender);
             }
         });
     }

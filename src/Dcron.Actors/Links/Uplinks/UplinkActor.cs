@@ -94,10 +94,8 @@ internal sealed class UplinkActor : UntypedActor
             hub.Connection?.CheckLivenessAndSendHeartbeat(timeouts.CloseAfterSeconds);
         ConnectToMissingGateways();
         secondsDisconnected = gateways.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsDisconnected + 1;
-        if (
-            secondsDisconnected % WarnEverySeconds == timeouts.CloseAfterSeconds % WarnEverySeconds
-            && secondsDisconnected > 0
-        )
+        var isWarningDue = secondsDisconnected % WarnEverySeconds == timeouts.CloseAfterSeconds % WarnEverySeconds;
+        if (isWarningDue && secondsDisconnected > 0)
             log.Warning(
                 "Not connected to any scheduler node; retrying. {0}. {1}",
                 string.Join("; ", gateways.Values.Select(DescribeProblem)),
@@ -122,21 +120,14 @@ internal sealed class UplinkActor : UntypedActor
         foreach (var (address, hub) in gateways)
             if (hub is { Connection: null, IsConnecting: false } && !wanted.Contains(address))
                 gateways.Remove(address);
-        foreach (
-            var hub in wanted.Select(GetOrAddGateway).Where(hub => hub is { Connection: null, IsConnecting: false })
-        )
+        var endpoints = wanted.Select(GetOrAddGateway);
+        foreach (var hub in endpoints.Where(hub => hub is { Connection: null, IsConnecting: false }))
         {
             hub.IsConnecting = true;
-            // A new node connects immediately. Reconnects are jittered, because all executors lost the connection
-            // together.
-            _ = ConnectAfterDelayAsync(
-                    hub.Address,
-                    linkRequest.Node.Ticket == 0
-                        ? TimeSpan.Zero
-                        : gatewayViews.ReconnectWindow * Random.Shared.NextDouble(),
-                    stopSource.Token
-                )
-                .PipeTo(Self);
+            // A new node connects immediately. Reconnects are jittered, as all executors lost the connection together.
+            var isNewNode = linkRequest.Node.Ticket == 0;
+            var delay = isNewNode ? TimeSpan.Zero : gatewayViews.ReconnectWindow * Random.Shared.NextDouble();
+            _ = ConnectAfterDelayAsync(hub.Address, delay, stopSource.Token).PipeTo(Self);
         }
     }
 
@@ -162,12 +153,8 @@ internal sealed class UplinkActor : UntypedActor
         if (dial is GatewayConnectResult.Failed failed)
         {
             hub.LastError = failed.Reason;
-            if (
-                failed.WasClosedByPeer
-                && secondsDisconnected > 0
-                && linkRequest.Node.Ticket != 0
-                && ++consecutiveDisconnects == MaxConsecutiveDisconnects
-            )
+            var wasDropped = failed.WasClosedByPeer && secondsDisconnected > 0 && linkRequest.Node.Ticket != 0;
+            if (wasDropped && ++consecutiveDisconnects == MaxConsecutiveDisconnects)
                 ShutDownNode("no scheduler node accepts its link any more");
         }
 
@@ -212,10 +199,8 @@ internal sealed class UplinkActor : UntypedActor
         catch (Exception e)
         {
             line.Dispose();
-            actor.Tell(
-                new ConnectionLost(hub, line, e is InvalidDataException ? e.Message : "the connection was lost"),
-                ActorRefs.NoSender
-            );
+            var reason = e is InvalidDataException ? e.Message : "the connection was lost";
+            actor.Tell(new ConnectionLost(hub, line, reason), ActorRefs.NoSender);
         }
     }
 
@@ -245,9 +230,8 @@ internal sealed class UplinkActor : UntypedActor
             case OrderBatch when hub != currentSchedulerSession.By:
                 break; // Superseded by a hello through another gateway.
             case AskOutput:
-                Context
-                    .ActorSelection(uplink.Executor.Path / LiveOutputActor.Name)
-                    .Tell(message, hub.GetLaneActorRef(lane));
+                var liveOutput = Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name);
+                liveOutput.Tell(message, hub.GetLaneActorRef(lane));
                 break;
             case LeaveCluster m:
                 OnLeaveCluster(m, hub.GetLaneActorRef(lane));
@@ -268,9 +252,8 @@ internal sealed class UplinkActor : UntypedActor
         else
         {
             gatewayViews.RecordView(view);
-            var hasNewGateway = gatewayViews
-                .Gateways.Concat(gatewayViews.JoiningGateways)
-                .Any(address => !gateways.ContainsKey(address));
+            var advertised = gatewayViews.Gateways.Concat(gatewayViews.JoiningGateways);
+            var hasNewGateway = advertised.Any(address => !gateways.ContainsKey(address));
             SetPeers();
             if (hasNewGateway)
                 ConnectToMissingGateways();
@@ -297,10 +280,8 @@ internal sealed class UplinkActor : UntypedActor
     // Each session uses one gateway, so that its orders arrive in sequence.
     private void OnHello(GatewayEndpoint hub, Hello message)
     {
-        if (
-            (message.Term, message.Session).CompareTo((currentSchedulerSession.Term, currentSchedulerSession.Session))
-            < 0
-        )
+        var current = (currentSchedulerSession.Term, currentSchedulerSession.Session);
+        if ((message.Term, message.Session).CompareTo(current) < 0)
             return;
         currentSchedulerSession = (hub, message.Term, message.Session);
         linkRequest = linkRequest with { Term = message.Term };

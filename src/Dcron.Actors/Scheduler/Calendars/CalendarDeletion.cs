@@ -21,8 +21,7 @@ internal sealed class CalendarDeletion
     /// <summary>Null once all partitions have answered.</summary>
     public DateTimeOffset? NextResendAt => partitionAcknowledgements.NextResendAt;
 
-    /// <summary>Why the calendar cannot be deleted, or null if no job uses it. Valid once every partition has
-    /// answered.</summary>
+    /// <summary>Why the calendar cannot be deleted, or null if unused. Valid once all partitions answered.</summary>
     public string? RefusalReason =>
         CalendarRules.WhyCannotDelete(
             Calendar,

@@ -137,8 +137,7 @@ internal sealed class AttemptReports(Partition partition)
         return false;
     }
 
-    // Results that are late, or come from a process that does not own the attempt, are logged and do not affect
-    // scheduling.
+    // Late results, and those from a process that does not own the attempt, are logged and do not affect scheduling.
     private void LogLateResult(Incarnation on, Report.Finished report)
     {
         var id = report.Attempt;

@@ -19,30 +19,17 @@ internal static class BackupPages
                 job.FlattenWithPredecessors()
                     .Sum(one => SavedJobs.CreateBackupStateOfDeletedJob(one) is { } saved ? MessageSize.Of(saved) : 0)
             );
-            return new BackupPage
-            {
-                Jobs =
-                [
-                    .. deleted
-                        .SelectMany(job => job.FlattenWithPredecessors().Reverse())
-                        .Select(SavedJobs.CreateBackupStateOfDeletedJob)
-                        .OfType<JobState>(),
-                ],
-                Next = more || deleted.Length < listed.Length ? deleted[^1].Name : null,
-            };
+            var states = deleted
+                .SelectMany(job => job.FlattenWithPredecessors().Reverse())
+                .Select(SavedJobs.CreateBackupStateOfDeletedJob)
+                .OfType<JobState>();
+            var hasMore = more || deleted.Length < listed.Length;
+            return new BackupPage { Jobs = [.. states], Next = hasMore ? deleted[^1].Name : null };
         }
 
         var all = partition.Jobs.ListAfter(asked.AfterJob, MaxJobsPerPage).ToList();
         var jobs = TakeWhileFits(
-            all.Select(job =>
-                (
-                    Saved: SavedJobs.CreateBackupState(job, now),
-                    UnderWay: SavedJobs
-                        .GetPossiblyStartedExecutions(job, now)
-                        .Take(MaxInProgressExecutionsPerJob)
-                        .ToList()
-                )
-            ),
+            all.Select(job => (Saved: SavedJobs.CreateBackupState(job, now), UnderWay: GetUnderWay(job))),
             job => MessageSize.Of(job.Saved) + job.UnderWay.Sum(id => MessageSize.Of(id.ToString()))
         );
         return new BackupPage
@@ -51,6 +38,9 @@ internal static class BackupPages
             UnderWay = [.. jobs.SelectMany(job => job.UnderWay)],
             Next = jobs.Length < all.Count ? jobs[^1].Saved.Name : null,
         };
+
+        List<ExecutionId> GetUnderWay(JobState job) =>
+            [.. SavedJobs.GetPossiblyStartedExecutions(job, now).Take(MaxInProgressExecutionsPerJob)];
     }
 
     public static BackupPage BuildIncidentPage(AlertState state, JobId? after)

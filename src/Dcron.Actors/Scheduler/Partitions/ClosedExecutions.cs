@@ -47,21 +47,12 @@ internal sealed class ClosedExecutions
             Add(HasSingleFinalizedAttempt(before, open) ? open : WithFinalResults(before, open, end), end.At);
     }
 
-    /// <summary>Stored as a rerun whose only attempt was skipped, so that success counts and durations exclude
-    /// it.</summary>
+    /// <summary>Stored as a rerun with one skipped attempt, so that success counts and durations exclude it.</summary>
     public static OpenExecution CreateFromMarkedSucceeded(JobEvent.MarkedSucceeded mark, JobState job)
     {
         var result = new AttemptResult(Outcome.Skipped, null, mark.Reason, null, mark.At);
-        var attempt = new OpenAttempt(
-            new AttemptId(mark.Execution, "", 1),
-            default,
-            mark.At,
-            AttemptPhase.Ended,
-            result
-        )
-        {
-            PlannedAt = mark.At,
-        };
+        var id = new AttemptId(mark.Execution, "", 1);
+        var attempt = new OpenAttempt(id, default, mark.At, AttemptPhase.Ended, result) { PlannedAt = mark.At };
         return new OpenExecution(mark.Execution, Trigger.Backfill, job.Revision, [attempt])
         {
             By = mark.RequestedBy,
@@ -169,26 +160,18 @@ internal sealed class ClosedExecutions
 
     // Matches what the history receives: attempts with a result and, for a cancelled execution, also those that never
     // started.
-    private static OpenExecution WithFinalResults(JobState job, OpenExecution open, JobEvent.ExecutionEnded end) =>
-        open with
-        {
-            Attempts =
-            [
-                .. open
-                    .Attempts.Where(a => a.Result is not null || end.Outcome == Outcome.Cancelled)
-                    .Select(a =>
-                        a with
-                        {
-                            StartAt = PendingPlacement.GetUnblockedTime(
-                                job.Definition,
-                                job.Last,
-                                asked: null,
-                                a.StartAt
-                            ) ?? a.StartAt,
-                            Phase = AttemptPhase.Ended,
-                            Result = a.Result ?? new AttemptResult(Outcome.Cancelled, null, end.Reason, null, end.At),
-                        }
-                    ),
-            ],
-        };
+    private static OpenExecution WithFinalResults(JobState job, OpenExecution open, JobEvent.ExecutionEnded end)
+    {
+        var recorded = open.Attempts.Where(a => a.Result is not null || end.Outcome == Outcome.Cancelled);
+        return open with { Attempts = [.. recorded.Select(WithFinalResult)] };
+
+        OpenAttempt WithFinalResult(OpenAttempt a) =>
+            a with
+            {
+                StartAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, a.StartAt)
+                    ?? a.StartAt,
+                Phase = AttemptPhase.Ended,
+                Result = a.Result ?? new AttemptResult(Outcome.Cancelled, null, end.Reason, null, end.At),
+            };
+    }
 }

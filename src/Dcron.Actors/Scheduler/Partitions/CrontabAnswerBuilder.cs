@@ -8,20 +8,16 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
     private const int MaxProblems = 20;
 
     /// <param name="holders">The nodes that block the storage format upgrade.</param>
-    public static CrontabsAnswered CreateRejection(CrontabReport report, IReadOnlyList<string>? holders = null) =>
-        new(
-            CreateEmptyOrders(report) with
-            {
-                IsRejected = true,
-                Problems = holders is null or []
-                    ? []
-                    :
-                    [
-                        $"Plain lines run without history, and once lines do not run, because storage format 3 is held back by {NameList.Summarize(holders)}. "
-                            + "Upgrade all nodes and turn dcron.cluster.keep-way-back off",
-                    ],
-            }
-        );
+    public static CrontabsAnswered CreateRejection(CrontabReport report, IReadOnlyList<string>? holders = null)
+    {
+        var orders = CreateEmptyOrders(report) with { IsRejected = true, Problems = [] };
+        if (holders is null or [])
+            return new(orders);
+        var problem =
+            $"Plain lines run without history, and once lines do not run, because storage format 3 is held back by {NameList.Summarize(holders)}. "
+            + "Upgrade all nodes and turn dcron.cluster.keep-way-back off";
+        return new(orders with { Problems = [problem] });
+    }
 
     public CrontabsAnswered Build(CrontabReport report, bool awaitsNodes)
     {
@@ -41,36 +37,24 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
             )
             .Concat(duplicates.Select(DescribeDuplicate))
             .Concat(node.LinesInPartition.Values.Select(line => DescribeVersionConflict(line.Job)).OfType<string>());
+        var executions = mirrors
+            .SelectMany(job => job.Open)
+            .Where(open => open.KillReason is not null || Mirrors.ShouldSendManualRun(open, now));
+        var deferring = duplicates.Where(one => one.DefersToOriginalJob);
         var orders = CreateEmptyOrders(report) with
         {
             Pauses = [.. mirrors.Select(GetEffectivePause).OfType<LinePause>(), .. GetOnceLinePauses()],
-            Executions =
-            [
-                .. mirrors
-                    .SelectMany(job => job.Open)
-                    .Where(open => open.KillReason is not null || Mirrors.ShouldSendManualRun(open, now)),
-            ],
-            Duplicates =
-            [
-                .. duplicates
-                    .Where(one => one.DefersToOriginalJob)
-                    .Select(one => new DuplicateLine(one.Line.Name, one.OriginalJob)),
-            ],
+            Executions = [.. executions],
+            Duplicates = [.. deferring.Select(one => new DuplicateLine(one.Line.Name, one.OriginalJob))],
             ResetsClock = node.MustResetClock,
-            IsProvisional =
-                awaitsNodes
-                && duplicates.Exists(one => one is { DefersToOriginalJob: true, Kind: Duplication.UnknownMachine }),
+            IsProvisional = awaitsNodes && deferring.Any(one => one.Kind == Duplication.UnknownMachine),
             Problems = [.. problems.Take(MaxProblems)],
         };
+        var recordedJobs = report.Results.Records.Select(record => record.Id.Execution.Job);
         return new CrontabsAnswered(orders)
         {
             Revisions = mirrors.ToImmutableDictionary(job => job.Name, job => job.Revision),
-            NameClashingJobs =
-            [
-                .. report
-                    .Results.Records.Select(record => record.Id.Execution.Job)
-                    .Where(id => partition.Jobs.Find(id) is { Definition.IsLocal: false }),
-            ],
+            NameClashingJobs = [.. recordedJobs.Where(id => partition.Jobs.Find(id) is { Definition.IsLocal: false })],
         };
     }
 
@@ -112,18 +96,15 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
 
     private string? DescribeVersionConflict(JobDefinition line)
     {
-        if (
-            line.IsLocal
-            || partition.Jobs.Find(line.Name)?.Definition is not { Crontab: { } source } active
-            || source.Digest == line.Crontab!.Digest
-        )
+        if (line.IsLocal || partition.Jobs.Find(line.Name)?.Definition is not { Crontab: { } source } active)
             return null;
-        return $"{FormatLocation(line)}: this node does not run the once line, because "
-            + (
-                active.Schedule.TimeZone == line.Schedule.TimeZone
-                    ? $"another version is active on {NameList.Summarize(source.Nodes)}. Deploy the same line to all nodes"
-                    : $"other nodes have it in the time zone {active.Schedule.TimeZone ?? "UTC"}. Set CRON_TZ in the file"
-            );
+        if (source.Digest == line.Crontab!.Digest)
+            return null;
+        var cause =
+            active.Schedule.TimeZone == line.Schedule.TimeZone
+                ? $"another version is active on {NameList.Summarize(source.Nodes)}. Deploy the same line to all nodes"
+                : $"other nodes have it in the time zone {active.Schedule.TimeZone ?? "UTC"}. Set CRON_TZ in the file";
+        return $"{FormatLocation(line)}: this node does not run the once line, because {cause}";
     }
 
     private IEnumerable<Duplicate> FindDuplicates()
@@ -131,21 +112,15 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
         var isOnlyNode =
             node.Node.Name == partition.Settings.NodeName
             && partition.Nodes.EligibleNodes.All(other => other.Name == node.Node.Name);
-        foreach (
-            var equal in node.Declaration.Lines.Select(declared => declared.Job).GroupBy(ImportedLines.GetMatchKey)
-        )
+        var lines = node.Declaration.Lines.Select(declared => declared.Job);
+        foreach (var equal in lines.GroupBy(ImportedLines.GetMatchKey))
         {
-            if (
-                equal.Key is not { } key
-                || partition.Crontabs.FindOrdinaryJobsMatching(key) is not { Count: > 0 } imports
-            )
+            if (equal.Key is not { } key)
                 continue;
-            var site = new LineSite(
-                node.Node,
-                node.Declaration.Host,
-                isOnlyNode,
-                equal.DistinctBy(line => ((ShellWork)line.Work).User).Count() > 1
-            );
+            if (partition.Crontabs.FindOrdinaryJobsMatching(key) is not { Count: > 0 } imports)
+                continue;
+            var hasSeveralUsers = equal.DistinctBy(line => ((ShellWork)line.Work).User).Count() > 1;
+            var site = new LineSite(node.Node, node.Declaration.Host, isOnlyNode, hasSeveralUsers);
             // One imported job must not stop a line such as log rotation on every machine.
             var isOnOneMachine = partition.Crontabs.GetNodesWithLine(key).Count == 1;
             foreach (var line in equal)
@@ -154,13 +129,8 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
                     from id in imports
                     let kind = ImportedLines.DetectDuplication(line, partition.Jobs.Find(id)!, site, now)
                     where kind != Duplication.None
-                    select new Duplicate(
-                        line,
-                        id,
-                        kind,
-                        DefersToOriginalJob: kind == Duplication.Certain
-                            || (kind == Duplication.UnknownMachine && isOnOneMachine)
-                    );
+                    let defers = kind == Duplication.Certain || (kind == Duplication.UnknownMachine && isOnOneMachine)
+                    select new Duplicate(line, id, kind, defers);
                 if (found.MaxBy(duplicate => duplicate.DefersToOriginalJob) is { } best)
                     yield return best;
             }

@@ -33,15 +33,11 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         if (report.Declaration is { } declaration)
         {
             // An older release would treat a per-node line's job as ordinary, and run it on any node.
-            if (
-                !declaration.Lines.IsEmpty
-                && partition.Options.FormatGate is { } gate
-                && !gate.TryEnable(StoreFormat.V3)
-            )
+            var hasLines = !declaration.Lines.IsEmpty;
+            if (hasLines && partition.Options.FormatGate is { } gate && !gate.TryEnable(StoreFormat.V3))
                 return CrontabAnswerBuilder.CreateRejection(report, gate.GetBlockingNodes(StoreFormat.V3));
-            RegisterDeclaredLines(
-                new WatchingNode(node, declaration, job => job.GetPartition(reported.PartitionCount) == partition.Index)
-            );
+            bool IsInPartition(JobId job) => job.GetPartition(reported.PartitionCount) == partition.Index;
+            RegisterDeclaredLines(new WatchingNode(node, declaration, IsInPartition));
         }
 
         if (table.FindNode(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
@@ -49,10 +45,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         watching.SuspendedUntil = report.IsClockSetBack ? report.Clock : null;
         watching.MustResetClock &= report.IsClockSetBack;
         Reconcile(round, watching, report);
-        var answer = new CrontabAnswerBuilder(partition, watching, round.Now).Build(
-            report,
-            IsAwaitingDeclarations(round.Now)
-        );
+        var builder = new CrontabAnswerBuilder(partition, watching, round.Now);
+        var answer = builder.Build(report, IsAwaitingDeclarations(round.Now));
         watching.PausedJobs = [.. answer.Orders.Pauses.Select(pause => pause.Job).Intersect(report.Paused)];
         return answer;
     }
@@ -62,11 +56,9 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         // If one other node had the line and deferred to an imported job, it must stop deferring.
         foreach (var line in node.Declaration.Lines)
         {
-            if (
-                ImportedLines.GetMatchKey(line.Job) is { } key
-                && table.FindOrdinaryJobsMatching(key).Count > 0
-                && table.GetNodesWithLine(key) is { Count: 1 } alone
-            )
+            if (ImportedLines.GetMatchKey(line.Job) is not { } key || table.FindOrdinaryJobsMatching(key).Count == 0)
+                continue;
+            if (table.GetNodesWithLine(key) is { Count: 1 } alone)
                 RequestCrontabSync(alone.First());
         }
 
@@ -77,26 +69,17 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     {
         var name = node.Node.Name;
         var latest = Instants.Later(round.Now, report.Clock);
-        foreach (
-            var line in node.LinesInPartition.Values.Where(line =>
-                line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }
-            )
-        )
+        var linesWithoutJob = node.LinesInPartition.Values.Where(line =>
+            line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }
+        );
+        foreach (var line in linesWithoutJob)
             round.SaveCrontabLineJob(line.Job, Instants.Earlier(line.Since, round.Now), GetOwnPause(round, node, line));
         // The node's clock was reset, or its state was lost.
-        foreach (
-            var id in table
-                .GetJobsOfNode(name)
-                .Where(id => IsPerNodeJobOf(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest))
-                .ToList()
-        )
+        var ownJobs = table.GetJobsOfNode(name).Where(id => IsPerNodeJobOf(name, id));
+        foreach (var id in ownJobs.Where(id => ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest)).ToList())
             round.ApplyRuleToJob(id, decision => ClockResets.RewindTimestamps(decision, report.Clock));
-        foreach (
-            var skip in report
-                .Results.Skips.Where(skip => IsPerNodeJobOf(name, skip.Job))
-                .Concat(FindUnreportedDueTimes(node, report))
-                .OrderBy(skip => skip.Through)
-        )
+        var reportedSkips = report.Results.Skips.Where(skip => IsPerNodeJobOf(name, skip.Job));
+        foreach (var skip in reportedSkips.Concat(FindUnreportedDueTimes(node, report)).OrderBy(skip => skip.Through))
             round.ApplyRuleToJob(skip.Job, decision => Mirrors.RecordNodeReport(decision, skip));
         foreach (var run in report.Results.Runs.Where(run => IsPerNodeJobOf(name, run.Job)))
             RecordLocalRun(round, run, report.Clock);
@@ -111,13 +94,9 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             // An edit moves the job's cursor, so apply it only after all earlier results have arrived.
             if (!report.IsComplete || !IsPerNodeJobOf(name, id))
                 continue;
-            round.ApplyRuleToJob(id, decision =>
-                Mirrors.EndExecutionsUnknownToNode(
-                    decision,
-                    open => !known.Contains(open.Id) && (line is null || !Mirrors.ShouldSendManualRun(open, round.Now)),
-                    report.Clock
-                )
-            );
+            bool IsUnknown(OpenExecution open) =>
+                !known.Contains(open.Id) && (line is null || !Mirrors.ShouldSendManualRun(open, round.Now));
+            round.ApplyRuleToJob(id, decision => Mirrors.EndExecutionsUnknownToNode(decision, IsUnknown, report.Clock));
             if (line is null)
                 round.DeleteJob(id);
             else
@@ -144,28 +123,26 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     // schedule produced those runs.
     private List<SkipRecord> FindUnreportedDueTimes(WatchingNode node, CrontabReport report)
     {
+        if (!report.IsComplete)
+            return [];
         var skips = report.Results.Skips.ToLookup(skip => skip.Job);
-        return !report.IsComplete
-            ? []
-            :
-            [
-                .. from runs in report.Results.Runs.GroupBy(run => run.Job)
-                where IsPerNodeJobOf(node.Node.Name, runs.Key)
-                let job = partition.Jobs.Find(runs.Key)!
-                where job.Definition.Equals(node.LinesInPartition.GetValueOrDefault(runs.Key)?.Job)
-                from gap in Mirrors.CreateSkipsForReportGaps(job, skips[runs.Key], runs)
-                select gap,
-            ];
+        var gaps =
+            from runs in report.Results.Runs.GroupBy(run => run.Job)
+            where IsPerNodeJobOf(node.Node.Name, runs.Key)
+            let job = partition.Jobs.Find(runs.Key)!
+            where job.Definition.Equals(node.LinesInPartition.GetValueOrDefault(runs.Key)?.Job)
+            from gap in Mirrors.CreateSkipsForReportGaps(job, skips[runs.Key], runs)
+            select gap;
+        return [.. gaps];
     }
 
     /// <summary>Asks the node to reset the clock of all its per-node lines. Their jobs are updated by its next report.
     /// Null unless the command resets a job of a suspended node.</summary>
     public JobReply.Accepted? TryRequestClockReset(JobCommand command)
     {
-        if (
-            command is not JobCommand.ResetClock
-            || partition.Jobs.Find(command.Job) is not { Definition.IsLocal: true } job
-        )
+        if (command is not JobCommand.ResetClock)
+            return null;
+        if (partition.Jobs.Find(command.Job) is not { Definition.IsLocal: true } job)
             return null;
         if (table.FindNode(job.Definition.Crontab!.Nodes[0]) is not { SuspendedUntil: not null } node)
             return null;
@@ -179,10 +156,9 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         round.ApplyRuleToJob(run.Job, decision => Mirrors.RecordNodeReport(decision, run, nodeClock));
         if (run.Execution.Attempts is [.., var last] && (run.StartedAt ?? last.Result?.StartedAt) is { } start)
             partition.Sampler.RecordReport(Incarnation.Local, new Report.Started(last.Id, start), round.Now);
-        if (
-            run.StartedAt is not { } at
-            || partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsFinished: false } attempt]
-        )
+        if (run.StartedAt is not { } at)
+            return;
+        if (partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsFinished: false } attempt])
             return;
         if (!partition.HasStarted(attempt.Id))
             partition.AttemptReports.HandleStarted(round, Incarnation.Local, new Report.Started(attempt.Id, at));
@@ -195,11 +171,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             return;
         var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true);
         table.AddOrReplaceNode(empty);
-        Reconcile(
-            round,
-            empty,
-            new CrontabReport(0, node.Incarnation, 0, 0, round.Now, LocalResults.None) { IsComplete = true }
-        );
+        var report = new CrontabReport(0, node.Incarnation, 0, 0, round.Now, LocalResults.None) { IsComplete = true };
+        Reconcile(round, empty, report);
         table.RemoveNode(empty);
     }
 
@@ -222,16 +195,10 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         var current = job is { Deleted: false } ? job.Definition : null;
         if (table.GetInactiveReason(current) is not null)
             return;
-        if (
-            OnceLines.ChooseDefinitionByMajority(
-                current,
-                holders,
-                table.HasDeclaredLines,
-                node => Targeting.FindNode(round.Context.Nodes, node) is not null,
-                IsAwaitingDeclarations(round.Now)
-            )
-            is not { } elected
-        )
+        bool IsUp(string node) => Targeting.FindNode(round.Context.Nodes, node) is not null;
+        var isAwaiting = IsAwaitingDeclarations(round.Now);
+        var elected = OnceLines.ChooseDefinitionByMajority(current, holders, table.HasDeclaredLines, IsUp, isAwaiting);
+        if (elected is null)
         {
             round.DeleteJob(id);
             return;
@@ -261,11 +228,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             .Where(at => at < round.Now + MisfirePolicy.Threshold)
             .Append(round.Now)
             .Max();
-        round.SaveCrontabLineJob(
-            onceLine,
-            since,
-            declared.Select(one => GetOwnPause(round, one.Node, one.Line)).FirstOrDefault(pause => pause is not null)
-        );
+        var pauses = declared.Select(one => GetOwnPause(round, one.Node, one.Line));
+        round.SaveCrontabLineJob(onceLine, since, pauses.FirstOrDefault(pause => pause is not null));
     }
 
     private bool IsPerNodeJobOf(string node, JobId id) =>
@@ -307,13 +271,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     {
         if (job?.Definition.Crontab is { IsLocal: true } source)
         {
-            if (
-                e
-                is JobEvent.Paused
-                    or JobEvent.Resumed
-                    or JobEvent.ExecutionKilled
-                    or JobEvent.ExecutionPlanned { Trigger: Trigger.Manual }
-            )
+            var isManualRun = e is JobEvent.ExecutionPlanned { Trigger: Trigger.Manual };
+            if (isManualRun || e is JobEvent.Paused or JobEvent.Resumed or JobEvent.ExecutionKilled)
                 RequestCrontabSync(table.FindNode(source.Nodes[0]));
         }
         else if (job?.Definition.Crontab is not null && e is JobEvent.Paused or JobEvent.Resumed)

@@ -65,14 +65,10 @@ internal sealed class DeletedJobs(TimeSpan retention)
         {
             if (limit == 0)
                 break;
-            if (
-                (after is { } last && name <= last)
-                || CombineUnexpiredDeletions(
-                    entries.Select(one => one with { Definitions = one.Definitions[..1] }),
-                    now
-                )
-                    is not { } job
-            )
+            if (after is { } last && name <= last)
+                continue;
+            var trimmed = entries.Select(one => one with { Definitions = one.Definitions[..1] });
+            if (CombineUnexpiredDeletions(trimmed, now) is not { } job)
                 continue;
             if (page.Count == limit)
                 return (page.DrainToImmutable(), true);
@@ -85,24 +81,17 @@ internal sealed class DeletedJobs(TimeSpan retention)
     /// <summary>One entry per deletion, oldest first, so that a release that keeps one per name ends up with the
     /// latest.</summary>
     public ImmutableArray<DeletedJob> Snapshot(DateTimeOffset now) =>
-        [
-            .. deletionsByTime
-                .Select(key => deletionsByName[key.Name].First(one => one.DeletedAt == key.At))
-                .Where(job => !IsExpired(job, now)),
-        ];
+        [.. OldestFirst.Where(job => !IsExpired(job, now))];
+
+    private IEnumerable<DeletedJob> OldestFirst =>
+        deletionsByTime.Select(key => deletionsByName[key.Name].First(one => one.DeletedAt == key.At));
 
     // Frees extra space, because each call has to read the labels of every entry.
     private void EvictToSizeLimit()
     {
-        var entries = deletionsByTime
-            .Select(key => deletionsByName[key.Name].First(one => one.DeletedAt == key.At))
-            .Select(job => (Job: job, Labels: job.ReadLabels()))
-            .ToList();
-        foreach (
-            var (job, _) in SelectEntriesOfDominantLabel(entries)
-                .Concat(entries)
-                .TakeWhile(_ => totalBytes > MaxTotalBytes - EvictionHeadroomBytes)
-        )
+        var entries = OldestFirst.Select(job => (Job: job, Labels: job.ReadLabels())).ToList();
+        var candidates = SelectEntriesOfDominantLabel(entries).Concat(entries);
+        foreach (var (job, _) in candidates.TakeWhile(_ => totalBytes > MaxTotalBytes - EvictionHeadroomBytes))
             Remove((job.DeletedAt, job.Name));
     }
 
@@ -125,13 +114,11 @@ internal sealed class DeletedJobs(TimeSpan retention)
             : entries;
     }
 
-    private DeletedJob? CombineUnexpiredDeletions(IEnumerable<DeletedJob> entries, DateTimeOffset now) =>
-        entries.Where(one => !IsExpired(one, now)).ToImmutableArray() is [var latest, .. var earlier]
-            ? latest with
-            {
-                Predecessors = earlier,
-            }
-            : null;
+    private DeletedJob? CombineUnexpiredDeletions(IEnumerable<DeletedJob> entries, DateTimeOffset now)
+    {
+        var unexpired = entries.Where(one => !IsExpired(one, now)).ToImmutableArray();
+        return unexpired is [var latest, .. var earlier] ? latest with { Predecessors = earlier } : null;
+    }
 
     private bool IsExpired(DeletedJob job, DateTimeOffset now) => now - job.DeletedAt > retention;
 

@@ -1,7 +1,6 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>The side effects of a durable event: orders to executors, history records and updates for
-/// subscribers.</summary>
+/// <summary>A durable event's side effects: orders to executors, history records and updates for subscribers.</summary>
 internal static class Effects
 {
     /// <param name="job">The job after the decision that produced the event.</param>
@@ -31,21 +30,18 @@ internal static class Effects
     }
 
     /// <summary>Arms an already planned attempt that its executor does not have.</summary>
-    public static void ResendArmOrder(Partition partition, JobState job, OpenExecution open, OpenAttempt attempt) =>
-        QueueArmOrder(
-            partition,
-            job,
-            open.Id,
-            open.Trigger,
-            new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt)
-        );
+    public static void ResendArmOrder(Partition partition, JobState job, OpenExecution open, OpenAttempt attempt)
+    {
+        var planned = new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt);
+        QueueArmOrder(partition, job, open.Id, open.Trigger, planned);
+    }
 
     /// <summary>A fast-path attempt is never requested manually or delayed.</summary>
-    public static void QueueFastPathArmOrder(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
-        partition.Nodes.QueueOrder(
-            e.Attempts[0].On,
-            new Order.Arm(BuildArmedAttempt(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null))
-        );
+    public static void QueueFastPathArmOrder(Partition partition, JobState job, JobEvent.ExecutionPlanned e)
+    {
+        var armed = BuildArmedAttempt(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null);
+        partition.Nodes.QueueOrder(e.Attempts[0].On, new Order.Arm(armed));
+    }
 
     /// <summary>Queues the history records that no executor is certain to deliver.</summary>
     /// <param name="job">The job before the event.</param>
@@ -60,21 +56,9 @@ internal static class Effects
         switch (e)
         {
             case JobEvent.DueTimesSkipped x:
-                var definition = job.Definition;
-                partition.HistoryOutbox.Add(
-                    new SkipRecord(
-                        x.Job,
-                        x.After,
-                        x.Through,
-                        x.Reason,
-                        definition.Schedule.Text,
-                        definition.Schedule.TimeZone,
-                        x.At
-                    )
-                    {
-                        Keep = definition.History,
-                    }
-                );
+                var schedule = job.Definition.Schedule;
+                var skip = new SkipRecord(x.Job, x.After, x.Through, x.Reason, schedule.Text, schedule.TimeZone, x.At);
+                partition.HistoryOutbox.Add(skip with { Keep = job.Definition.History });
                 break;
             case JobEvent.JoinSkipped x when !x.IsListedAsExecution:
                 var after = job.Definition.Schedule;
@@ -93,16 +77,9 @@ internal static class Effects
                     job.Definition,
                     job.DependentInbox.FindJoin(x.Due, x.Suffix)?.Inputs
                 );
+                var id = new AttemptId(x.Execution, "", 1);
                 partition.HistoryOutbox.Add(
-                    new AttemptRecord(
-                        new AttemptId(x.Execution, "", 1),
-                        Trigger.After,
-                        job.Revision,
-                        skipped,
-                        "",
-                        0,
-                        job.Definition.History
-                    )
+                    new AttemptRecord(id, Trigger.After, job.Revision, skipped, "", 0, job.Definition.History)
                     {
                         Request = inputs is null ? null : new RunRequest(Forced: false, inputs.WithSecretsMasked()),
                     }
@@ -132,9 +109,8 @@ internal static class Effects
                     }
                 );
                 break;
-            case JobEvent.ExecutionEnded x:
-                if (x.Outcome == Outcome.Cancelled)
-                    RecordDisarmedAttempts(partition, x, job);
+            case JobEvent.ExecutionEnded { Outcome: Outcome.Cancelled } x:
+                RecordDisarmedAttempts(partition, x, job);
                 break;
         }
 
@@ -178,17 +154,10 @@ internal static class Effects
     {
         if (job.Find(e.Execution) is not { } open)
             return;
+        var result = new AttemptResult(Outcome.Cancelled, null, e.Reason, null, e.At);
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Disarmed))
             partition.HistoryOutbox.Add(
-                new AttemptRecord(
-                    attempt.Id,
-                    open.Trigger,
-                    open.Revision,
-                    new AttemptResult(Outcome.Cancelled, null, e.Reason, null, e.At),
-                    "",
-                    0,
-                    job.Definition.History
-                )
+                new AttemptRecord(attempt.Id, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                 {
                     PlannedAt = attempt.PlannedAt,
                     Request = RunRequests.FromExecution(open),
@@ -222,22 +191,14 @@ internal static class Effects
         // The same decision may have withdrawn the attempt: a retry that found no node is recorded on the old node,
         // which must not start it.
         var id = new AttemptId(execution, planned.Node, planned.Number);
-        if (
-            job.Find(execution) is not { } open
-            || open.Find(id) is not { Phase: AttemptPhase.Armed } armed
-            || armed.On != planned.On
-        )
+        if (job.Find(execution) is not { } open)
             return;
-        var turnAt = PendingPlacement.GetUnblockedTime(
-            job.Definition,
-            job.Last,
-            partition.SlotState.GetLastRequestTime(id),
-            planned.StartAt
-        );
-        partition.Nodes.QueueOrder(
-            planned.On,
-            new Order.Arm(BuildArmedAttempt(job, execution, trigger, planned, armed.PlannedAt, open, turnAt))
-        );
+        if (open.Find(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On)
+            return;
+        var askedAt = partition.SlotState.GetLastRequestTime(id);
+        var turnAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, askedAt, planned.StartAt);
+        var attempt = BuildArmedAttempt(job, execution, trigger, planned, armed.PlannedAt, open, turnAt);
+        partition.Nodes.QueueOrder(planned.On, new Order.Arm(attempt));
     }
 
     private static ArmedAttempt BuildArmedAttempt(

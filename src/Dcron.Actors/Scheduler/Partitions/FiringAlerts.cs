@@ -1,8 +1,6 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>
-/// From the alerts feature to a partition, so that job views carry their alerts. The partition does not store it.
-/// </summary>
+/// <summary>Alerts feature to a partition, so that job views carry their alerts. It is not stored.</summary>
 /// <param name="ChangedJobs">The jobs whose alerts changed. Null if any may have.</param>
 internal sealed record FiringAlerts(
     ImmutableDictionary<string, Watch> AlertStatesByKey,
@@ -30,13 +28,9 @@ internal sealed record FiringAlerts(
     {
         var before = partition.Alerts;
         partition.Alerts = this;
-        foreach (
-            var name in ChangedJobs
-                ?? AlertStatesByKey
-                    .Values.Concat(before.AlertStatesByKey.Values)
-                    .Where(watch => watch.IsOfJob)
-                    .Select(watch => JobId.Parse(watch.Key))
-        )
+        var watches = AlertStatesByKey.Values.Concat(before.AlertStatesByKey.Values);
+        var names = ChangedJobs ?? watches.Where(watch => watch.IsOfJob).Select(watch => JobId.Parse(watch.Key));
+        foreach (var name in names)
             if (
                 partition.Jobs.Find(name) is { Deleted: false } job
                 && !GetAlertsForJob(job).SequenceEqual(before.GetAlertsForJob(job))

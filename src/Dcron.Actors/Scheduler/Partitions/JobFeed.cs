@@ -82,8 +82,7 @@ internal sealed class JobFeed(int partitionIndex)
         listener.AwaitedChangeNumber = Math.Max(listener.AwaitedChangeNumber, request.AwaitedChangeNumber);
     }
 
-    /// <summary>Sends one part of the pending updates. Call it only when all of the partition's state is
-    /// durable.</summary>
+    /// <summary>Sends one part of the pending updates. Requires all of the partition's state to be durable.</summary>
     /// <returns>Whether more is ready to be sent at once.</returns>
     public bool SendUpdates(Partition partition, long term, DateTimeOffset now, IActorRef self)
     {
@@ -127,20 +126,14 @@ internal sealed class JobFeed(int partitionIndex)
             )
             {
                 Withheld = deferredJobCount,
-            };
-            update = update with
-            {
                 Left = part.RunningAfterDeletion,
                 Unrecorded = part.NotYetInHistory,
                 Whole = listener.HasAllJobs,
                 Mark = reachedMark,
             };
-            listener.Projection.Tell(
-                listener.IsRemote && part.EncodedBytes > MessageSize.MaxBytes
-                    ? ResponseSizeLimiter.FitToMessageSize(update, partition.Log)
-                    : update,
-                self
-            );
+            if (listener.IsRemote && part.EncodedBytes > MessageSize.MaxBytes)
+                update = ResponseSizeLimiter.FitToMessageSize(update, partition.Log);
+            listener.Projection.Tell(update, self);
         }
     }
 
@@ -185,15 +178,13 @@ internal sealed class JobFeed(int partitionIndex)
         return part.Build();
     }
 
-    private static IEnumerable<JobId> FindDeletedJobsWithLeftovers(Partition partition) =>
-        partition
-            .Jobs.SlowPathJobs.Where(j => j is { Deleted: true, Open.IsEmpty: false })
-            .Select(j => j.Name)
-            .Union(
-                partition
-                    .ClosedExecutions.NotYetInHistory.Select(id => id.Job)
-                    .Where(job => partition.Jobs.Find(job) is not { Deleted: false })
-            );
+    private static IEnumerable<JobId> FindDeletedJobsWithLeftovers(Partition partition)
+    {
+        var running = partition.Jobs.SlowPathJobs.Where(j => j is { Deleted: true, Open.IsEmpty: false });
+        var unrecorded = partition.ClosedExecutions.NotYetInHistory.Select(id => id.Job);
+        var deletedUnrecorded = unrecorded.Where(job => partition.Jobs.Find(job) is not { Deleted: false });
+        return running.Select(j => j.Name).Union(deletedUnrecorded);
+    }
 
     private sealed class Listener(IActorRef projection)
     {

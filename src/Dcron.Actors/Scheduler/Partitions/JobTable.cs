@@ -114,9 +114,7 @@ internal sealed class JobTable
     /// <summary>For recovery, where events are applied one by one.</summary>
     public void Apply(JobEvent e) => Set(e.Job, JobState.Apply(Find(e.Job), e));
 
-    /// <summary>
-    /// Returns a page sorted by name, with one job beyond <paramref name="limit"/> if there are more.
-    /// </summary>
+    /// <summary>Returns a page sorted by name, with one job beyond <paramref name="limit"/> if more exist.</summary>
     public IEnumerable<JobState> ListAfter(JobId? after, int limit)
     {
         sortedJobIds ??= [.. jobs.Keys.Order()];

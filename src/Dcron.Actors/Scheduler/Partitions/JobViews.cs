@@ -61,19 +61,17 @@ internal static class JobViews
     /// <summary>Every attempt of the execution must have a result.</summary>
     public static ExecutionView CreateEndedExecutionView(OpenExecution ended)
     {
-        var view = CreateExecutionView(
-            ended,
-            ImmutableArray.CreateRange(ended.Attempts, a => new AttemptView(
-                a.Id,
-                AttemptState.Ended,
-                a.StartAt,
-                a.Result!.StartedAt,
-                a.Result
-            )
-            {
-                PlannedAt = a.PlannedAt,
-            })
-        );
+        var attempts = ImmutableArray.CreateRange(ended.Attempts, a => new AttemptView(
+            a.Id,
+            AttemptState.Ended,
+            a.StartAt,
+            a.Result!.StartedAt,
+            a.Result
+        )
+        {
+            PlannedAt = a.PlannedAt,
+        });
+        var view = CreateExecutionView(ended, attempts);
         return OmitLargeOverrides(view with { Request = RunRequests.FromExecution(ended) ?? RunRequest.None });
     }
 
@@ -108,13 +106,12 @@ internal static class JobViews
                 .Select(j => new WaitingJoin(j.Due, j.Suffix, j.Ends, Joins.GetMissingParents(job, j))),
         ];
 
-    private static ExecutionView OmitLargeOverrides(ExecutionView open) =>
-        !open.Request.Overrides.IsEmpty && MessageSize.Of(open.Request.Overrides) > MaxOverrideBytes
-            ? open with
-            {
-                Request = open.Request with { Overrides = RunOverrides.TooLargePlaceholder },
-            }
-            : open;
+    private static ExecutionView OmitLargeOverrides(ExecutionView open)
+    {
+        if (open.Request.Overrides.IsEmpty || MessageSize.Of(open.Request.Overrides) <= MaxOverrideBytes)
+            return open;
+        return open with { Request = open.Request with { Overrides = RunOverrides.TooLargePlaceholder } };
+    }
 
     private const string NodeDisconnectedReason = "its node is not connected, and reports the result when it returns";
 
@@ -161,11 +158,8 @@ internal static class JobViews
                 return waits;
             if (attempt.Phase == AttemptPhase.Unplaced)
                 return PendingPlacement.WhyUnplaced(job, partition.CreateContext(now), open, attempt);
-            if (
-                attempt.Phase == AttemptPhase.Armed
-                && started is null
-                && partition.Adoption.IsAwaitingReturn(attempt.On)
-            )
+            var isArmedButNotStarted = attempt.Phase == AttemptPhase.Armed && started is null;
+            if (isArmedButNotStarted && partition.Adoption.IsAwaitingReturn(attempt.On))
                 return StartInDoubtReason;
             if (job.Definition.IsLocal && !attempt.IsFinished && !partition.Crontabs.HasDeclaredLines(attempt.Id.Node))
                 return NodeDisconnectedReason;

@@ -119,11 +119,8 @@ internal sealed class KnownNodes
     public Incarnation GetResponsibleProcess(Incarnation on)
     {
         // A dead process may still be known when its successor answers, and its ledger may even arrive last.
-        return entriesByPredecessor
-            .GetValueOrDefault(on)
-            ?.FindLast(entry => !HasSuccessor(entry.Node.Incarnation))
-            ?.Node.Incarnation
-            ?? on;
+        var successor = entriesByPredecessor.GetValueOrDefault(on)?.FindLast(e => !HasSuccessor(e.Node.Incarnation));
+        return successor?.Node.Incarnation ?? on;
     }
 
     /// <summary>Buffers an order. It is dropped if the process is unknown, because its ledger will later show what is
@@ -143,10 +140,9 @@ internal sealed class KnownNodes
     {
         foreach (var reported in loads.Nodes)
         {
-            if (
-                reported is not { Armed: { } armed, Running: { } running }
-                || !entriesByNodeName.TryGetValue(reported.Name, out var named)
-            )
+            if (reported is not { Armed: { } armed, Running: { } running })
+                continue;
+            if (!entriesByNodeName.TryGetValue(reported.Name, out var named))
                 continue;
             foreach (var entry in named)
             {
@@ -193,20 +189,18 @@ internal sealed class KnownNodes
     // arrive late.
     private void RefreshEligibility(string name)
     {
-        var entry = entriesByNodeName
-            .GetValueOrDefault(name)
-            ?.FindLast(s => s.IsEligible && !HasSuccessor(s.Node.Incarnation));
+        var named = entriesByNodeName.GetValueOrDefault(name);
+        var entry = named?.FindLast(s => s.IsEligible && !HasSuccessor(s.Node.Incarnation));
         if (entry is null || drainedNodeNames.Contains(name))
+        {
             eligibleNodes.Remove(name);
-        else
-            eligibleNodes.AddOrReplace(
-                entry.PlacedSinceLoadReport == 0
-                    ? entry.Node
-                    : entry.Node with
-                    {
-                        AssignedAttemptCount = entry.Node.AssignedAttemptCount + entry.PlacedSinceLoadReport,
-                    }
-            );
+            return;
+        }
+
+        var node = entry.Node;
+        if (entry.PlacedSinceLoadReport != 0)
+            node = node with { AssignedAttemptCount = node.AssignedAttemptCount + entry.PlacedSinceLoadReport };
+        eligibleNodes.AddOrReplace(node);
     }
 
     private ExecutorEntry? RemoveEntry(Incarnation on)

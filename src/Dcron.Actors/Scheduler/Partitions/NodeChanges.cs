@@ -13,13 +13,10 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
     /// <summary>Plans the waiting jobs if this round brought new nodes.</summary>
     public void PlanWaitingJobs()
     {
-        if (
-            hasNewNodes
-            && !(
-                round.Context.IsAwaitingExecutorReports
-                && partition.Nodes.MissingLedgerCount > MaxMissingLedgersForEagerPlanning
-            )
-        )
+        if (!hasNewNodes)
+            return;
+        var areManyMissing = partition.Nodes.MissingLedgerCount > MaxMissingLedgersForEagerPlanning;
+        if (!round.Context.IsAwaitingExecutorReports || !areManyMissing)
             round.PlanDueJobs([.. partition.JobsWaitingForNode]);
     }
 
@@ -121,11 +118,9 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
         foreach (var entry in ready.LedgerEntries.Where(e => e.Phase == LedgerPhase.Armed))
         {
             var open = partition.Jobs.Find(entry.Id.Execution.Job)?.Find(entry.Id.Execution);
-            if (
-                open is null
-                || !open.Attempts.Any(a => a.Id == entry.Id && a.On == ready.Node.Incarnation && !a.IsFinished)
-            )
-                partition.Nodes.QueueOrder(ready.Node.Incarnation, new Order.Disarm(entry.Id, 0));
+            var on = ready.Node.Incarnation;
+            if (open is null || !open.Attempts.Any(a => a.Id == entry.Id && a.On == on && !a.IsFinished))
+                partition.Nodes.QueueOrder(on, new Order.Disarm(entry.Id, 0));
         }
     }
 
@@ -147,16 +142,10 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
     // Runs for every ledger, because the tags may have changed while no scheduler was active.
     private void RevokeAttemptsWithMismatchedTags(NodeInfo node, List<JobState> jobsOnNode)
     {
-        foreach (
-            var job in jobsOnNode.Where(job =>
-                !Targeting.Matches(job.Definition.EffectiveTarget, node) && partition.Jobs.Find(job.Name) is not null
-            )
-        )
-            round.DecideAndCommit(job.Name, before =>
-                round.ApplyRuleAndPlan(before, d =>
-                    Results.RevokeUnstartedAttempts(d, node.Incarnation, "its node no longer has the target's tags")
-                )
-            );
+        const string reason = "its node no longer has the target's tags";
+        foreach (var job in jobsOnNode)
+            if (!Targeting.Matches(job.Definition.EffectiveTarget, node) && partition.Jobs.Find(job.Name) is not null)
+                round.ApplyRuleToJob(job.Name, d => Results.RevokeUnstartedAttempts(d, node.Incarnation, reason));
     }
 
     public void HandleNodesAwaited(NodesAwaited awaited)
@@ -277,7 +266,7 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
         {
             // The job's displayed waiting reason may have changed.
             partition.JobFeed.MarkChanged(job.Name);
-            round.DecideAndCommit(job.Name, before => round.ApplyRuleAndPlan(before, rule));
+            round.ApplyRuleToJob(job.Name, rule);
         }
     }
 

@@ -46,11 +46,9 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
         // Scanning all jobs is memory-bound, so every second pass checks only known problems.
         wasFullPass = !wasFullPass;
+        var late = stallThresholds.LateThreshold;
         var jobs = wasFullPass
-            ? partition.Jobs.GetPossiblyLateJobs(
-                now - stallThresholds.LateThreshold,
-                PlanningHorizon + stallThresholds.LateThreshold
-            )
+            ? partition.Jobs.GetPossiblyLateJobs(now - late, PlanningHorizon + late)
             : problemFirstSeenAt.Keys.Select(partition.Jobs.Find).OfType<JobState>();
         foreach (var job in jobs)
         {

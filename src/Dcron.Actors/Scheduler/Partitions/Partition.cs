@@ -266,19 +266,13 @@ internal sealed class Partition(
     /// <summary>The partition's next due time. Null if nothing is due within a minute.</summary>
     public ExpectedDue? GetNextExpectedDue(DateTimeOffset now)
     {
-        if (
-            DueQueue.NextJob is not { } id
-            || Jobs.Find(id) is not { } job
-            || Quarantine.GetQuarantineReason(id) is not null
-        )
+        if (DueQueue.NextJob is not { } id || Jobs.Find(id) is not { } job)
             return null;
-        if (job.CooldownUntil is { } until && job.NextDue < until)
+        if (Quarantine.GetQuarantineReason(id) is not null || (job.CooldownUntil is { } until && job.NextDue < until))
             return null;
-        if (
-            job.NextDue is not { } due
-            || due >= now + ExpectedDueHorizon
-            || job.Definition.WhyExcluded(due) is not null
-        )
+        if (job.NextDue is not { } due || due >= now + ExpectedDueHorizon)
+            return null;
+        if (job.Definition.WhyExcluded(due) is not null)
             return null;
         return new ExpectedDue(id, due, job.Definition.Schedule.Text, job.Definition.Schedule.TimeZone);
     }

@@ -98,11 +98,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
     {
         // A jump in sequence numbers before a TermEntered is no gap: the journal may have discarded the old writer's
         // entries.
-        replayProgress = (
-            LastSequenceNr,
-            replayProgress.HasGap
-                || (message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayProgress.Through + 1)
-        );
+        var followsGap = message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayProgress.Through + 1;
+        replayProgress = (LastSequenceNr, replayProgress.HasGap || followsGap);
         switch (message)
         {
             // Recovery from a later term's snapshot skips that term's TermEntered, so check the term here too.
@@ -159,15 +156,9 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private SlotsReported BuildSlotReport()
     {
         var context = partition.CreateContext(clock.Now());
-        return new SlotsReported(
-            index,
-            partition.StartSequenceNr,
-            0,
-            [.. partition.Jobs.All.Select(j => partition.SlotState.UpdateUsage(j.Name, j, context)).OfType<JobSlots>()]
-        )
-        {
-            Limits = partition.SlotState.Limits,
-        };
+        var slots = partition.SlotState;
+        var usage = partition.Jobs.All.Select(j => slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>();
+        return new SlotsReported(index, partition.StartSequenceNr, 0, [.. usage]) { Limits = slots.Limits };
     }
 
     protected override void OnCommand(object message)
@@ -218,13 +209,9 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 TrimJournal(m.Metadata.SequenceNr);
                 break;
             case SaveSnapshotFailure m:
-                Context
-                    .GetLogger()
-                    .Warning(
-                        m.Cause,
-                        "Partition {0}: could not save a snapshot; recovery will be slower until one is saved.",
-                        index
-                    );
+                const string warning =
+                    "Partition {0}: could not save a snapshot; recovery will be slower until one is saved.";
+                Context.GetLogger().Warning(m.Cause, warning, index);
                 break;
             case DeleteMessagesSuccess or DeleteSnapshotsSuccess:
                 break;
@@ -258,10 +245,9 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private void OnHistoryChecked(HistoryChecked answer)
     {
-        if (
-            answer.Range is not { } range
-            || !partition.ClosedExecutions.ConfirmRecorded(answer.Execution, range, clock.Now())
-        )
+        if (answer.Range is not { } range)
+            return;
+        if (!partition.ClosedExecutions.ConfirmRecorded(answer.Execution, range, clock.Now()))
             return;
         partition.JobFeed.MarkChanged(answer.Execution.Job);
         RequestRound();
@@ -278,14 +264,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
     // Messages already in the mailbox precede StartRound, and so join the same round.
     private void RequestRound()
     {
-        if (
-            !hasEnteredTerm
-            || !hasReceivedDependents
-            || isAwaitingMembershipCheck
-            || isAwaitingPauseRules
-            || roundBeingPersisted is not null
-            || isRoundRequested
-        )
+        var isReady = hasEnteredTerm && hasReceivedDependents && !isAwaitingMembershipCheck && !isAwaitingPauseRules;
+        if (!isReady || roundBeingPersisted is not null || isRoundRequested)
             return;
         isRoundRequested = true;
         Self.Tell(StartRound.Instance);
@@ -303,13 +283,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
         round.ProcessNodeWaits();
         round.PlanDueJobs(partition.DueQueue.TakeDueJobs(now));
         ResendRevocationsIfDue(round, now);
-        if (
-            round.Events.Count == 0
-            && round.CalendarChanges is null
-            && round.NewPauseRules is null
-            && completedNotifications.Count == 0
-            && !partition.ReturnGraces.NeedsImmediateSave
-        )
+        var hasChanges = round.Events.Count > 0 || round.CalendarChanges is not null || round.NewPauseRules is not null;
+        if (!hasChanges && completedNotifications.Count == 0 && !partition.ReturnGraces.NeedsImmediateSave)
         {
             CompleteRound(round);
             return;
@@ -362,12 +337,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
         if (writeStartedAt is { } since && now - since > WatchdogActor.HeartbeatTimeout)
             return;
         Sender.Tell(new HeartbeatPong(asked.TargetIndex, asked.PingNumber, partition.GetNextExpectedDue(now)));
-        scheduler.Tell(
-            new JournalReported(
-                index,
-                new JournalView(PersistenceId, LastSequenceNr, lastSnapshotSequenceNr, lastWriteDuration)
-            )
-        );
+        var journal = new JournalView(PersistenceId, LastSequenceNr, lastSnapshotSequenceNr, lastWriteDuration);
+        scheduler.Tell(new JournalReported(index, journal));
     }
 
     private void ResendRevocationsIfDue(PartitionRound round, DateTimeOffset now)
@@ -397,10 +368,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
         CheckHistory(now);
         if (partition.Settings.HasNotifier)
             SendExecutionNotifications(updates, now);
-        if (
-            partition.Options.ShouldReportFailures?.Invoke() == true
-            && JobsToEvaluate.FromEvents(round.Events) is { } news
-        )
+        var reportsFailures = partition.Options.ShouldReportFailures?.Invoke() == true;
+        if (reportsFailures && JobsToEvaluate.FromEvents(round.Events) is { } news)
             scheduler.Tell(news);
         if (round.HasSentRevocation)
             resendRevocationsAt ??= now + RevocationResendInterval;
@@ -426,13 +395,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private void SendExecutionNotifications(IEnumerable<Update> updates, DateTimeOffset now)
     {
-        ImmutableArray<ExecutionId> started =
-        [
-            .. updates
-                .OfType<Update.AttemptStarted>()
-                .Where(u => u.Attempt.Number == 1)
-                .Select(u => u.Attempt.Execution),
-        ];
+        var firstAttempts = updates.OfType<Update.AttemptStarted>().Where(u => u.Attempt.Number == 1);
+        ImmutableArray<ExecutionId> started = [.. firstAttempts.Select(u => u.Attempt.Execution)];
         if (!started.IsEmpty)
             notifier.Tell(new ExecutionsStarted(started), Self);
         if (partition.Notifications.TakeResultsToSend(now) is { IsEmpty: false } ended)

@@ -32,12 +32,8 @@ internal sealed class PartitionAdoption(
         // The ledger of a dead process may arrive after that of its successor.
         if (nodes.HasSuccessor(self))
             return;
-        ReturnGraces.RecordGracePeriod(
-            self,
-            ready.Node,
-            ready.ReturnGrace,
-            hasWork: affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, self))
-        );
+        var hasWork = affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, self));
+        ReturnGraces.RecordGracePeriod(self, ready.Node, ready.ReturnGrace, hasWork);
         foreach (var predecessor in ready.Predecessors)
         {
             if (affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, predecessor)))

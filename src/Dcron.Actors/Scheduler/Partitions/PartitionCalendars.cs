@@ -35,12 +35,8 @@ internal sealed class PartitionCalendars(Partition partition)
             .Select(job => job.Name)
             .Order()
             .ToList();
-        round.QueueReply(self =>
-            ask.ReplyTo.Tell(
-                new CalendarUsers(partition.Index, ask.Calendar, users.Count, [.. users.Take(MaxListedJobs)]),
-                self
-            )
-        );
+        var answer = new CalendarUsers(partition.Index, ask.Calendar, users.Count, [.. users.Take(MaxListedJobs)]);
+        round.QueueReply(self => ask.ReplyTo.Tell(answer, self));
     }
 
     public JobReply.Refused? RefuseIfCalendarIsBeingDeleted(JobCommand command) =>

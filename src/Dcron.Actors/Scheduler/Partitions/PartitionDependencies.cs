@@ -50,15 +50,10 @@ internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine
             });
         }
 
-        if (acknowledge)
-            round.SendToScheduler(
-                new ParentResultsAcknowledged(
-                    results.Parent,
-                    results.Dependent,
-                    results.Epoch,
-                    results.UnacknowledgedResults[^1].Number
-                )
-            );
+        if (!acknowledge)
+            return;
+        var last = results.UnacknowledgedResults[^1].Number;
+        round.SendToScheduler(new ParentResultsAcknowledged(results.Parent, results.Dependent, results.Epoch, last));
     }
 
     public void HandleResultsAcknowledged(PartitionRound round, ParentResultsAcknowledged ack)
@@ -66,11 +61,8 @@ internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine
         UndeliveredParentResults.Acknowledge(ack);
         if (jobs.Find(ack.Parent) is not { } job || job.ParentOutbox.Epoch != ack.Epoch)
             return;
-        if (
-            !job.ParentOutbox.Undelivered.Any(u =>
-                u.Number <= ack.LastResultNumber && u.Dependents.Contains(ack.Dependent)
-            )
-        )
+        var undelivered = job.ParentOutbox.Undelivered;
+        if (!undelivered.Any(u => u.Number <= ack.LastResultNumber && u.Dependents.Contains(ack.Dependent)))
             return;
         round.DecideAndCommit(ack.Parent, before =>
             Joins.RecordDelivery(before!, round.Context, ack.Dependent, ack.LastResultNumber)
@@ -87,15 +79,13 @@ internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine
         }
         else if (jobs.Find(inquiry.Dependent) is not null && quarantine.GetQuarantineReason(inquiry.Dependent) is null)
         {
-            round.DecideAndCommit(inquiry.Dependent, before =>
-                round.ApplyRuleAndPlan(before, d =>
-                    Joins.ApplyMissingParentResult(
-                        d,
-                        inquiry.Parent,
-                        inquiry.Due,
-                        inquiry.Suffix,
-                        inquiry.MissingResultCause!
-                    )
+            round.ApplyRuleToJob(inquiry.Dependent, d =>
+                Joins.ApplyMissingParentResult(
+                    d,
+                    inquiry.Parent,
+                    inquiry.Due,
+                    inquiry.Suffix,
+                    inquiry.MissingResultCause!
                 )
             );
         }

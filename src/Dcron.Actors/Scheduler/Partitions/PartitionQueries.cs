@@ -17,16 +17,11 @@ internal static class PartitionQueries
             : new JobFound(null);
         if (query.WithDeleted)
             found = found with { Deleted = partition.DeletedJobs.Find(query.Job, now) };
-        return !query.WithRuns
-            ? found
-            : found with
-            {
-                Left = job is { Deleted: true } ? JobViews.CreateOpenExecutionViews(job, partition, now) : [],
-                Closed =
-                [
-                    .. partition.ClosedExecutions.GetForJob(query.Job, now).Select(JobViews.CreateEndedExecutionView),
-                ],
-            };
+        if (!query.WithRuns)
+            return found;
+        var left = job is { Deleted: true } ? JobViews.CreateOpenExecutionViews(job, partition, now) : [];
+        var closed = partition.ClosedExecutions.GetForJob(query.Job, now);
+        return found with { Left = left, Closed = [.. closed.Select(JobViews.CreateEndedExecutionView)] };
     }
 
     public static object Evaluate(this ListJobs query, Partition partition, DateTimeOffset now)
@@ -38,10 +33,8 @@ internal static class PartitionQueries
         }
 
         var jobs = partition.Jobs.ListAfter(query.After, query.Limit).ToList();
-        return new JobsListed(
-            [.. jobs.Take(query.Limit).Select(j => JobViews.CreateJobView(j, partition, now))],
-            jobs.Count > query.Limit
-        );
+        var views = jobs.Take(query.Limit).Select(j => JobViews.CreateJobView(j, partition, now));
+        return new JobsListed([.. views], jobs.Count > query.Limit);
     }
 
     public static object Evaluate(this AskEarlier query, Partition partition, DateTimeOffset now) =>
@@ -54,12 +47,8 @@ internal static class PartitionQueries
         var job = partition.Jobs.Find(query.Id.Job);
         if (job?.Find(query.Id) is { } open)
             return new OpenFound(JobViews.CreateOpenExecutionView(job, open, partition, now));
-        return new OpenFound(null)
-        {
-            Closed = partition.ClosedExecutions.Find(query.Id, now) is { } closed
-                ? JobViews.CreateEndedExecutionView(closed)
-                : null,
-        };
+        var closed = partition.ClosedExecutions.Find(query.Id, now);
+        return new OpenFound(null) { Closed = closed is null ? null : JobViews.CreateEndedExecutionView(closed) };
     }
 }
 

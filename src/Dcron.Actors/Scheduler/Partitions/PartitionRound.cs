@@ -105,8 +105,8 @@ internal sealed class PartitionRound
             case UpstreamProbe m:
                 partition.Dependencies.HandleUpstreamProbe(this, m);
                 break;
-            case ClusterStarted m:
-                HandleClusterStarted(m);
+            case ClusterStarted:
+                HandleClusterStarted();
                 break;
             case CalendarsUpdate m:
                 partition.CalendarHandler.HandleCalendarsUpdate(this, m);
@@ -184,8 +184,7 @@ internal sealed class PartitionRound
         return revoking.Count > 0;
     }
 
-    /// <summary>Sends the round's orders and replies, and returns its updates. Call it once the events are
-    /// durable.</summary>
+    /// <summary>Sends the round's orders and replies, and returns its updates. The events must be durable.</summary>
     public List<Update> SendOrdersAndReplies(IActorRef self)
     {
         partition.Nodes.SendOrders(self);
@@ -197,14 +196,10 @@ internal sealed class PartitionRound
 
     public void RunRebootJob(JobId id)
     {
-        if (partition.Jobs.Find(id) is { } job)
-            DecideAndCommit(id, _ =>
-                JobDecisions.ClusterStarted(
-                    job,
-                    Context,
-                    partition.Adoption.GetLongestGracePeriod(job) + RebootJobGraceMargin
-                )
-            );
+        if (partition.Jobs.Find(id) is not { } job)
+            return;
+        TimeSpan GetGrace() => partition.Adoption.GetLongestGracePeriod(job) + RebootJobGraceMargin;
+        DecideAndCommit(id, _ => JobDecisions.ClusterStarted(job, Context, GetGrace()));
     }
 
     /// <summary>Creates or updates the job. A line that reappears gets its pause back.</summary>
@@ -298,33 +293,25 @@ internal sealed class PartitionRound
 
     private void HandleCommand(RoutedCommand asked)
     {
-        var known = Context with { QuarantineReason = partition.Quarantine.GetQuarantineReason(asked.Command.Job) };
-        var reply = LabelLimits.CheckScope(
-            asked.Command,
-            partition.Jobs.Find(asked.Command.Job)?.Definition,
-            partition.DeletedJobs.Find(asked.Command.Job, Now)
-        )
-            ?? WatchedJobs.RefuseIfRestricted(
-                asked.Command,
-                partition.Jobs.Find(asked.Command.Job),
-                partition.Crontabs.HasDeclaredLines
-            )
-            ?? partition.CrontabReconciler.TryRequestClockReset(asked.Command)
-            ?? partition.CalendarHandler.RefuseIfCalendarIsBeingDeleted(asked.Command)
-            ?? DecideAndCommit(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
-        var answer = reply
-            ?? new JobReply.Refused(
-                $"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log"
-            );
+        var command = asked.Command;
+        var id = command.Job;
+        var known = Context with { QuarantineReason = partition.Quarantine.GetQuarantineReason(id) };
+        var job = partition.Jobs.Find(id);
+        var answer = LabelLimits.CheckScope(command, job?.Definition, partition.DeletedJobs.Find(id, Now))
+            ?? WatchedJobs.RefuseIfRestricted(command, job, partition.Crontabs.HasDeclaredLines)
+            ?? partition.CrontabReconciler.TryRequestClockReset(command)
+            ?? partition.CalendarHandler.RefuseIfCalendarIsBeingDeleted(command)
+            ?? DecideAndCommit(id, before => JobDecisions.Decide(before, command, known))
+            ?? new JobReply.Refused($"job '{id}' could not be changed: internal error; see the active scheduler's log");
         partition.Dependencies.CompleteReservation(this, asked);
         // Wait even if the command changed nothing: it may be a retry of one whose revocations are still unconfirmed.
         if (
             answer is JobReply.Accepted accepted
-            && partition.GetNodesWithUnconfirmedRevocations(partition.Jobs.Find(asked.Command.Job)).Any()
+            && partition.GetNodesWithUnconfirmedRevocations(partition.Jobs.Find(id)).Any()
         )
             replies.Add(_ =>
                 partition.HeldReplies.HoldUntilRevocationsConfirmed(
-                    [asked.Command.Job],
+                    [id],
                     Now + partition.Settings.RevocationTimeout,
                     (unreached, self) => asked.ReplyTo.Tell(accepted with { Unreached = unreached }, self)
                 )
@@ -333,14 +320,13 @@ internal sealed class PartitionRound
             replies.Add(self => asked.ReplyTo.Tell(answer, self));
     }
 
-    private void HandleClusterStarted(ClusterStarted _)
+    private void HandleClusterStarted()
     {
         foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
             RunRebootJob(job.Name);
     }
 
-    /// <summary>Applies the pause rules to every job, and replies once the affected armed attempts are
-    /// revoked.</summary>
+    /// <summary>Applies the pause rules to every job. Replies once the affected armed attempts are revoked.</summary>
     private void HandleApplyPauses(ApplyPauses request)
     {
         if (request.Rules.Version > partition.PauseRules.Version)
@@ -351,24 +337,21 @@ internal sealed class PartitionRound
 
         // Only affected jobs: this runs in every term, and deciding on all of 100,000 jobs would take a quarter of a
         // restart.
-        foreach (
-            var job in partition
-                .Jobs.All.Where(j => j.Pause is not null || partition.PauseRules.FindFor(j.Definition) is not null)
-                .ToList()
-        )
+        var affected = partition.Jobs.All.Where(j =>
+            j.Pause is not null || partition.PauseRules.FindFor(j.Definition) is not null
+        );
+        foreach (var job in affected.ToList())
             DecideAndCommit(job.Name, before => ApplyPauseRulesToJob(before!));
         replies.Add(_ =>
             partition.HeldReplies.HoldUntilRevocationsConfirmed(
-                [
-                    .. partition
-                        .Jobs.All.Where(j => partition.GetNodesWithUnconfirmedRevocations(j).Any())
-                        .Select(j => j.Name),
-                ],
+                [.. partition.Jobs.All.Where(IsRevoking).Select(j => j.Name)],
                 Now + partition.Settings.RevocationTimeout,
                 (unreached, self) =>
                     request.ReplyTo.Tell(new PausesApplied(partition.Index, request.Rules.Version, unreached), self)
             )
         );
+
+        bool IsRevoking(JobState job) => partition.GetNodesWithUnconfirmedRevocations(job).Any();
     }
 
     private Decision ApplyPauseRulesToJob(JobState job)

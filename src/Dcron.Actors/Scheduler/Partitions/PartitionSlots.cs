@@ -37,10 +37,8 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
     {
         if (!State.HasLimitsOrUsage)
             return;
-        if (
-            State.UpdateUsage(id, after, context, isSuspended: quarantine.GetQuarantineReason(id) is not null) is
-            { } changed
-        )
+        var isSuspended = quarantine.GetQuarantineReason(id) is not null;
+        if (State.UpdateUsage(id, after, context, isSuspended: isSuspended) is { } changed)
             slotUsageChanges.Add(changed);
     }
 
@@ -64,23 +62,20 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
         // Grant numbers start again in the scheduler's new queue.
         lastAppliedGrant = 0;
         needsFullReport = true;
-        foreach (
-            var job in jobs
-                .All.Where(job =>
-                    !before.GetLimitNames(job.Definition).SequenceEqual(after.GetLimitNames(job.Definition))
-                )
-                .ToList()
-        )
+        var affected = jobs.All.Where(job =>
+            !before.GetLimitNames(job.Definition).SequenceEqual(after.GetLimitNames(job.Definition))
+        );
+        foreach (var job in affected.ToList())
         {
             jobs.LeaveFastPath(job.Name);
             feed.MarkChanged(job.Name);
             // Attempts that were armed ahead hold no slot, and would start beyond a new limit.
             var isNewlyLimited = after.GetLimitNames(job.Definition).Except(before.GetLimitNames(job.Definition)).Any();
-            round.DecideAndCommit(job.Name, state => round.ApplyRuleAndPlan(state, decision =>
-                {
-                    if (isNewlyLimited)
-                        Results.RevokeUnstartedAttempts(decision, on: null, "a new concurrency limit applies to it");
-                }));
+            round.ApplyRuleToJob(job.Name, decision =>
+            {
+                if (isNewlyLimited)
+                    Results.RevokeUnstartedAttempts(decision, on: null, "a new concurrency limit applies to it");
+            });
         }
     }
 }

@@ -31,11 +31,10 @@ internal sealed class SnapshotTrigger(Partition partition)
         var written = eventsSinceSnapshot + (CostPerEntry * entriesSinceSnapshot);
         if (written < replayCostThreshold)
             return false;
+        var snapshotCost =
+            (CostPerJob * partition.Jobs.Count) + (CostPerOpenExecution * partition.Jobs.CountOpenExecutions());
         // Stagger the thresholds by partition, or equally busy partitions would all save in the same second.
-        replayCostThreshold = (long)(
-            ((CostPerJob * partition.Jobs.Count) + (CostPerOpenExecution * partition.Jobs.CountOpenExecutions()))
-            * (1 + (partition.Index % 8 / 20.0))
-        );
+        replayCostThreshold = (long)(snapshotCost * (1 + (partition.Index % 8 / 20.0)));
         if (written < replayCostThreshold)
             return false;
         entriesSinceSnapshot = 0;

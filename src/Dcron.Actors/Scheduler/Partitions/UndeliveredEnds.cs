@@ -38,15 +38,12 @@ internal sealed class UndeliveredEnds
         {
             var outbox = jobs.Find(parent)!.ParentOutbox;
             foreach (var dependent in outbox.Undelivered.SelectMany(u => u.Dependents).Distinct())
-                if (inFlightDeliveries.Add((parent, dependent)))
-                    due.Add(
-                        new ParentResults(
-                            dependent,
-                            parent,
-                            outbox.Epoch,
-                            outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent))
-                        )
-                    );
+            {
+                if (!inFlightDeliveries.Add((parent, dependent)))
+                    continue;
+                var results = outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent));
+                due.Add(new ParentResults(dependent, parent, outbox.Epoch, results));
+            }
         }
 
         // New messages must not postpone the resend, or a lost message would never be repeated under constant traffic.

@@ -27,21 +27,17 @@ internal static class PartitionEntries
         new(manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
 
     /// <summary>Disables compression for a large entry if the store's format does not allow it yet.</summary>
-    public static PartitionEvents WithAllowedFormat(this PartitionEvents entry, FormatGate? gate) =>
-        IsLargeEnoughToCompress(entry) && gate?.TryEnable(StoreFormat.V2) == false
-            ? entry with
-            {
-                SkipCompression = true,
-            }
-            : entry;
+    public static PartitionEvents WithAllowedFormat(this PartitionEvents entry, FormatGate? gate)
+    {
+        var mustSkip = IsLargeEnoughToCompress(entry) && gate?.TryEnable(StoreFormat.V2) == false;
+        return mustSkip ? entry with { SkipCompression = true } : entry;
+    }
 
-    public static PartitionSnapshot WithAllowedFormat(this PartitionSnapshot snapshot, FormatGate? gate) =>
-        IsLargeEnoughToCompress(snapshot) && gate?.TryEnable(StoreFormat.V2) == false
-            ? snapshot with
-            {
-                SkipCompression = true,
-            }
-            : snapshot;
+    public static PartitionSnapshot WithAllowedFormat(this PartitionSnapshot snapshot, FormatGate? gate)
+    {
+        var mustSkip = IsLargeEnoughToCompress(snapshot) && gate?.TryEnable(StoreFormat.V2) == false;
+        return mustSkip ? snapshot with { SkipCompression = true } : snapshot;
+    }
 
     private static bool IsLargeEnoughToCompress(PartitionEvents entry) => entry.Events.Length >= MinEventsToCompress;
 
@@ -97,11 +93,8 @@ internal static class PartitionEntries
     {
         using var input = OpenInputStream(bytes);
         var jobs = new List<JobState>();
-        while (
-            input.MaybeConsumeTag(
-                WireFormat.MakeTag(Proto.PartitionSnapshot.JobsFieldNumber, WireFormat.WireType.LengthDelimited)
-            )
-        )
+        var jobTag = WireFormat.MakeTag(Proto.PartitionSnapshot.JobsFieldNumber, WireFormat.WireType.LengthDelimited);
+        while (input.MaybeConsumeTag(jobTag))
         {
             var job = new Proto.JobState();
             input.ReadMessage(job);
@@ -118,8 +111,7 @@ internal static class PartitionEntries
             return new CodedInputStream(bytes);
         if (bytes.Length <= HeaderBytes || BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(1)) != bytes.Length)
             throw new InvalidDataException("Its length does not match the recorded length.");
-        return new CodedInputStream(
-            new ZLibStream(new MemoryStream(bytes, HeaderBytes, bytes.Length - HeaderBytes), CompressionMode.Decompress)
-        );
+        var compressed = new MemoryStream(bytes, HeaderBytes, bytes.Length - HeaderBytes);
+        return new CodedInputStream(new ZLibStream(compressed, CompressionMode.Decompress));
     }
 }
