@@ -39,10 +39,8 @@ internal static class RouteGuard
         }
 
         var access = services.GetRequiredService<CallerContext>();
-        var asked = new Change(
-            "request",
-            $"{http.Request.Method} {Excerpt.Truncate(http.Request.Path.ToUriComponent(), 200)}"
-        );
+        var path = Excerpt.Truncate(http.Request.Path.ToUriComponent(), 200);
+        var asked = new Change("request", $"{http.Request.Method} {path}");
         if (authentication?.Caller is null)
         {
             if (services.GetServices<IAuthenticator>().Any(way => way.TryRedirectToSignIn(http)))

@@ -31,12 +31,8 @@ internal static class ApiDocument
             var method = endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods[0];
             if (!paths.ContainsKey(path))
                 paths[path] = new JsonObject();
-            paths[path]![method.ToLowerInvariant()] = BuildOperation(
-                path,
-                method,
-                description,
-                endpoint.Metadata.GetMetadata<IAccessRequirement>()?.Right
-            );
+            var right = endpoint.Metadata.GetMetadata<IAccessRequirement>()?.Right;
+            paths[path]![method.ToLowerInvariant()] = BuildOperation(path, method, description, right);
         }
 
         var problems = ProblemKind.All.Select(kind => $"| `{kind.Type}` | {kind.Status} | {kind.Meaning} |");
@@ -68,14 +64,13 @@ internal static class ApiDocument
                 },
             },
         };
-        return JsonSerializer.SerializeToUtf8Bytes(
-            document,
-            new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder }
-        );
+        var options = new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder };
+        return JsonSerializer.SerializeToUtf8Bytes(document, options);
     }
 
     private static JsonObject BuildOperation(string path, string method, EndpointDescription description, Right? right)
     {
+        var resource = path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1];
         var operation = new JsonObject
         {
             ["operationId"] = description.OperationId,
@@ -86,10 +81,7 @@ internal static class ApiDocument
             ["security"] = right is null
                 ? new JsonArray()
                 : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
-            // The tag is the resource name at the start of the path.
-            ["tags"] = new JsonArray(
-                ToSentenceCase(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])
-            ),
+            ["tags"] = new JsonArray(ToSentenceCase(resource)),
         };
         if (
             Parameter.FromRouteTemplate(path).Concat(description.Parameters).Select(BuildParameter).ToArray() is
@@ -177,30 +169,21 @@ internal static class ApiDocument
         foreach (var (status, when) in description.EmptyResponses)
             responses[status.ToString()] = new JsonObject { ["description"] = when };
 
-        foreach (
-            var problems in GetPossibleProblems(path, method, description)
-                .GroupBy(kind => kind.Status)
-                .OrderBy(group => group.Key)
-        )
+        var problemsByStatus = GetPossibleProblems(path, method, description).GroupBy(kind => kind.Status);
+        foreach (var problems in problemsByStatus.OrderBy(group => group.Key))
         {
+            var examples = new JsonObject();
+            foreach (var kind in problems)
+                examples.Add(kind.Name, new JsonObject { ["$ref"] = "#/components/examples/" + kind.Name });
+            var content = new JsonObject
+            {
+                ["schema"] = ApiSchemas.CreateReference("Problem"),
+                ["examples"] = examples,
+            };
             responses[problems.Key.ToString()] = new JsonObject
             {
                 ["description"] = string.Join("\n", problems.Select(kind => $"- `{kind.Name}`: {kind.Meaning}")),
-                ["content"] = new JsonObject
-                {
-                    [ProblemContentType] = new JsonObject
-                    {
-                        ["schema"] = ApiSchemas.CreateReference("Problem"),
-                        ["examples"] = new JsonObject(
-                            problems.Select(kind =>
-                                KeyValuePair.Create(
-                                    kind.Name,
-                                    (JsonNode?)new JsonObject { ["$ref"] = "#/components/examples/" + kind.Name }
-                                )
-                            )
-                        ),
-                    },
-                },
+                ["content"] = new JsonObject { [ProblemContentType] = content },
             };
         }
 
@@ -237,26 +220,23 @@ internal static class ApiDocument
         yield return ProblemKind.UnsupportedMediaType;
     }
 
-    private static JsonObject BuildProblemExamples() =>
-        new(
-            ProblemKind.All.Select(kind =>
-                KeyValuePair.Create(
-                    kind.Name,
-                    (JsonNode?)
-                        new JsonObject
-                        {
-                            ["summary"] = kind.Title,
-                            ["value"] = new JsonObject
-                            {
-                                ["type"] = kind.Type,
-                                ["title"] = kind.Title,
-                                ["status"] = kind.Status,
-                                ["detail"] = kind.Meaning,
-                            },
-                        }
-                )
-            )
-        );
+    private static JsonObject BuildProblemExamples()
+    {
+        var examples = new JsonObject();
+        foreach (var kind in ProblemKind.All)
+        {
+            var problem = new JsonObject
+            {
+                ["type"] = kind.Type,
+                ["title"] = kind.Title,
+                ["status"] = kind.Status,
+                ["detail"] = kind.Meaning,
+            };
+            examples.Add(kind.Name, new JsonObject { ["summary"] = kind.Title, ["value"] = problem });
+        }
+
+        return examples;
+    }
 
     /// <summary>Joins the lines of each paragraph. Blank lines separate paragraphs.</summary>
     private static string UnwrapLines(string text) =>

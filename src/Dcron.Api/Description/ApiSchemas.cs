@@ -56,12 +56,8 @@ internal static class ApiSchemas
     {
         var all = ResponseSchemas.Generate();
         var assembly = typeof(ApiSchemas).Assembly;
-        foreach (
-            var name in assembly
-                .GetManifestResourceNames()
-                .Where(name => name.StartsWith(ResourceNamePrefix, StringComparison.Ordinal))
-                .Order(StringComparer.Ordinal)
-        )
+        var names = assembly.GetManifestResourceNames().Order(StringComparer.Ordinal);
+        foreach (var name in names.Where(name => name.StartsWith(ResourceNamePrefix, StringComparison.Ordinal)))
         {
             using var file = assembly.GetManifestResourceStream(name)!;
             foreach (var (schema, node) in JsonNode.Parse(file)!.AsObject())

@@ -57,11 +57,7 @@ internal static class ResponseSchemas
         var schema =
             declared?.InlineJson is { } text ? JsonNode.Parse(text)!.AsObject()
             : name is null ? BuildInlineSchema(context.TypeInfo, generated, nullable)
-            : nullable
-                ? new JsonObject
-                {
-                    ["anyOf"] = new JsonArray(ApiSchemas.CreateReference(name), new JsonObject { ["type"] = "null" }),
-                }
+            : nullable ? AllowNull(ApiSchemas.CreateReference(name))
             : ApiSchemas.CreateReference(name);
         if (declared is { AppliesToItems: true })
             schema[schema.ContainsKey("items") ? "items" : "additionalProperties"] = ApiSchemas.CreateReference(
@@ -73,6 +69,9 @@ internal static class ResponseSchemas
             schema["description"] = about.Description;
         return schema;
     }
+
+    private static JsonObject AllowNull(JsonObject schema) =>
+        new() { ["anyOf"] = new JsonArray(schema, new JsonObject { ["type"] = "null" }) };
 
     private static JsonObject BuildInlineSchema(JsonTypeInfo type, JsonNode generated, bool nullable)
     {

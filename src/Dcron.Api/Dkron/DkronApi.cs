@@ -21,10 +21,8 @@ public static class DkronApi
     /// <summary>Call this before adding any other middleware that handles requests.</summary>
     public static WebApplication UseDkronApi(this WebApplication app)
     {
-        var guard = new DkronGuard(
-            app.Services.GetRequiredService<ApiSettings>(),
-            app.Services.GetRequiredService<DkronSettings>()
-        );
+        var settings = app.Services.GetRequiredService<ApiSettings>();
+        var guard = new DkronGuard(settings, app.Services.GetRequiredService<DkronSettings>());
         var errors = new DkronErrors(app.Services.GetRequiredService<ILogger<DkronErrors>>());
         app.MapWhen(
             http => IsDkronRequest(http.Request),
@@ -51,15 +49,15 @@ public static class DkronApi
         return app;
     }
 
-    private static bool IsDkronRequest(HttpRequest request) =>
-        request.Path.StartsWithSegments("/v1", StringComparison.Ordinal)
-        || (
-            HttpMethods.IsGet(request.Method)
-            && (
-                request.Path.Value is "/health" or "/health/" or "/debug/vars"
-                || request.Path.StartsWithSegments("/ui", StringComparison.Ordinal)
-            )
-        );
+    private static bool IsDkronRequest(HttpRequest request)
+    {
+        var path = request.Path;
+        if (path.StartsWithSegments("/v1", StringComparison.Ordinal))
+            return true;
+        var isStatus = path.Value is "/health" or "/health/" or "/debug/vars";
+        return HttpMethods.IsGet(request.Method)
+            && (isStatus || path.StartsWithSegments("/ui", StringComparison.Ordinal));
+    }
 
     private static void Map(IEndpointRouteBuilder app)
     {
@@ -76,10 +74,8 @@ public static class DkronApi
 
     private static Task AddNodeNameHeader(HttpContext http, RequestDelegate next)
     {
-        if (
-            http.GetEndpoint() is not null
-            && !http.Request.Path.StartsWithSegments("/health", StringComparison.Ordinal)
-        )
+        var isHealth = http.Request.Path.StartsWithSegments("/health", StringComparison.Ordinal);
+        if (http.GetEndpoint() is not null && !isHealth)
             http.Response.Headers["X-Whom"] = http.RequestServices.GetRequiredService<DkronSettings>().NodeName;
         return next(http);
     }

@@ -44,14 +44,7 @@ internal static class DkronExecutionsApi
         if (await jobs.FindViewAsync(job, http.RequestAborted) is not { } view)
             return DkronReply.Empty(StatusCodes.Status404NotFound);
         var query = http.Request.Query;
-        int? limit = int.TryParse(
-            query["output_size_limit"],
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var bytes
-        )
-            ? bytes
-            : null;
+        var limit = ParseCount(query["output_size_limit"]);
         var newest = await ListNewestAsync(view.Definition.Name, client, http.RequestAborted);
         var executions = Sort(
             limit == 0
@@ -97,22 +90,15 @@ internal static class DkronExecutionsApi
         var attempts = (await jobs.ListUnfinishedExecutionsAsync(http.RequestAborted))
             .SelectMany(open => open.Attempts)
             .Where(attempt => attempt.State == AttemptState.Running);
-        var running = attempts
-            .Select(DkronExecution.FromAttempt)
-            .OfType<DkronExecution>()
-            .OrderBy(e => e.StartedAt)
-            .ToList();
+        var started = attempts.Select(DkronExecution.FromAttempt).OfType<DkronExecution>();
+        var running = started.OrderBy(e => e.StartedAt).ToList();
         var shown = await live.AddOutputAsync(running, MaxRunningOutputBytes, http.RequestAborted);
         return DkronReply.List(shown, (json, execution) => execution.Write(json, zone: null, inList: false));
     }
 
     private static async Task<IResult> GetStatsAsync(HttpContext http, IDcronClient client, TimeProvider clock)
     {
-        var days =
-            int.TryParse(http.Request.Query["days"], NumberStyles.None, CultureInfo.InvariantCulture, out var asked)
-            && asked > 0
-                ? Math.Min(asked, MaxStatsDays)
-                : 30;
+        var days = ParseCount(http.Request.Query["days"]) is int asked and > 0 ? Math.Min(asked, MaxStatsDays) : 30;
         var tomorrow = new DateTimeOffset(clock.GetUtcNow().UtcDateTime.Date.AddDays(1), TimeSpan.Zero);
         var chart = await client.GetHistoryChartAsync(
             tomorrow.AddDays(-days),
@@ -130,10 +116,8 @@ internal static class DkronExecutionsApi
                 json.WriteStartObject();
                 json.WriteString("date"u8, GoTime.Format(day.From));
                 json.WriteNumber("success_count"u8, Count(day, Outcome.Succeeded));
-                json.WriteNumber(
-                    "failed_count"u8,
-                    Count(day, Outcome.Failed) + Count(day, Outcome.TimedOut) + Count(day, Outcome.Lost)
-                );
+                var failed = Count(day, Outcome.Failed) + Count(day, Outcome.TimedOut) + Count(day, Outcome.Lost);
+                json.WriteNumber("failed_count"u8, failed);
                 json.WriteEndObject();
             }
 
@@ -143,6 +127,9 @@ internal static class DkronExecutionsApi
 
         static int Count(ChartStep day, Outcome outcome) => day.Outcomes.GetValueOrDefault(outcome);
     }
+
+    private static int? ParseCount(string? text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : null;
 
     private static IEnumerable<DkronExecution> ToDkronExecutions(ExecutionView view) =>
         view.Attempts.Select(DkronExecution.FromAttempt).OfType<DkronExecution>();
@@ -177,16 +164,12 @@ internal static class DkronExecutionsApi
     )
     {
         var read = new DkronExecution[firings.Count][];
-        await Parallel.ForAsync(
-            0,
-            firings.Count,
-            new ParallelOptions { MaxDegreeOfParallelism = MaxParallelReads, CancellationToken = cancel },
-            async (i, stop) =>
-                read[i] = [
-                    .. ToDkronExecutions(await client.FindExecutionAsync(firings[i].Id, stop) ?? firings[i])
-                        .Select(execution => execution.TruncateOutput(limit)),
-                ]
-        );
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelReads, CancellationToken = cancel };
+        await Parallel.ForAsync(0, firings.Count, options, async (i, stop) =>
+        {
+            var view = await client.FindExecutionAsync(firings[i].Id, stop) ?? firings[i];
+            read[i] = [.. ToDkronExecutions(view).Select(execution => execution.TruncateOutput(limit))];
+        });
         return [.. read.SelectMany(executions => executions)];
     }
 

@@ -38,20 +38,17 @@ internal sealed class DkronGuard(ApiSettings apiSettings, DkronSettings settings
         return DkronReply.Empty(StatusCodes.Status204NoContent).ExecuteAsync(http);
     }
 
-    private static Task RejectOriginAsync(HttpContext http, string origin) =>
-        DkronReply
-            .Text(
-                StatusCodes.Status403Forbidden,
-                $"The request was made by a page of '{Excerpt.TruncateForErrorMessage(origin)}', not of this node. Name that origin in dcron.http.origins to let its pages call /v1."
-            )
-            .ExecuteAsync(http);
+    private static Task RejectOriginAsync(HttpContext http, string origin)
+    {
+        var message =
+            $"The request was made by a page of '{Excerpt.TruncateForErrorMessage(origin)}', not of this node. Name that origin in dcron.http.origins to let its pages call /v1.";
+        return DkronReply.Text(StatusCodes.Status403Forbidden, message).ExecuteAsync(http);
+    }
 
     private bool IsAllowedOrigin(string origin, HostString host)
     {
-        if (
-            settings.AllowedOrigins.Contains("*")
-            || settings.AllowedOrigins.Contains(origin, StringComparer.OrdinalIgnoreCase)
-        )
+        var allowed = settings.AllowedOrigins;
+        if (allowed.Contains("*") || allowed.Contains(origin, StringComparer.OrdinalIgnoreCase))
             return true;
         if (BrowserGuard.IsSameHost(origin, host) || browserGuard.IsPublicOrigin(origin))
             return true;

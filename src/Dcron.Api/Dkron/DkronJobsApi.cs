@@ -101,15 +101,13 @@ internal static class DkronJobsApi
         }
     }
 
-    private static DkronReply ToReply(DkronJob? job, PathString? location = null) =>
-        job is null
-            ? DkronReply.Empty(StatusCodes.Status404NotFound)
-            : DkronReply.Json(
-                StatusCodes.Status200OK,
-                json => DkronJobWriter.Write(json, job),
-                total: null,
-                location?.ToUriComponent()
-            );
+    private static DkronReply ToReply(DkronJob? job, PathString? location = null)
+    {
+        if (job is null)
+            return DkronReply.Empty(StatusCodes.Status404NotFound);
+        var path = location?.ToUriComponent();
+        return DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, job), location: path);
+    }
 
     // The job is already saved, so a failure to run it does not fail the request.
     private static async Task<string[]> RunOnCreateAsync(DkronJobs jobs, string name, CancellationToken cancel)

@@ -61,11 +61,8 @@ internal static class DkronListQuery
         var q = GetText(query, "q");
         var status = GetText(query, "status");
         var disabled = GetText(query, "disabled");
-        if (
-            q.Length > 0
-            && !job.Name.Contains(q, StringComparison.Ordinal)
-            && !job.DisplayName.Contains(q, StringComparison.Ordinal)
-        )
+        const StringComparison ordinal = StringComparison.Ordinal;
+        if (q.Length > 0 && !job.Name.Contains(q, ordinal) && !job.DisplayName.Contains(q, ordinal))
             return false;
         if (status.Length > 0 && job.Status != (status == "untriggered" ? "" : status))
             return false;

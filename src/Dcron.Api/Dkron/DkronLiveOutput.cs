@@ -21,11 +21,8 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
         CancellationToken cancel
     )
     {
-        var running = Enumerable
-            .Range(0, executions.Count)
-            .Where(i => executions[i].FinishedAt is null)
-            .Take(MaxExecutionsToRead)
-            .ToList();
+        var unfinished = Enumerable.Range(0, executions.Count).Where(i => executions[i].FinishedAt is null);
+        var running = unfinished.Take(MaxExecutionsToRead).ToList();
         if (running.Count == 0)
             return executions;
         var shown = executions.ToArray();
@@ -45,13 +42,8 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
         var output = new StringBuilder();
         try
         {
-            await foreach (
-                var part in client.ReadOutputAsync(
-                    new AttemptId(execution.Execution, execution.Node, execution.Attempt),
-                    0,
-                    stop
-                )
-            )
+            var attempt = new AttemptId(execution.Execution, execution.Node, execution.Attempt);
+            await foreach (var part in client.ReadOutputAsync(attempt, 0, stop))
                 output.Append(part.Text);
         }
         catch (Exception e) when (e is OperationCanceledException or SchedulerUnavailableException)

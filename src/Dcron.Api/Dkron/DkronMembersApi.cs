@@ -164,14 +164,8 @@ internal static class DkronMembersApi
     private static (string Host, int Port) ParseAddress(NodeView node)
     {
         var colon = node.Address.LastIndexOf(':');
-        return
-            colon > 0
-            && int.TryParse(
-                node.Address.AsSpan(colon + 1),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var port
-            )
+        var portText = node.Address.AsSpan(colon + 1);
+        return colon > 0 && int.TryParse(portText, NumberStyles.None, CultureInfo.InvariantCulture, out var port)
             ? (node.Address[..colon], port)
             : (node.Address, 0);
     }

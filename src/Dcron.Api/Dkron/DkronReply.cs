@@ -99,17 +99,8 @@ internal sealed class DkronReply : IResult
         if (writeJson is null)
             return text is null ? default : Encoding.UTF8.GetBytes(text);
         var buffer = new ArrayBufferWriter<byte>(1024);
-        using (
-            var writer = new Utf8JsonWriter(
-                buffer,
-                JobDocument.WriterOptions with
-                {
-                    Indented = pretty,
-                    IndentSize = 4,
-                    NewLine = "\n",
-                }
-            )
-        )
+        var options = JobDocument.WriterOptions with { Indented = pretty, IndentSize = 4, NewLine = "\n" };
+        using (var writer = new Utf8JsonWriter(buffer, options))
             writeJson(writer);
         return EscapeHtml(buffer.WrittenMemory);
     }

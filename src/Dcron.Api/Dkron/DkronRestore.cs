@@ -16,10 +16,8 @@ internal static class DkronRestore
             size.MaxRequestBodySize = MaxBackupBytes;
         try
         {
-            var form = await request.ReadFormAsync(
-                new FormOptions { MultipartBodyLengthLimit = MaxBackupBytes },
-                request.HttpContext.RequestAborted
-            );
+            var options = new FormOptions { MultipartBodyLengthLimit = MaxBackupBytes };
+            var form = await request.ReadFormAsync(options, request.HttpContext.RequestAborted);
             return form.Files["file"];
         }
         catch (Exception e) when (e is InvalidDataException or IOException and not BadHttpRequestException)
@@ -35,9 +33,8 @@ internal static class DkronRestore
     public static async Task<string> RunAsync(IFormFile file, DkronImporter importer, CancellationToken cancel)
     {
         var results = await importer.RestoreAsync(await ReadJobsAsync(file, cancel), cancel);
-        return JsonSerializer.Serialize(
-            results.ConvertAll(job => $"{(job.Saved ? "success" : "fail")} create {job.Name}")
-        );
+        var lines = results.ConvertAll(job => $"{(job.Saved ? "success" : "fail")} create {job.Name}");
+        return JsonSerializer.Serialize(lines);
     }
 
     private static async Task<List<DkronJob>> ReadJobsAsync(IFormFile file, CancellationToken cancel)

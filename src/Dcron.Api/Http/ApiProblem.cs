@@ -61,13 +61,8 @@ public sealed record ApiProblem(
                 problem => (problem with { Field = "" }).ToString()
             )
             .ToDictionary(field => field.Key, IReadOnlyList<string> (field) => [.. field]);
-        return JsonReply
-            .Create(
-                new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors),
-                Kind.Status,
-                ContentType
-            )
-            .ExecuteAsync(httpContext);
+        var body = new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors);
+        return JsonReply.Create(body, Kind.Status, ContentType).ExecuteAsync(httpContext);
     }
 
     private static ApiProblem InvalidName(string name, string what, string rule, string example) =>

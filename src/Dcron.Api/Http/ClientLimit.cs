@@ -20,15 +20,13 @@ internal static class ClientLimit
     {
         var refusal = CreateTooManyRequestsProblem(app.ApplicationServices.GetRequiredService<ApiSettings>());
         var reworded = refusal with { Detail = reword(refusal.Detail) };
-        return app.UseRateLimiter(
-            new RateLimiterOptions
-            {
-                GlobalLimiter = app
-                    .ApplicationServices.GetRequiredService<IOptions<RateLimiterOptions>>()
-                    .Value.GlobalLimiter,
-                OnRejected = (rejected, _) => new ValueTask(reworded.ExecuteAsync(rejected.HttpContext)),
-            }
-        );
+        var shared = app.ApplicationServices.GetRequiredService<IOptions<RateLimiterOptions>>().Value;
+        var options = new RateLimiterOptions
+        {
+            GlobalLimiter = shared.GlobalLimiter,
+            OnRejected = (rejected, _) => new ValueTask(reworded.ExecuteAsync(rejected.HttpContext)),
+        };
+        return app.UseRateLimiter(options);
     }
 
     private static void Configure(RateLimiterOptions limits, ApiSettings settings)

@@ -57,9 +57,8 @@ public static class Cursor
             return null;
         try
         {
-            return Encoding
-                .UTF8.GetString(CreateProtector(http, list).Unprotect(Base64Url.DecodeFromChars(text)))
-                .TrimEnd('\0');
+            var plaintext = CreateProtector(http, list).Unprotect(Base64Url.DecodeFromChars(text));
+            return Encoding.UTF8.GetString(plaintext).TrimEnd('\0');
         }
         catch (CryptographicException)
         {

@@ -8,13 +8,11 @@ internal static class JobETag
 {
     private const char Separator = '-';
 
-    public static EntityTagHeaderValue FromVersion(JobVersion version) =>
-        new(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"\"{version.Revision}{Separator}{version.CreatedAt.ToUnixTimeMilliseconds():x}\""
-            )
-        );
+    public static EntityTagHeaderValue FromVersion(JobVersion version)
+    {
+        var created = version.CreatedAt.ToUnixTimeMilliseconds();
+        return new(string.Create(CultureInfo.InvariantCulture, $"\"{version.Revision}{Separator}{created:x}\""));
+    }
 
     public static void SetHeader(HttpContext http, JobView job) =>
         http.Response.Headers.ETag = FromVersion(JobVersion.FromView(job)).ToString();

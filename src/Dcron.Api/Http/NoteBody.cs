@@ -12,15 +12,10 @@ internal sealed record NoteBody(OperatorNote Note, StringFieldsBody OtherFields)
         if (body.Error is { } refusal)
             throw new RefusalException(refusal.Kind, refusal.Detail) { FieldErrors = refusal.FieldErrors };
         var problems = new List<Problem>();
-        var note = new OperatorNote(
-            body["reason"] ?? "",
-            body["by"] ?? "",
-            body["until"] is { } until ? ParseUntilField(until, problems) : null
-        );
-        RefusalException.ThrowIfAny([
-            .. note.Validate(request.HttpContext.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow()),
-            .. problems,
-        ]);
+        var until = body["until"] is { } text ? ParseUntilField(text, problems) : null;
+        var note = new OperatorNote(body["reason"] ?? "", body["by"] ?? "", until);
+        var now = request.HttpContext.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow();
+        RefusalException.ThrowIfAny([.. note.Validate(now), .. problems]);
         return new NoteBody(note, body);
     }
 
@@ -29,13 +24,8 @@ internal sealed record NoteBody(OperatorNote Note, StringFieldsBody OtherFields)
         // Truncate to milliseconds, the journal's precision.
         if (Instants.TryParseInSafeRange(text, out var until))
             return until.AddTicks(-(until.Ticks % TimeSpan.TicksPerMillisecond));
-        problems.Add(
-            new Problem(
-                "until",
-                $"must be an RFC 3339 time, not '{Excerpt.TruncateForErrorMessage(text)}'",
-                "2026-11-24T18:00:00Z"
-            )
-        );
+        var message = $"must be an RFC 3339 time, not '{Excerpt.TruncateForErrorMessage(text)}'";
+        problems.Add(new Problem("until", message, "2026-11-24T18:00:00Z"));
         return null;
     }
 }

@@ -25,51 +25,15 @@ public sealed record Parameter(string Name, string Location, string Description,
     // Keyed by the preceding path segment.
     private static readonly Dictionary<string, Parameter> InPaths = new()
     {
-        ["jobs"] = new("name", "path", $"The job's name: {JobId.NamingRule}.", """{"type": "string"}""", "backup"),
-        ["calendars"] = new(
-            "name",
-            "path",
-            $"The calendar's name: {CalendarId.NamingRuleText}.",
-            """{"type": "string"}""",
-            "holidays"
-        ),
-        ["channels"] = new("name", "path", "The notification channel's name.", """{"type": "string"}""", "ops"),
-        ["changes"] = new(
-            "id",
-            "path",
-            "The change `id`, or `latest` for the caller's most recent change.",
-            """{"type": "string"}""",
-            "latest"
-        ),
-        ["executions"] = new(
-            "id",
-            "path",
-            "The execution `id`, as shown in execution lists.",
-            """{"type": "string"}""",
-            "backup.20261124T070000Z"
-        ),
-        ["nodes"] = new("name", "path", "The node's name.", """{"type": "string"}""", "a"),
-        ["tokens"] = new(
-            "id",
-            "path",
-            "The `id` of a token, or the name of an API token.",
-            """{"type": "string"}""",
-            "dashboard"
-        ),
-        ["silences"] = new(
-            "id",
-            "path",
-            "The silence `id`, as shown in the list of silences.",
-            """{"type": "string"}""",
-            "3f9a1c7e52d0"
-        ),
-        ["pauses"] = new(
-            "id",
-            "path",
-            "The pause `id`, as shown in the list of pauses.",
-            """{"type": "string"}""",
-            "all"
-        ),
+        ["jobs"] = InPath("name", $"The job's name: {JobId.NamingRule}.", "backup"),
+        ["calendars"] = InPath("name", $"The calendar's name: {CalendarId.NamingRuleText}.", "holidays"),
+        ["channels"] = InPath("name", "The notification channel's name.", "ops"),
+        ["changes"] = InPath("id", "The change `id`, or `latest` for the caller's most recent change.", "latest"),
+        ["executions"] = InPath("id", "The execution `id`, as shown in execution lists.", "backup.20261124T070000Z"),
+        ["nodes"] = InPath("name", "The node's name.", "a"),
+        ["tokens"] = InPath("id", "The `id` of a token, or the name of an API token.", "dashboard"),
+        ["silences"] = InPath("id", "The silence `id`, as shown in the list of silences.", "3f9a1c7e52d0"),
+        ["pauses"] = InPath("id", "The pause `id`, as shown in the list of pauses.", "all"),
     };
 
     public bool IsRequired { get; init; }
@@ -122,13 +86,13 @@ public sealed record Parameter(string Name, string Location, string Description,
                     throw new InvalidOperationException(
                         $"{path}: add the path parameter that follows '{before}/' to {nameof(Parameter)}.{nameof(InPaths)}."
                     );
-                yield return known with
-                {
-                    IsRequired = true,
-                };
+                yield return known;
             }
 
             before = part;
         }
     }
+
+    private static Parameter InPath(string name, string text, string example) =>
+        new(name, "path", text, """{"type": "string"}""", example) { IsRequired = true };
 }

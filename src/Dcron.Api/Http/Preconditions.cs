@@ -3,11 +3,10 @@ using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;
 
-/// <summary>
-/// A request's preconditions on a job, evaluated as in RFC 9110: first <c>If-Match</c>, then <c>If-None-Match</c>.
-/// </summary>
-/// <param name="IfMatchTags">Null if the header is absent. <see cref="EntityTagHeaderValue.Any"/> only requires that the job
-/// exists.</param>
+/// <summary>A request's preconditions on a job, evaluated as in RFC 9110: first <c>If-Match</c>, then
+/// <c>If-None-Match</c>.</summary>
+/// <param name="IfMatchTags">Null if the header is absent. <see cref="EntityTagHeaderValue.Any"/> only requires that
+/// the job exists.</param>
 internal sealed record Preconditions(
     IList<EntityTagHeaderValue>? IfMatchTags,
     IList<EntityTagHeaderValue>? IfNoneMatchTags
@@ -55,9 +54,8 @@ internal sealed record Preconditions(
             tags.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, strong));
     }
 
-    /// <summary>
-    /// Sends a job change. The scheduler applies it only if the job still has the version that met the preconditions.
-    /// </summary>
+    /// <summary>Sends a job change. The scheduler applies it only if the job still has the version that met the
+    /// preconditions.</summary>
     /// <param name="command">Creates the command for the expected job version. Null means any version.</param>
     public async Task<JobReply> SendConditionalCommandAsync(
         IDcronClient client,
@@ -75,9 +73,8 @@ internal sealed record Preconditions(
             return await client.SendAsync(command(JobVersion.Absent), cancel);
         for (var attempt = 1; ; attempt++)
         {
-            var present = await client.FindJobAsync(job, cancel) is { } view
-                ? JobVersion.FromView(view)
-                : JobVersion.Absent;
+            var view = await client.FindJobAsync(job, cancel);
+            var present = view is null ? JobVersion.Absent : JobVersion.FromView(view);
             if (!AreMetBy(present == JobVersion.Absent ? null : JobETag.FromVersion(present)))
                 return new JobReply.Changed(job, present);
             var reply = await client.SendAsync(command(present), cancel);
@@ -93,10 +90,6 @@ internal sealed record Preconditions(
             return null;
         var message =
             $"it must be '*' or a comma-separated list of quoted ETags, not '{Excerpt.TruncateForErrorMessage(values.ToString())}'";
-        return new ApiProblem(
-            ProblemKind.BadRequest,
-            $"Invalid {header} header: {message}.",
-            [new Problem(header, message)]
-        );
+        return new(ProblemKind.BadRequest, $"Invalid {header} header: {message}.", [new Problem(header, message)]);
     }
 }

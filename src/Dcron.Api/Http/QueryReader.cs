@@ -44,17 +44,11 @@ internal sealed class QueryReader
     {
         if (GetText(name) is not { } text)
             return otherwise;
-        if (
-            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            && number >= least
-            && number <= most
-        )
+        var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+        if (isNumber && number >= least && number <= most)
             return number;
-        AddError(
-            name,
-            $"must be a whole number from {least} to {most}, not '{Excerpt.TruncateForErrorMessage(text)}'",
-            otherwise.ToString(CultureInfo.InvariantCulture)
-        );
+        var example = otherwise.ToString(CultureInfo.InvariantCulture);
+        AddValueError(name, $"a whole number from {least} to {most}", text, example);
         return otherwise;
     }
 
@@ -64,7 +58,7 @@ internal sealed class QueryReader
         if (GetText(name) is not { } text || text == "false")
             return false;
         if (text != "true")
-            AddError(name, $"must be true or false, not '{Excerpt.TruncateForErrorMessage(text)}'", "true");
+            AddValueError(name, "true or false", text, "true");
         return true;
     }
 
@@ -75,11 +69,8 @@ internal sealed class QueryReader
             return TimeSpan.Zero;
         if (DurationText.TryParse(text, out var duration) && duration <= longest)
             return duration;
-        AddError(
-            name,
-            $"must be a duration of at most {DurationText.Format(longest)} ({DurationText.FormatDescription}), not '{Excerpt.TruncateForErrorMessage(text)}'",
-            "10m"
-        );
+        var expected = $"a duration of at most {DurationText.Format(longest)} ({DurationText.FormatDescription})";
+        AddValueError(name, expected, text, "10m");
         return TimeSpan.Zero;
     }
 
@@ -90,7 +81,7 @@ internal sealed class QueryReader
             return null;
         if (words.FirstOrDefault(word => word.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } known)
             return known;
-        AddError(name, $"must be one of {string.Join(", ", words)}, not '{Excerpt.TruncateForErrorMessage(text)}'");
+        AddValueError(name, $"one of {string.Join(", ", words)}", text, example: null);
         return null;
     }
 
@@ -103,11 +94,7 @@ internal sealed class QueryReader
             text = $"{text[..^6]}+{text[^5..]}";
         if (Instants.TryParseInSafeRange(text, out var time))
             return time;
-        AddError(
-            name,
-            $"must be an RFC 3339 time between 1970 and 9000, not '{Excerpt.TruncateForErrorMessage(text)}'",
-            "2026-11-24T07:00:00Z"
-        );
+        AddValueError(name, "an RFC 3339 time between 1970 and 9000", text, "2026-11-24T07:00:00Z");
         return null;
     }
 
@@ -115,17 +102,11 @@ internal sealed class QueryReader
     {
         if (GetText(name) is not { } text)
             return otherwise;
-        if (
-            DurationText.TryParse(text, out var duration)
-            && duration >= least
-            && duration.Ticks % TimeSpan.TicksPerSecond == 0
-        )
+        var isDuration = DurationText.TryParse(text, out var duration);
+        if (isDuration && duration >= least && duration.Ticks % TimeSpan.TicksPerSecond == 0)
             return duration;
-        AddError(
-            name,
-            $"must be a duration of whole seconds, at least {DurationText.Format(least)}, not '{Excerpt.TruncateForErrorMessage(text)}'",
-            DurationText.Format(otherwise)
-        );
+        var expected = $"a duration of whole seconds, at least {DurationText.Format(least)}";
+        AddValueError(name, expected, text, DurationText.Format(otherwise));
         return otherwise;
     }
 
@@ -135,11 +116,8 @@ internal sealed class QueryReader
             return null;
         if (JobId.TryParse(text, out var job))
             return job;
-        AddError(
-            name,
-            $"'{Excerpt.TruncateForErrorMessage(text)}' is not a valid job name: {JobId.WhyInvalid(text)}",
-            "nightly-backup"
-        );
+        var message = $"'{Excerpt.TruncateForErrorMessage(text)}' is not a valid job name: {JobId.WhyInvalid(text)}";
+        AddError(name, message, "nightly-backup");
         return null;
     }
 
@@ -152,11 +130,7 @@ internal sealed class QueryReader
             if (words.FirstOrDefault(w => w.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } word)
                 found.Add(word);
             else
-                AddError(
-                    name,
-                    $"must be one of {string.Join(", ", words)}, not '{Excerpt.TruncateForErrorMessage(text ?? "")}'",
-                    words[0]
-                );
+                AddValueError(name, $"one of {string.Join(", ", words)}", text ?? "", words[0]);
         }
 
         return found;
@@ -171,15 +145,17 @@ internal sealed class QueryReader
             return place;
         if (Cursor.Decrypt(http, list, text) is { } decrypted)
             return decrypted;
-        AddError(
-            "cursor",
-            "must be the 'next' value from a previous page of the same list; omit it to start from the first page"
-        );
+        var message =
+            "must be the 'next' value from a previous page of the same list; omit it to start from the first page";
+        AddError("cursor", message);
         return null;
     }
 
     public void AddError(string name, string message, string? example = null) =>
         problems.Add(new Problem(name, message, example));
+
+    private void AddValueError(string name, string expected, string text, string? example) =>
+        AddError(name, $"must be {expected}, not '{Excerpt.TruncateForErrorMessage(text)}'", example);
 
     private static Problem CreateUnknownParameterProblem(string name, string[] known)
     {

@@ -44,17 +44,8 @@ public static class MetricsEndpoint
             {
                 var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.ServiceKey);
                 var clock = provider.GetRequiredService<TimeProvider>();
-                return new JobMeters(
-                    jobs,
-                    () =>
-                        new JobWarner(
-                            provider.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey),
-                            jobs,
-                            jobs,
-                            clock
-                        ),
-                    clock
-                );
+                IDcronClient GetClient() => provider.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
+                return new JobMeters(jobs, () => new JobWarner(GetClient(), jobs, jobs, clock), clock);
             })
             .AddHostedService(provider => provider.GetRequiredService<JobMeters>());
 

@@ -74,13 +74,9 @@ internal static class AlertsApi
             return refusal;
 
         var shown = await service.GetAlertsAsync(job, null, 0, http.RequestAborted);
-        return JsonReply.Create(
-            new AlertStatusResponse(
-                [.. shown.Channels.Select(channel => new AlertChannelItem(channel.Name, channel.Type, channel.Gets))],
-                [.. shown.Open.Select(alert => alert.ToResponse())],
-                shown.OpenCount
-            )
-        );
+        var channels = shown.Channels.Select(channel => new AlertChannelItem(channel.Name, channel.Type, channel.Gets));
+        var open = shown.Open.Select(alert => alert.ToResponse());
+        return JsonReply.Create(new AlertStatusResponse([.. channels], [.. open], shown.OpenCount));
     }
 
     private static async Task<IResult> ListDeliveriesAsync(HttpContext http, AlertService service) =>

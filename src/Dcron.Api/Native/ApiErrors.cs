@@ -54,16 +54,13 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
                 ProblemKind.MethodNotAllowed,
                 $"Method {request.Method} is not allowed for {Excerpt.TruncateForErrorMessage(request.Path)}. Allowed methods: {response.Headers.Allow}."
             ),
-            >= 400 and var status => new ApiProblem(
-                ProblemKind.BadRequest with
-                {
-                    Status = status,
-                },
-                "The HTTP server rejected the request."
-            ),
+            >= 400 and var status => CreateBadRequest(status, "The HTTP server rejected the request."),
             _ => null,
         };
     }
+
+    private static ApiProblem CreateBadRequest(int status, string detail) =>
+        new(ProblemKind.BadRequest with { Status = status }, detail);
 
     private ApiProblem ToProblem(Exception e, HttpContext http)
     {
@@ -72,10 +69,7 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
             case RefusalException refusal:
                 return refusal.ToProblem(http.Response);
             case SchedulerUnavailableException unavailable:
-                return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message)
-                {
-                    IsSafeToRetry = unavailable.IsSafeToRetry,
-                };
+                return new(ProblemKind.SchedulerUnavailable, e.Message) { IsSafeToRetry = unavailable.IsSafeToRetry };
             case OperationCanceledException:
                 return new ApiProblem(
                     ProblemKind.SchedulerUnavailable,
@@ -85,16 +79,13 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
                     IsSafeToRetry = HttpMethods.IsGet(http.Request.Method),
                 };
             case BadHttpRequestException bad:
-                return new ApiProblem(ProblemKind.BadRequest with { Status = bad.StatusCode }, bad.Message);
+                return CreateBadRequest(bad.StatusCode, bad.Message);
             default:
                 var trace = Activity.Current?.TraceId.ToString() ?? http.TraceIdentifier;
                 LogInternalError(e, http.Request.Method, http.Request.Path, trace);
-                return new ApiProblem(
-                    ProblemKind.Internal,
-                    $"Internal error in Dcron, not caused by your request. Search the node's log for trace id {trace}.",
-                    [],
-                    trace
-                );
+                var detail =
+                    $"Internal error in Dcron, not caused by your request. Search the node's log for trace id {trace}.";
+                return new ApiProblem(ProblemKind.Internal, detail, [], trace);
         }
     }
 

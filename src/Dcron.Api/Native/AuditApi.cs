@@ -108,11 +108,8 @@ internal static class AuditApi
         var cancel = http.RequestAborted;
         var csv = format == "csv";
         var page = await audit.ListAsync(wanted, null, Parameter.MaxLimit, cancel);
-        return Results.Stream(
-            WriteAsync,
-            csv ? CsvMediaType + "; charset=utf-8" : JobsBulkApi.NdjsonType,
-            "audit." + format
-        );
+        var contentType = csv ? CsvMediaType + "; charset=utf-8" : JobsBulkApi.NdjsonType;
+        return Results.Stream(WriteAsync, contentType, "audit." + format);
 
         async Task WriteAsync(Stream body)
         {

@@ -56,15 +56,9 @@ internal static class BackfillApi
         if (request.Problems.Count > 0)
             return ApiProblem.InvalidDocument(request.Problems);
 
-        var plan = await backfills.PlanAndStartAsync(
-            job,
-            request.From,
-            request.To,
-            request.MaxParallel,
-            request.DryRun,
-            http.RequestAborted
-        );
-        return request.DryRun
+        var (from, to, maxParallel, dryRun, _) = request;
+        var plan = await backfills.PlanAndStartAsync(job, from, to, maxParallel, dryRun, http.RequestAborted);
+        return dryRun
             ? JsonReply.Create(plan.ToResponse())
             : await RespondWithBackfillAsync(http, client, job, StatusCodes.Status202Accepted, plan);
     }

@@ -44,13 +44,8 @@ internal static class BadgeApi
         var label = RunReportApi.ReadLabel(query);
         if (query.ValidationError is { } refusal)
             return refusal;
-        return await RenderStatusBadgeAsync(
-            label,
-            access.RequirePermission(Right.See),
-            sights,
-            reader,
-            http.RequestAborted
-        );
+        var caller = access.RequirePermission(Right.See);
+        return await RenderStatusBadgeAsync(label, caller, sights, reader, http.RequestAborted);
     }
 
     private static async Task<IResult> RenderStatusBadgeAsync(
@@ -71,30 +66,19 @@ internal static class BadgeApi
                 : RenderSvg(label, first.CheckName == "work" ? "stalled" : "unhealthy", Red);
         }
 
-        var jobs = (await view.Jobs.GetWithLocalChangesAsync(cancel)).Jobs.Where(job =>
-            label?.IsSetOn(job.Definition) != false
-        );
+        var all = (await view.Jobs.GetWithLocalChangesAsync(cancel)).Jobs;
+        var jobs = all.Where(job => label?.IsSetOn(job.Definition) != false);
         var health = JobsHealth.Evaluate(jobs, await view.WarningProvider.ReadBlockersAsync(cancel));
-        return health switch
-        {
-            { FailingJobs: [{ IsOutcomeUnreported: true }, ..] } => RenderSvg(
-                label,
-                $"{health.FailingJobs.Length:N0} of {health.TotalCount:N0} unreported",
-                Amber
-            ),
-            { FailingJobs.Length: > 0 and var failing } => RenderSvg(
-                label,
-                $"{failing:N0} of {health.TotalCount:N0} failing",
-                Red
-            ),
-            _ when !findings.IsEmpty => RenderSvg(label, "degraded", Amber),
-            { HealthyCount: 0 } => RenderSvg(label, health.TotalCount == 0 ? "no jobs" : "paused", Grey),
-            _ => RenderSvg(
-                label,
-                $"{health.HealthyCount:N0} ok" + (health.PausedCount > 0 ? $", {health.PausedCount:N0} paused" : ""),
-                "#167a3b"
-            ),
-        };
+        if (health.FailingJobs is [{ IsOutcomeUnreported: true }, ..])
+            return RenderSvg(label, $"{health.FailingJobs.Length:N0} of {health.TotalCount:N0} unreported", Amber);
+        if (health.FailingJobs.Length > 0)
+            return RenderSvg(label, $"{health.FailingJobs.Length:N0} of {health.TotalCount:N0} failing", Red);
+        if (!findings.IsEmpty)
+            return RenderSvg(label, "degraded", Amber);
+        if (health.HealthyCount == 0)
+            return RenderSvg(label, health.TotalCount == 0 ? "no jobs" : "paused", Grey);
+        var paused = health.PausedCount > 0 ? $", {health.PausedCount:N0} paused" : "";
+        return RenderSvg(label, $"{health.HealthyCount:N0} ok{paused}", "#167a3b");
     }
 
     // Unauthenticated, because an image embedded in another site cannot send a token.
@@ -111,24 +95,14 @@ internal static class BadgeApi
             return refusal;
         if (label is not { } asked || !settings.PublicBadges.Contains(asked.ToString()))
             return RenderSvg(null, "not public", Grey);
-        return await RenderStatusBadgeAsync(
-            label,
-            Caller.Anonymous with
-            {
-                Role = Role.Viewer,
-                Labels = [asked],
-            },
-            sights,
-            reader,
-            http.RequestAborted
-        );
+        var viewer = Caller.Anonymous with { Role = Role.Viewer, Labels = [asked] };
+        return await RenderStatusBadgeAsync(label, viewer, sights, reader, http.RequestAborted);
     }
 
     private static IResult RenderSvg(JobLabel? label, string state, string colour)
     {
-        var name = XmlText.ReplaceInvalidCharacters(
-            Excerpt.TruncateForErrorMessage(OutputLines.StripControlSequences(label?.ToString() ?? "jobs"))
-        );
+        var printable = OutputLines.StripControlSequences(label?.ToString() ?? "jobs");
+        var name = XmlText.ReplaceInvalidCharacters(Excerpt.TruncateForErrorMessage(printable));
         var left = EstimateWidth(name);
         var right = EstimateWidth(state);
         var text = WebUtility.HtmlEncode(name);

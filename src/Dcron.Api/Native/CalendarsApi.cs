@@ -85,9 +85,8 @@ internal static class CalendarsApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        return JsonReply.CreateList(
-            (await client.ListCalendarsAsync(http.RequestAborted)).Select(calendar => calendar.ToResponse())
-        );
+        var calendars = await client.ListCalendarsAsync(http.RequestAborted);
+        return JsonReply.CreateList(calendars.Select(calendar => calendar.ToResponse()));
     }
 
     private static async Task<IResult> PutAsync(HttpContext http, string name, IDcronClient client)
@@ -144,13 +143,8 @@ internal static class CalendarsApi
 
         var (read, from, to) = CalendarImport.Read(file, years, clock);
         var reply = await client.SendAsync(new CalendarCommand.Import(calendar, read.Dates), http.RequestAborted);
-        return await RespondWithCalendarAsync(
-            http,
-            client,
-            calendar,
-            reply,
-            new ImportedDates(read.Dates.Count, from, to, read.TimedEventCount, read.CancelledEventCount)
-        );
+        var imported = new ImportedDates(read.Dates.Count, from, to, read.TimedEventCount, read.CancelledEventCount);
+        return await RespondWithCalendarAsync(http, client, calendar, reply, imported);
     }
 
     private static async Task<IResult> PreviewAsync(
@@ -226,28 +220,17 @@ internal static class CalendarsApi
 
     private static async Task<(byte[] File, ApiProblem? Refusal)> ReadIcalAsync(HttpRequest request)
     {
-        if (
-            !MediaTypeHeaderValue.TryParse(request.ContentType, out var type)
-            || !type.MediaType.Equals("text/calendar", StringComparison.OrdinalIgnoreCase)
-        )
-            return (
-                [],
-                new ApiProblem(
-                    ProblemKind.UnsupportedMediaType,
-                    "Send an iCalendar file in UTF-8 with the header 'Content-Type: text/calendar'."
-                )
-            );
+        var isCalendar =
+            MediaTypeHeaderValue.TryParse(request.ContentType, out var type)
+            && type.MediaType.Equals("text/calendar", StringComparison.OrdinalIgnoreCase);
+        if (!isCalendar)
+            return ([], Unsupported("Send an iCalendar file in UTF-8 with the header 'Content-Type: text/calendar'."));
         if (request.Headers.ContentEncoding.Count > 0)
-            return (
-                [],
-                new ApiProblem(
-                    ProblemKind.UnsupportedMediaType,
-                    "Content-Encoding is not supported; send the file uncompressed."
-                )
-            );
-        return
-            request.ContentLength > CalendarImport.MaxBytes || await JsonBody.ReadBytesAsync(request) is not { } bytes
-            ? ([], JsonBody.CreateTooLargeProblem())
-            : (bytes, null);
+            return ([], Unsupported("Content-Encoding is not supported; send the file uncompressed."));
+        if (request.ContentLength > CalendarImport.MaxBytes || await JsonBody.ReadBytesAsync(request) is not { } bytes)
+            return ([], JsonBody.CreateTooLargeProblem());
+        return (bytes, null);
+
+        static ApiProblem Unsupported(string detail) => new(ProblemKind.UnsupportedMediaType, detail);
     }
 }

@@ -71,11 +71,8 @@ internal static class ChannelsApi
         var created = saved.Change == JobChange.Created;
         if (created)
             http.Response.Headers.Location = $"{http.Request.PathBase}/api/channels/{name}";
-        var response = new ChannelSavedResponse(
-            saved.Change.ToApiName(),
-            ToResponse(saved.Channel),
-            saved.UnconfirmedNodes
-        );
+        var channel = ToResponse(saved.Channel);
+        var response = new ChannelSavedResponse(saved.Change.ToApiName(), channel, saved.UnconfirmedNodes);
         return JsonReply.Create(response, created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
@@ -85,9 +82,8 @@ internal static class ChannelsApi
             return refusal;
         if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
-        return JsonReply.Create(
-            new JobDeletedResponse(name, await service.DeleteAsync(name, http.RequestAborted), Warnings: [])
-        );
+        var unreached = await service.DeleteAsync(name, http.RequestAborted);
+        return JsonReply.Create(new JobDeletedResponse(name, unreached, Warnings: []));
     }
 
     private static ApiProblem? ValidateRequest(HttpContext http, string name) =>

@@ -31,10 +31,8 @@ internal static class ClusterApi
             return refusal;
         if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
-        var reset = await service.ResetClockAsync(
-            (await jobs.GetSyncedWithSchedulerAsync(http.RequestAborted)).Jobs,
-            http.RequestAborted
-        );
+        var synced = await jobs.GetSyncedWithSchedulerAsync(http.RequestAborted);
+        var reset = await service.ResetClockAsync(synced.Jobs, http.RequestAborted);
         return JsonReply.Create(new ClockResetResponse(reset.ToNameArray()));
     }
 

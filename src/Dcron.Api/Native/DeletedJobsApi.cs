@@ -44,15 +44,10 @@ internal static class DeletedJobsApi
         if (query.ValidationError is { } refusal)
             return refusal;
 
-        var page = await client.ListDeletedJobsAsync(
-            position is null ? null : JobId.Parse(position),
-            limit,
-            http.RequestAborted
-        );
-        return JsonReply.CreateList(
-            page.Items.Select(job => job.ToResponse()),
-            page.Next is null ? null : Cursor.Encode(CursorScope, page.Next)
-        );
+        JobId? after = position is null ? null : JobId.Parse(position);
+        var page = await client.ListDeletedJobsAsync(after, limit, http.RequestAborted);
+        var next = page.Next is null ? null : Cursor.Encode(CursorScope, page.Next);
+        return JsonReply.CreateList(page.Items.Select(job => job.ToResponse()), next);
     }
 
     private static async Task<IResult> RestoreAsync(

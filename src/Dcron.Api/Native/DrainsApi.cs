@@ -22,12 +22,10 @@ internal static class DrainsApi
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
 
         // The drained node may be this one. Stop waiting on shutdown, so as not to delay it.
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(
-            http.RequestAborted,
-            lifetime.ApplicationStopping
-        );
+        var cancel = http.RequestAborted;
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, lifetime.ApplicationStopping);
         var until = clock.GetUtcNow() + wait;
-        var (answer, tied) = await nodes.DrainAsync(name, note, http.RequestAborted);
+        var (answer, tied) = await nodes.DrainAsync(name, note, cancel);
         var left = await nodes.WaitUntilEmptyAsync(name, until, stop.Token);
         return JsonReply.Create(
             new NodeDrainedResponse(

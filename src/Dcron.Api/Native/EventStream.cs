@@ -58,14 +58,9 @@ internal sealed class EventStream(
             var found = updateBuffer.ReadAfter(place, MaxBatchSize, out var gap, out var changed);
             if (found.Count > 0)
                 place = found[^1].Number;
-            if (
-                FormatEvents(
-                    visibilityFilter is null ? found : await visibilityFilter.FilterAsync(found, ended),
-                    place,
-                    missed || gap
-                ) is
-                { Length: > 0 } text
-            )
+            var visible = visibilityFilter is null ? found : await visibilityFilter.FilterAsync(found, ended);
+            var text = FormatEvents(visible, place, missed || gap);
+            if (text.Length > 0)
             {
                 await WriteAndFlushAsync(response, text, ended);
                 lastWrite = clock.GetTimestamp();

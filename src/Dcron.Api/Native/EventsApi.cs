@@ -56,11 +56,9 @@ internal static class EventsApi
             var remedy = NearestWord.Find(type, UpdateJson.EventTypeNames) is { } near
                 ? $"did you mean '{near}'?"
                 : "valid types: " + string.Join(", ", UpdateJson.EventTypeNames);
-            query.AddError(
-                "type",
-                $"must be a comma-separated list of event types, not '{Excerpt.TruncateForErrorMessage(type)}'; {remedy}",
-                "attempt-started,attempt-finished"
-            );
+            var message =
+                $"must be a comma-separated list of event types, not '{Excerpt.TruncateForErrorMessage(type)}'";
+            query.AddError("type", $"{message}; {remedy}", "attempt-started,attempt-finished");
         }
 
         return types;
@@ -92,16 +90,11 @@ internal static class EventPosition
         string.Create(CultureInfo.InvariantCulture, $"{generation}-{number}");
 
     /// <summary>Returns null if the id is malformed or came from another process.</summary>
-    public static long? ParseOrNull(string generation, string text) =>
-        text.Length > generation.Length + 1
-        && text.StartsWith(generation, StringComparison.Ordinal)
-        && text[generation.Length] == '-'
-        && long.TryParse(
-            text.AsSpan(generation.Length + 1),
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var number
-        )
-            ? number
-            : null;
+    public static long? ParseOrNull(string generation, string text)
+    {
+        if (!text.StartsWith(generation + "-", StringComparison.Ordinal))
+            return null;
+        var digits = text.AsSpan(generation.Length + 1);
+        return long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
 }

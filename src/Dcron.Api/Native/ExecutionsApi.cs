@@ -191,7 +191,11 @@ internal static class ExecutionsApi
         {
             try
             {
-                return await ListOutcomesInRangeAsync(http, client, job, from, to);
+                // 'from' is inclusive in the API, but exclusive in the client method.
+                var entries = await client.ListDueTimeOutcomesAsync(job, from.AddTicks(-1), to, http.RequestAborted);
+                return entries is { } found
+                    ? JsonReply.CreateList(found.Select(entry => entry.ToResponse()))
+                    : ApiProblem.NotFound(job);
             }
             catch (TooManyDueTimesException)
             {
@@ -201,20 +205,5 @@ internal static class ExecutionsApi
 
         query.AddError("from", RangeTooLongMessage);
         return query.ValidationError!;
-    }
-
-    private static async Task<IResult> ListOutcomesInRangeAsync(
-        HttpContext http,
-        IDcronClient client,
-        JobId job,
-        DateTimeOffset from,
-        DateTimeOffset to
-    )
-    {
-        // 'from' is inclusive in the API, but exclusive in the client method.
-        var entries = await client.ListDueTimeOutcomesAsync(job, from.AddTicks(-1), to, http.RequestAborted);
-        return entries is { } found
-            ? JsonReply.CreateList(found.Select(entry => entry.ToResponse()))
-            : ApiProblem.NotFound(job);
     }
 }

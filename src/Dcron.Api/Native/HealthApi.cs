@@ -49,23 +49,18 @@ internal static class HealthApi
 
     private static async Task<IResult> CheckReadinessAsync(HttpContext http, HealthReader health)
     {
-        var ready = (await health.ProbeAsync(http.RequestAborted)).ToReadinessResponse(
-            await IsAuthenticatedAsync(http)
-        );
-        return JsonReply.Create(
-            ready,
-            ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable
-        );
+        var report = await health.ProbeAsync(http.RequestAborted);
+        var ready = report.ToReadinessResponse(await IsAuthenticatedAsync(http));
+        var status = ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+        return JsonReply.Create(ready, status);
     }
 
     private static async Task<bool> IsAuthenticatedAsync(HttpContext http)
     {
         try
         {
-            return (
-                await http.RequestServices.GetRequiredService<RequestAuthentication>().IdentifyCallerAsync(http)
-            )?.Caller
-                is not null;
+            var authentication = http.RequestServices.GetRequiredService<RequestAuthentication>();
+            return (await authentication.IdentifyCallerAsync(http))?.Caller is not null;
         }
         catch (SchedulerUnavailableException)
         {

@@ -73,18 +73,8 @@ internal static class HistoryApi
 
     private static async Task<IResult> ListAsync(HttpContext http, ExecutionList executions)
     {
-        var query = new QueryReader(
-            http.Request,
-            repeatable: ["outcome"],
-            "job",
-            "node",
-            "trigger",
-            "state",
-            "from",
-            "to",
-            "limit",
-            "cursor"
-        );
+        string[] known = ["job", "node", "trigger", "state", "from", "to", "limit", "cursor"];
+        var query = new QueryReader(http.Request, repeatable: ["outcome"], known);
         var wanted = new ExecutionQuery
         {
             Job = query.GetJobId("job"),
@@ -108,14 +98,9 @@ internal static class HistoryApi
         if (query.ValidationError is { } refusal)
             return refusal;
 
-        var page = await executions.ReadAsync(
-            wanted,
-            open: state != "ended",
-            ended: state != "open",
-            position,
-            limit,
-            http.RequestAborted
-        );
+        var open = state != "ended";
+        var ended = state != "open";
+        var page = await executions.ReadAsync(wanted, open, ended, position, limit, http.RequestAborted);
         var next = page.Next is null ? null : Cursor.EncodeForFilteredList(http, list, page.Next);
         return JsonReply.CreateList(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
     }

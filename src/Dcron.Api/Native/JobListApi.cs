@@ -45,18 +45,8 @@ internal static class JobListApi
         TimeProvider clock
     )
     {
-        var query = new QueryReader(
-            http.Request,
-            "limit",
-            "cursor",
-            "q",
-            "label",
-            "state",
-            "outcome",
-            "node",
-            "blocked",
-            "sort"
-        );
+        string[] known = ["limit", "cursor", "q", "label", "state", "outcome", "node", "blocked", "sort"];
+        var query = new QueryReader(http.Request, known);
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         var wanted = ReadJobQuery(query);
         var onlyBlocked = query.GetFlag("blocked");

@@ -108,12 +108,8 @@ internal static class JobsApi
         if (!JobDocument.TryRead(body.Root, job, out var definition, out var problems))
             return ApiProblem.InvalidDocument(problems);
 
-        var reply = await conditions.SendConditionalCommandAsync(
-            client,
-            job,
-            expected => new JobCommand.Put(definition) { Expected = expected },
-            http.RequestAborted
-        );
+        Func<JobVersion?, JobCommand> put = expected => new JobCommand.Put(definition) { Expected = expected };
+        var reply = await conditions.SendConditionalCommandAsync(client, job, put, http.RequestAborted);
         return await RespondWithJobAsync(http, client, warner, job, reply);
     }
 
@@ -152,18 +148,13 @@ internal static class JobsApi
 
         // Read the dependent jobs first: they cannot be looked up after the deletion.
         var dependents = (await client.FindJobAsync(job, http.RequestAborted))?.Dependents ?? [];
-        var reply = await conditions.SendConditionalCommandAsync(
-            client,
-            job,
-            expected => new JobCommand.Delete(job) { Expected = expected },
-            http.RequestAborted
-        );
+        Func<JobVersion?, JobCommand> delete = expected => new JobCommand.Delete(job) { Expected = expected };
+        var reply = await conditions.SendConditionalCommandAsync(client, job, delete, http.RequestAborted);
         if (reply is not JobReply.Accepted accepted)
             return ToProblemOrThrow(reply);
         var warning = MissingParentRules.GetDeletionWarning(job, dependents);
-        return JsonReply.Create(
-            new JobDeletedResponse(job.Value, accepted.Unreached, warning is null ? [] : [warning])
-        );
+        var response = new JobDeletedResponse(job.Value, accepted.Unreached, warning is null ? [] : [warning]);
+        return JsonReply.Create(response);
     }
 
     private static async Task<IResult> PauseAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
@@ -171,10 +162,8 @@ internal static class JobsApi
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until");
-        var reply = await client.SendAsync(
-            new JobCommand.Pause(job, note.Reason) { By = note.Author, Until = note.PauseExpiresAt },
-            http.RequestAborted
-        );
+        var pause = new JobCommand.Pause(job, note.Reason) { By = note.Author, Until = note.PauseExpiresAt };
+        var reply = await client.SendAsync(pause, http.RequestAborted);
         return await RespondWithJobAsync(http, client, warner, job, reply);
     }
 
@@ -211,10 +200,8 @@ internal static class JobsApi
         var created = accepted.Change == JobChange.Created;
         if (created)
             http.Response.Headers.Location = http.Request.PathBase + "/api/jobs/" + Uri.EscapeDataString(job.Value);
-        return JsonReply.Create(
-            view.ToResponse(warnings, accepted),
-            created ? StatusCodes.Status201Created : StatusCodes.Status200OK
-        );
+        var status = created ? StatusCodes.Status201Created : StatusCodes.Status200OK;
+        return JsonReply.Create(view.ToResponse(warnings, accepted), status);
     }
 
     internal static ApiProblem ToProblemOrThrow(JobReply reply) =>

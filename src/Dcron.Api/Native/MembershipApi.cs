@@ -99,10 +99,8 @@ internal static class MembershipApi
     {
         var (_, note, force) = await ReadOperationRequestAsync(http);
         var cluster = await nodes.HandOverAsync(note, force, http.RequestAborted);
-        return JsonReply.Create(
-            new HandedOverResponse(cluster.SchedulerNode, cluster.Term),
-            StatusCodes.Status202Accepted
-        );
+        var response = new HandedOverResponse(cluster.SchedulerNode, cluster.Term);
+        return JsonReply.Create(response, StatusCodes.Status202Accepted);
     }
 
     /// <param name="fields">Either <c>node</c>, which is then required, or empty.</param>

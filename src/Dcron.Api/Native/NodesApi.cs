@@ -27,6 +27,8 @@ internal static class NodesApi
         ),
     ];
 
+    private static readonly Parameter ByParameter = Parameter.FreeText("by", "The tag to group by.", "dc");
+
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/nodes", ListAsync)
@@ -40,13 +42,7 @@ internal static class NodesApi
         api.MapGet("/node-groups", GroupByTagAsync)
             .Needs(Right.See)
             .Describe("groupNodes", "Returns node totals grouped by the value of a tag.")
-            .WithParameters([
-                Parameter.FreeText("by", "The tag to group by.", "dc") with
-                {
-                    IsRequired = true,
-                },
-                .. FilterParameters,
-            ])
+            .WithParameters([ByParameter with { IsRequired = true }, .. FilterParameters])
             .ReturnsList("NodeGroup");
         api.MapGet("/nodes/{name}", ShowAsync)
             .Needs(Right.See)
@@ -84,9 +80,8 @@ internal static class NodesApi
         var wanted = ReadNodeQuery(query, http.Request);
         if (query.ValidationError is { } refusal)
             return refusal;
-        return JsonReply.CreateList(
-            wanted.Filter(await client.ListNodesAsync(http.RequestAborted)).Select(node => node.ToResponse())
-        );
+        var found = wanted.Filter(await client.ListNodesAsync(http.RequestAborted));
+        return JsonReply.CreateList(found.Select(node => node.ToResponse()));
     }
 
     private static async Task<IResult> GroupByTagAsync(HttpContext http, IDcronClient client)

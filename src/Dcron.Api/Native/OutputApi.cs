@@ -62,29 +62,22 @@ internal static class OutputApi
     private static long ReadOffset(HttpRequest request, QueryReader query)
     {
         // Last-Event-ID overrides 'offset', because a reconnecting browser repeats its query.
-        if (
-            request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last
-            && long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var seen)
-        )
+        var last = request.Headers["Last-Event-ID"].ToString();
+        if (long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var seen))
             return seen;
         if (query.GetText("offset") is not { } text)
             return 0;
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
             return offset;
-        query.AddError(
-            "offset",
-            $"must be a whole number of bytes, not '{Excerpt.TruncateForErrorMessage(text)}'",
-            "4096"
-        );
+        var message = $"must be a whole number of bytes, not '{Excerpt.TruncateForErrorMessage(text)}'";
+        query.AddError("offset", message, "4096");
         return 0;
     }
 
     private static ApiProblem CreateAttemptNotFoundProblem(ExecutionView execution, string? node, int? number)
     {
-        var attempts = execution
-            .Attempts.Where(a => a.Id.Node.Length > 0)
-            .Select(a => $"{a.Id.Number} on {a.Id.Node}")
-            .ToList();
+        var placed = execution.Attempts.Where(a => a.Id.Node.Length > 0);
+        var attempts = placed.Select(a => $"{a.Id.Number} on {a.Id.Node}").ToList();
         var wanted =
             (number is null ? "attempt" : $"attempt {number}")
             + (node is null ? "" : $" on node '{Excerpt.TruncateForErrorMessage(node)}'");

@@ -46,13 +46,9 @@ internal static class OutputDeletionApi
             return refusal;
         if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
-        return await client.DeleteOutputAsync(job, execution, http.RequestAborted) is { } deleted
-            ? JsonReply.Create(
-                new OutputDeletedResponse(
-                    deleted.ExecutionCount,
-                    [.. deleted.StillRunningExecutions.Select(id => id.ToString())]
-                )
-            )
-            : null;
+        if (await client.DeleteOutputAsync(job, execution, http.RequestAborted) is not { } deleted)
+            return null;
+        var running = deleted.StillRunningExecutions.Select(id => id.ToString());
+        return JsonReply.Create(new OutputDeletedResponse(deleted.ExecutionCount, [.. running]));
     }
 }

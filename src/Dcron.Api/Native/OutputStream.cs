@@ -16,9 +16,8 @@ internal sealed class OutputStream(
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
-        var events = httpContext
-            .Request.Headers.Accept.ToString()
-            .Contains(EventStreamType, StringComparison.OrdinalIgnoreCase);
+        var accept = httpContext.Request.Headers.Accept.ToString();
+        var events = accept.Contains(EventStreamType, StringComparison.OrdinalIgnoreCase);
         await using var reader = outputParts.GetAsyncEnumerator(cancellationToken);
         var next = reader.MoveNextAsync().AsTask();
         try
@@ -49,10 +48,8 @@ internal sealed class OutputStream(
     {
         response.ContentType = events ? EventStreamType : "text/plain; charset=utf-8";
         response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
-        response.Headers["X-Dcron-Attempt"] = string.Create(
-            CultureInfo.InvariantCulture,
-            $"{Uri.EscapeDataString(attempt.Node)}/{attempt.Number}"
-        );
+        var node = Uri.EscapeDataString(attempt.Node);
+        response.Headers["X-Dcron-Attempt"] = string.Create(CultureInfo.InvariantCulture, $"{node}/{attempt.Number}");
     }
 
     private async Task<bool> WaitForNextPartAsync(HttpResponse response, Task<bool> next, bool events)
@@ -77,10 +74,8 @@ internal sealed class OutputStream(
 
     private static string FormatEvent(OutputPart part)
     {
-        var data = JsonSerializer.Serialize(
-            new OutputEvent(part.Offset, part.Skipped, part.Text),
-            ApiJson.Writer<OutputEvent>()
-        );
+        var output = new OutputEvent(part.Offset, part.Skipped, part.Text);
+        var data = JsonSerializer.Serialize(output, ApiJson.Writer<OutputEvent>());
         return string.Create(CultureInfo.InvariantCulture, $"event: output\nid: {part.Next}\ndata: {data}\n\n");
     }
 

@@ -48,9 +48,8 @@ internal static class PausesApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        return JsonReply.CreateList(
-            (await client.ListPausesAsync(http.RequestAborted)).Select(rule => rule.ToResponse())
-        );
+        var rules = await client.ListPausesAsync(http.RequestAborted);
+        return JsonReply.CreateList(rules.Select(rule => rule.ToResponse()));
     }
 
     private static async Task<IResult> PauseByLabelAsync(HttpContext http, IDcronClient client)
@@ -65,12 +64,8 @@ internal static class PausesApi
         RefusalException.ThrowIfAny(OperatorNote.ValidateLine("label", text, MaxLabelLength, "pool=db"));
         if (!JobLabel.TryParse(text, out var label))
             return ApiProblem.InvalidDocument([new Problem("label", "must be name=value", "pool=db")]);
-        return ToReply(
-            await client.PauseJobsAsync(
-                new SetPause(label, note.Reason, note.Author, note.PauseExpiresAt),
-                http.RequestAborted
-            )
-        );
+        var pause = new SetPause(label, note.Reason, note.Author, note.PauseExpiresAt);
+        return ToReply(await client.PauseJobsAsync(pause, http.RequestAborted));
     }
 
     private static async Task<IResult> PauseAllAsync(HttpContext http, IDcronClient client)
@@ -78,12 +73,8 @@ internal static class PausesApi
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until");
-        return ToReply(
-            await client.PauseJobsAsync(
-                new SetPause(null, note.Reason, note.Author, note.PauseExpiresAt),
-                http.RequestAborted
-            )
-        );
+        var pause = new SetPause(null, note.Reason, note.Author, note.PauseExpiresAt);
+        return ToReply(await client.PauseJobsAsync(pause, http.RequestAborted));
     }
 
     private static async Task<IResult> RemovePauseAsync(HttpContext http, string id, IDcronClient client)
@@ -93,12 +84,11 @@ internal static class PausesApi
         if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         var answer = await client.RemovePauseAsync(id, http.RequestAborted);
-        return answer.Rule is null
-            ? new ApiProblem(
-                ProblemKind.PauseNotFound,
-                $"Pause '{Excerpt.TruncateForErrorMessage(id)}' not found. GET /api/pauses lists the current pauses."
-            )
-            : ToReply(answer);
+        if (answer.Rule is not null)
+            return ToReply(answer);
+        var detail =
+            $"Pause '{Excerpt.TruncateForErrorMessage(id)}' not found. GET /api/pauses lists the current pauses.";
+        return new ApiProblem(ProblemKind.PauseNotFound, detail);
     }
 
     // Idempotent, like resuming a job.

@@ -47,11 +47,8 @@ internal static class PreviewApi
             ]);
         var bound = job.BindCalendars(calendars);
         var due = ScheduleApi.GetNextDueTimes(bound.NextDue, from, count, http.RequestAborted);
-        var candidates = FindCandidateNodes(
-            job.EffectiveTarget,
-            await client.ListNodesAsync(http.RequestAborted),
-            clock.GetUtcNow()
-        );
+        var nodes = await client.ListNodesAsync(http.RequestAborted);
+        var candidates = FindCandidateNodes(job.EffectiveTarget, nodes, clock.GetUtcNow());
         var warnings = await warner.GetWarningsAsync(job, http.RequestAborted);
         return JsonReply.CreateStreamed(
             new JobPreviewResponse(
@@ -79,17 +76,12 @@ internal static class PreviewApi
     }
 
     // Copies the other members verbatim, and replaces a missing or null "work" with a no-op.
-    private static JsonDocument WithNoopWork(JsonElement root) =>
-        JsonDocument.Parse(
-            "{\"work\":{\"kind\":\"noop\"}"
-                + string.Concat(
-                    root.EnumerateObject()
-                        .Select(member => member.ToString())
-                        .Where(member => !member.StartsWith("\"work\"", StringComparison.Ordinal))
-                        .Select(member => "," + member)
-                )
-                + "}"
-        );
+    private static JsonDocument WithNoopWork(JsonElement root)
+    {
+        var members = root.EnumerateObject().Select(member => member.ToString());
+        var others = members.Where(member => !member.StartsWith("\"work\"", StringComparison.Ordinal));
+        return JsonDocument.Parse("{" + string.Join(',', others.Prepend("\"work\":{\"kind\":\"noop\"}")) + "}");
+    }
 
     private static async Task<CalendarCatalogue> LoadCalendarsAsync(
         IDcronClient client,
@@ -98,11 +90,8 @@ internal static class PreviewApi
     )
     {
         var known = new List<CalendarDefinition>();
-        foreach (
-            var calendar in (await client.ListCalendarsAsync(cancel)).Where(c =>
-                c.Blackout || job.Calendars.Contains(c.Name)
-            )
-        )
+        var all = await client.ListCalendarsAsync(cancel);
+        foreach (var calendar in all.Where(c => c.Blackout || job.Calendars.Contains(c.Name)))
             if (await client.FindCalendarAsync(calendar.Name, cancel) is { } definition)
                 known.Add(definition);
         return CalendarCatalogue.Create(0, known);

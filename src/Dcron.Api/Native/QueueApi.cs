@@ -23,21 +23,15 @@ internal static class QueueApi
         if (query.ValidationError is { } refusal)
             return refusal;
         var queue = await client.GetQueueAsync(limit, http.RequestAborted);
-        return JsonReply.CreateStreamed(
-            new QueueResponse(
-                [.. queue.Limits.Select(one => new QueueLimit(one.Name, one.Max, one.Taken, one.Waiting))],
-                [
-                    .. queue.Waiting.Select(one => new QueueItem(
-                        one.Position,
-                        $"{one.Execution}",
-                        one.Execution.Job.Value,
-                        one.Priority,
-                        one.Since,
-                        one.Reason
-                    )),
-                ],
-                Next: null
-            )
-        );
+        var limits = queue.Limits.Select(one => new QueueLimit(one.Name, one.Max, one.Taken, one.Waiting));
+        var waiting = queue.Waiting.Select(one => new QueueItem(
+            one.Position,
+            $"{one.Execution}",
+            one.Execution.Job.Value,
+            one.Priority,
+            one.Since,
+            one.Reason
+        ));
+        return JsonReply.CreateStreamed(new QueueResponse([.. limits], [.. waiting], Next: null));
     }
 }

@@ -73,11 +73,8 @@ internal static class RunReportApi
             return null;
         if (JobLabel.TryParse(text, out var label))
             return label;
-        query.AddError(
-            "label",
-            $"must be name=value, not '{Excerpt.TruncateForErrorMessage(text)}'",
-            LabelParameter.Example
-        );
+        var message = $"must be name=value, not '{Excerpt.TruncateForErrorMessage(text)}'";
+        query.AddError("label", message, LabelParameter.Example);
         return null;
     }
 
@@ -96,25 +93,17 @@ internal static class RunReportApi
         var label = ReadLabel(query);
         var format = query.GetChoice("format", OutputFormats);
         var name = query.GetText("timezone") ?? "UTC";
-        var zone =
-            name.Length < 100 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+')
-                ? TimeZones.Find(name)
-                : null;
+        var isSafe = name.Length < 100 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+');
+        var zone = isSafe ? TimeZones.Find(name) : null;
         if (zone is null)
             query.AddError(
                 "timezone",
                 $"must be an IANA time zone, not '{Excerpt.TruncateForErrorMessage(name)}'",
                 "Europe/Berlin"
             );
-        if (
-            !RunReportWindow.TryParse(
-                query.GetText("when") ?? "",
-                clock.GetUtcNow(),
-                zone ?? TimeZoneInfo.Utc,
-                out var window,
-                out var problem
-            )
-        )
+        var windowText = query.GetText("when") ?? "";
+        var now = clock.GetUtcNow();
+        if (!RunReportWindow.TryParse(windowText, now, zone ?? TimeZoneInfo.Utc, out var window, out var problem))
             query.AddError("when", problem);
         if (query.ValidationError is { } refusal)
             return refusal;
@@ -151,9 +140,8 @@ internal static class RunReportApi
         var (dueTimes, by) = ReadRerunRequest(body.Root, problems);
         if (problems.Count > 0)
             return ApiProblem.InvalidDocument(problems);
-        return JsonReply.CreateList(
-            (await repair.RunAsync(dueTimes, by, http.RequestAborted)).Select(rerun => rerun.ToResponse())
-        );
+        var reruns = await repair.RunAsync(dueTimes, by, http.RequestAborted);
+        return JsonReply.CreateList(reruns.Select(rerun => rerun.ToResponse()));
     }
 
     private static (List<ExecutionId> DueTimes, string By) ReadRerunRequest(JsonElement body, List<Problem> problems)
@@ -163,13 +151,10 @@ internal static class RunReportApi
             var asked = body.Deserialize<RerunRequest>(StrictJsonOptions);
             var found = new List<ExecutionId>();
             if (asked?.DueTimes?.Length is not (> 0 and <= RunReportGroup.MaxReruns))
-                problems.Add(
-                    new Problem(
-                        "dueTimes",
-                        $"must list 1 to {RunReportGroup.MaxReruns} due times",
-                        $"[\"{ExampleDueTime}\"]"
-                    )
-                );
+            {
+                var message = $"must list 1 to {RunReportGroup.MaxReruns} due times";
+                problems.Add(new Problem("dueTimes", message, $"[\"{ExampleDueTime}\"]"));
+            }
             foreach (var (i, text) in (asked?.DueTimes ?? []).Take(RunReportGroup.MaxReruns).Index())
             {
                 if (ExecutionId.TryParse(text, out var id))
@@ -178,21 +163,15 @@ internal static class RunReportApi
                     problems.Add(new Problem($"dueTimes[{i}]", "must be a job name and a due time", ExampleDueTime));
             }
 
-            problems.AddRange(
-                OperatorNote.ValidateLine("by", asked?.By ?? "", OperatorNote.MaxAuthorLength, "ada@example.org")
-            );
-            return (found, asked?.By ?? "");
+            var by = asked?.By ?? "";
+            problems.AddRange(OperatorNote.ValidateLine("by", by, OperatorNote.MaxAuthorLength, "ada@example.org"));
+            return (found, by);
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             var field = Excerpt.TruncateForErrorMessage((e as JsonException)?.Path?.TrimStart('$', '.') ?? "");
-            problems.Add(
-                new Problem(
-                    field,
-                    "is not valid; the body must have 'dueTimes', a list of strings, and may have 'by'",
-                    $"{{\"dueTimes\": [\"{ExampleDueTime}\"]}}"
-                )
-            );
+            var message = "is not valid; the body must have 'dueTimes', a list of strings, and may have 'by'";
+            problems.Add(new Problem(field, message, $"{{\"dueTimes\": [\"{ExampleDueTime}\"]}}"));
             return ([], "");
         }
     }

@@ -27,10 +27,8 @@ internal static class RunsApi
         if (badBody is not null)
             return badBody;
 
-        var run = new JobCommand.Run(
-            job,
-            key is null ? RunSuffix.CreateForManualRun() : RunSuffix.FromIdempotencyKey(key)
-        )
+        var suffix = key is null ? RunSuffix.CreateForManualRun() : RunSuffix.FromIdempotencyKey(key);
+        var run = new JobCommand.Run(job, suffix)
         {
             Force = wanted.IgnoresOverlapPolicy,
             Overrides = wanted.Overrides,
@@ -38,15 +36,10 @@ internal static class RunsApi
             By = wanted.RequestedBy,
         };
         var send = () => jobs.RunAsync(run, http.RequestAborted);
-        var reply = await (
-            key is not null
-                ? send()
-                : SchedulerUnavailableException.SendNonIdempotentAsync(
-                    send,
-                    $"Job '{job}' may or may not have started, so retrying could run it twice. Check /api/jobs/{job}/executions first, "
-                        + $"and send the {IdempotencyKeyHeader} header to make retries safe."
-                )
-        );
+        var advice =
+            $"Job '{job}' may or may not have started, so retrying could run it twice. Check /api/jobs/{job}/executions first, "
+            + $"and send the {IdempotencyKeyHeader} header to make retries safe.";
+        var reply = await (key is null ? SchedulerUnavailableException.SendNonIdempotentAsync(send, advice) : send());
         return reply is JobReply.RunAccepted accepted
             ? ToStartedReply(http, accepted.Execution)
             : JobsApi.ToProblemOrThrow(reply);
@@ -91,10 +84,8 @@ internal static class RunsApi
     {
         if (await client.FindExecutionAsync(id, http.RequestAborted) is not { } view)
             return ApiProblem.NotFound(id);
-        return new ApiProblem(
-            ProblemKind.Refused,
-            $"'{id}' has ended already{(view.Outcome is { } outcome ? $", as {outcome}" : "")}; there is nothing to kill."
-        );
+        var result = view.Outcome is { } outcome ? $", as {outcome}" : "";
+        return new ApiProblem(ProblemKind.Refused, $"'{id}' has ended already{result}; there is nothing to kill.");
     }
 
     private static JsonReply ToKilledReply(JobReply.KillAccepted killed, JobReadModel jobs)
@@ -130,14 +121,10 @@ internal static class RunsApi
         // The IETF draft for this header quotes the value, but most clients do not.
         if (key is ['"', .. var inner, '"'])
             key = inner;
-        if (
-            key is null
-            || (
-                values.Count == 1
-                && key.Length is > 0 and <= MaxIdempotencyKeyLength
-                && key.All(c => c is >= ' ' and <= '~')
-            )
-        )
+        if (key is null)
+            return null;
+        var isValid = key.Length is > 0 and <= MaxIdempotencyKeyLength && key.All(c => c is >= ' ' and <= '~');
+        if (values.Count == 1 && isValid)
             return null;
         return new ApiProblem(
             ProblemKind.BadRequest,

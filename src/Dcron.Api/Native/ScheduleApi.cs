@@ -73,10 +73,8 @@ internal static class ScheduleApi
 
         if (await client.FindJobAsync(job, http.RequestAborted) is not { } view)
             return ApiProblem.NotFound(job);
-        var definition = view.Definition;
-        return JsonReply.CreateList(
-            GetNextDueTimes(definition.NextDue, from, count, http.RequestAborted).Select(view.ToDueTimeResponse)
-        );
+        var due = GetNextDueTimes(view.Definition.NextDue, from, count, http.RequestAborted);
+        return JsonReply.CreateList(due.Select(view.ToDueTimeResponse));
     }
 
     private static IResult Preview(HttpContext http, TimeProvider clock)

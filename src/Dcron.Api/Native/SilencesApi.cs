@@ -55,10 +55,8 @@ internal static class SilencesApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        var (note, body) = await NoteBody.ReadAsync(
-            http.Request,
-            acknowledges ? ["job", "node", "reason", "by"] : ["job", "node"]
-        );
+        string[] fields = acknowledges ? ["job", "node", "reason", "by"] : ["job", "node"];
+        var (note, body) = await NoteBody.ReadAsync(http.Request, fields);
         var job = body["job"];
         var node = body["node"];
         if (job is null == node is null)
@@ -85,10 +83,8 @@ internal static class SilencesApi
             return badBody;
         var request = SilenceDocument.Read(body.Root, out var problems);
         RefusalException.ThrowIfAny(problems);
-        return JsonReply.Create(
-            (await service.AddAsync(request, http.RequestAborted)).ToResponse(),
-            StatusCodes.Status201Created
-        );
+        var silence = await service.AddAsync(request, http.RequestAborted);
+        return JsonReply.Create(silence.ToResponse(), StatusCodes.Status201Created);
     }
 
     private static async Task<IResult> RemoveAsync(HttpContext http, string id, SilenceService service)

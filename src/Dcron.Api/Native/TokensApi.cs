@@ -68,9 +68,8 @@ internal static class TokensApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        return JsonReply.CreateList(
-            (await service.ListAsync(http.RequestAborted)).Select(token => ToResponse(token, clock))
-        );
+        var tokens = await service.ListAsync(http.RequestAborted);
+        return JsonReply.CreateList(tokens.Select(token => ToResponse(token, clock)));
     }
 
     private static async Task<IResult> CreateAsync(HttpContext http, TokenService service, TimeProvider clock)
@@ -82,13 +81,8 @@ internal static class TokensApi
             return badBody;
         if (TokenRequest.Read(body.Root, out var problems) is not { } request)
             return ApiProblem.InvalidDocument(problems);
-        var issued = await service.CreateAsync(
-            request.Name,
-            request.Role,
-            request.Labels,
-            request.Lasts,
-            http.RequestAborted
-        );
+        var cancel = http.RequestAborted;
+        var issued = await service.CreateAsync(request.Name, request.Role, request.Labels, request.Lasts, cancel);
         return JsonReply.Create(ToResponse(issued.Token, clock, issued.PlaintextToken), StatusCodes.Status201Created);
     }
 
@@ -104,9 +98,8 @@ internal static class TokensApi
         if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         var answer = await service.RevokeAsync(id, http.RequestAborted);
-        return JsonReply.Create(
-            new TokensRevokedResponse([.. answer.Tokens.Select(token => ToResponse(token, clock))], answer.Unreached)
-        );
+        var revoked = answer.Tokens.Select(token => ToResponse(token, clock));
+        return JsonReply.Create(new TokensRevokedResponse([.. revoked], answer.Unreached));
     }
 
     private static TokenResponse ToResponse(AccessToken token, TimeProvider clock, string? text = null)

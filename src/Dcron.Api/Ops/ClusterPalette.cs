@@ -38,16 +38,8 @@ internal static class ClusterPalette
     {
         var status = node.Status.ToWireName() + (node.Drain is null ? "" : ", drained");
         var tags = string.Join(' ', node.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
-        return
-        [
-            node.Name,
-            node.Address,
-            status,
-            string.Join(',', node.Roles),
-            tags,
-            $"{node.Armed}",
-            $"{node.Running}",
-        ];
+        var roles = string.Join(',', node.Roles);
+        return [node.Name, node.Address, status, roles, tags, $"{node.Armed}", $"{node.Running}"];
     }
 
     private static IEnumerable<string> FormatStatus(ClusterView cluster)

@@ -27,16 +27,7 @@ public static class DcronPalette
                     .Create(
                         "pause",
                         "pause a job until it is resumed",
-                        (values, cancel) =>
-                            SendCommandAsync(
-                                client,
-                                new JobCommand.Pause(ParseJob(values), values.GetOptional("reason") ?? "")
-                                {
-                                    By = "ops",
-                                },
-                                "paused",
-                                cancel
-                            ),
+                        (values, cancel) => SendCommandAsync(client, CreatePause(values), "paused", cancel),
                         JobArgument,
                         new OpsArgument("reason", "-r", "reason for the pause", Required: false)
                     )
@@ -66,6 +57,9 @@ public static class DcronPalette
                 .. MemberCommands.CreateDrainCommands(client, nodes),
             ]
         );
+
+    private static JobCommand.Pause CreatePause(OpsValues values) =>
+        new(ParseJob(values), values.GetOptional("reason") ?? "") { By = "ops" };
 
     private static JobId ParseJob(OpsValues values) =>
         JobId.TryParse(values["job"], out var job)
@@ -113,14 +107,11 @@ public static class DcronPalette
     {
         if (await client.SendAsync(command, cancel) is var reply && reply is not JobReply.Accepted accepted)
             throw RefusalException.FromReply(reply);
-        string[] lines = [$"{done} {command.Job}"];
-        return accepted.Unreached.Count == 0
-            ? lines
-            :
-            [
-                .. lines,
-                $"not confirmed by {string.Join(", ", accepted.Unreached)}: armed attempts and watched crontab lines may still start there",
-            ];
+        var result = $"{done} {command.Job}";
+        if (accepted.Unreached.Count == 0)
+            return [result];
+        var nodes = string.Join(", ", accepted.Unreached);
+        return [result, $"not confirmed by {nodes}: armed attempts and watched crontab lines may still start there"];
     }
 
     private static async Task<IEnumerable<string>> ExplainRunsAsync(

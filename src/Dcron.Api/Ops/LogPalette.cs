@@ -13,17 +13,7 @@ internal static class LogPalette
                 OpsCommand.Create(
                     "peek",
                     $"show the most recent lines (default {DefaultLineCount})",
-                    (values, cancel) =>
-                        Task.FromResult(
-                            log.ReadAfter(
-                                    log.LastSequenceNumber
-                                        - values.GetNumber("lines", DefaultLineCount, LogRing.Capacity),
-                                    LogRing.Capacity,
-                                    out _,
-                                    out _
-                                )
-                                .Select(line => line.Text)
-                        ),
+                    (values, _) => Task.FromResult(ReadRecentLines(log, values)),
                     new OpsArgument("lines", "-n", "number of lines", Required: false)
                 ),
                 new OpsCommand("tail", "follow the log", [], (_, cancel) =>
@@ -34,4 +24,10 @@ internal static class LogPalette
                 },
             ]
         );
+
+    private static IEnumerable<string> ReadRecentLines(LogRing log, OpsValues values)
+    {
+        var after = log.LastSequenceNumber - values.GetNumber("lines", DefaultLineCount, LogRing.Capacity);
+        return log.ReadAfter(after, LogRing.Capacity, out _, out _).Select(line => line.Text);
+    }
 }

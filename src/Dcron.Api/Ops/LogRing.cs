@@ -23,10 +23,8 @@ public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
         text.Write($"{Instants.FormatWithMilliseconds(logEvent.Timestamp)} ");
         formatter.Format(logEvent, text);
         var line = Redaction.RedactText(text.ToString().TrimEnd());
-        Add(
-            [line.Length > MaxLineLength ? Excerpt.TakeWholeCharacters(line, MaxLineLength) + "..." : line],
-            (number, one) => new LogLine(number, one)
-        );
+        var shortened = line.Length > MaxLineLength ? Excerpt.TakeWholeCharacters(line, MaxLineLength) + "..." : line;
+        Add([shortened], (number, one) => new LogLine(number, one));
     }
 }
 

@@ -55,12 +55,8 @@ internal static class OpsApi
         {
             var (command, values) = console.Parse(line);
             access.RequirePermission(command.RequiredPermission, new Change("request", $"ops/{command.Name}"));
-            return await OpsOutputStream.StartCommandAsync(
-                command,
-                values,
-                http.RequestAborted,
-                lifetime.ApplicationStopping
-            );
+            var stopping = lifetime.ApplicationStopping;
+            return await OpsOutputStream.StartCommandAsync(command, values, http.RequestAborted, stopping);
         }
         catch (RefusalException refused) when (!refused.IsAccessDenied)
         {
@@ -72,17 +68,8 @@ internal static class OpsApi
         new(palette.Name, palette.Description, [.. palette.Commands.Select(ToResponse)]);
 
     private static OpsCommandItem ToResponse(OpsCommand command) =>
-        new(
-            command.Name,
-            command.Description,
-            command.RunsUntilCancelled,
-            [
-                .. command.Arguments.Select(argument => new OpsArgumentItem(
-                    argument.Name,
-                    argument.ShortOption,
-                    argument.Description,
-                    argument.Required
-                )),
-            ]
-        );
+        new(command.Name, command.Description, command.RunsUntilCancelled, [.. command.Arguments.Select(ToItem)]);
+
+    private static OpsArgumentItem ToItem(OpsArgument argument) =>
+        new(argument.Name, argument.ShortOption, argument.Description, argument.Required);
 }

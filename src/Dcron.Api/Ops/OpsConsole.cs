@@ -13,18 +13,14 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
     {
         var words = SplitWords(line);
         if (words is [] or [HelpCommandName, ..])
-            return (
-                CreateHelpCommand(words.ElementAtOrDefault(1)),
-                new OpsValues(ImmutableDictionary<string, string>.Empty)
-            );
+            return (CreateHelpCommand(words.ElementAtOrDefault(1)), new(ImmutableDictionary<string, string>.Empty));
         var palette = GetPalette(words[0]);
+        var names = palette.Commands.Select(c => c.Name);
         if (words.Length == 1)
-            throw new OpsRefusedException(
-                $"'{palette.Name}' requires a command: {string.Join(", ", palette.Commands.Select(c => c.Name))}."
-            );
+            throw new OpsRefusedException($"'{palette.Name}' requires a command: {string.Join(", ", names)}.");
         var command = palette.Commands.FirstOrDefault(c => c.Name == words[1])
             ?? throw new OpsRefusedException(
-                $"'{palette.Name}' has no command '{words[1]}'{FormatSuggestion(words[1], palette.Commands.Select(c => c.Name))}."
+                $"'{palette.Name}' has no command '{words[1]}'{FormatSuggestion(words[1], names)}."
             );
         return (command, ParseArguments(palette, command, words.AsSpan()[2..]));
     }
@@ -87,16 +83,13 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
     }
 
     private static string FormatUsage(OpsPalette palette, OpsCommand command) =>
-        string.Join(
-            ' ',
-            command
-                .Arguments.Select(a =>
-                    a.Required
-                        ? $"{a.ShortOption} {a.Name.ToUpperInvariant()}"
-                        : $"[{a.ShortOption} {a.Name.ToUpperInvariant()}]"
-                )
-                .Prepend($"{palette.Name} {command.Name}")
-        );
+        string.Join(' ', command.Arguments.Select(FormatArgument).Prepend($"{palette.Name} {command.Name}"));
+
+    private static string FormatArgument(OpsArgument argument)
+    {
+        var usage = $"{argument.ShortOption} {argument.Name.ToUpperInvariant()}";
+        return argument.Required ? usage : $"[{usage}]";
+    }
 
     private OpsCommand CreateHelpCommand(string? name)
     {

@@ -26,11 +26,8 @@ internal sealed class OpsOutputStream : IResult
         CancellationToken stopping
     )
     {
-        var answer = new OpsOutputStream(
-            command,
-            values,
-            CancellationTokenSource.CreateLinkedTokenSource(aborted, stopping)
-        );
+        var ended = CancellationTokenSource.CreateLinkedTokenSource(aborted, stopping);
+        var answer = new OpsOutputStream(command, values, ended);
         var hasOutput = false;
         try
         {

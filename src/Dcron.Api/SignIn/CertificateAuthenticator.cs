@@ -58,27 +58,18 @@ internal sealed class CertificateAuthenticator(
                 $"{SubjectAttributeNamesByOid[part.GetSingleElementType().Value!]}={part.GetSingleElementValue()}"
             )
             .ToList();
-        return settings.Roles.FindGrants(groups) is [var grant, ..]
-            ? AuthenticationResult.Success(
-                grant.ToCaller(CallerKind.Certificate, name, certificate.Subject) with
-                {
-                    ExpiresAt = CertificateChains.ValidUntil(certificate),
-                }
-            )
-            : AuthenticationResult.Refused(settings.Roles.ExplainNoRole(name, "the certificate's subject", groups));
+        if (settings.Roles.FindGrants(groups) is not [var grant, ..])
+            return AuthenticationResult.Refused(
+                settings.Roles.ExplainNoRole(name, "the certificate's subject", groups)
+            );
+        var caller = grant.ToCaller(CallerKind.Certificate, name, certificate.Subject);
+        return AuthenticationResult.Success(caller with { ExpiresAt = CertificateChains.ValidUntil(certificate) });
     }
 
     private string? GetValidationError(X509Certificate2 certificate)
     {
-        if (
-            CertificateChains.Validate(
-                certificate,
-                settings.CaCertificates.Where(CertificateChains.IsRoot),
-                settings.CaCertificates,
-                clock.GetUtcNow()
-            ) is
-            { } problem
-        )
+        var roots = settings.CaCertificates.Where(CertificateChains.IsRoot);
+        if (CertificateChains.Validate(certificate, roots, settings.CaCertificates, clock.GetUtcNow()) is { } problem)
             return problem;
         if (settings.RevokedSerialNumbers.Contains(ClientCertificateSettings.NormalizeSerial(certificate.SerialNumber)))
             return "its certificate is revoked";

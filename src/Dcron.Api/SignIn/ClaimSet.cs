@@ -24,12 +24,8 @@ internal sealed class ClaimSet(params IReadOnlyList<JsonElement> claimDocuments)
         if (claim == "email" && ReadClaim(document, "email_verified") is not ["true"])
             return [];
         var values = FindByPath(document, claim) is { } found ? ToStrings(found) : [];
-        return
-        [
-            .. (claim is "scope" or "scp" ? values.SelectMany(value => value.Split(' ')) : values).Where(value =>
-                value.Length > 0
-            ),
-        ];
+        var words = claim is "scope" or "scp" ? values.SelectMany(value => value.Split(' ')) : values;
+        return [.. words.Where(value => value.Length > 0)];
     }
 
     // Try the whole path as a name first: claim names that are URLs contain dots.

@@ -25,10 +25,8 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
         // "eyJ" starts a Base64-encoded JSON object. Other credentials may be meant for a proxy.
-        if (
-            RequestCredentials.FromHeaders(http.Request) is not { } text
-            || !text.StartsWith("eyJ", StringComparison.Ordinal)
-        )
+        var text = RequestCredentials.FromHeaders(http.Request);
+        if (text is null || !text.StartsWith("eyJ", StringComparison.Ordinal))
             return null;
         // A provider outage is not the caller's fault, so report a retryable error.
         if (await provider.GetUnavailableReasonAsync(http.RequestAborted) is { } problem)
@@ -46,21 +44,15 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
             return AuthenticationResult.Refused(
                 "The JWT has no subject. Configure the identity provider to include the 'sub' claim."
             );
-        return settings.Roles.FindGrants(groups) is [var grant, ..]
-            ? AuthenticationResult.Success(
-                grant.ToCaller(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with
-                {
-                    ExpiresAt = AsUtc(jwt.ValidTo),
-                }
-            )
-            : AuthenticationResult.Refused(
-                settings.Roles.ExplainNoRole(
-                    name,
-                    $"the claim '{settings.RoleClaim}'",
-                    groups,
-                    new MissingClaim().ExplainWhyMissing(claims, settings.RoleClaim)
-                )
-            );
+        if (settings.Roles.FindGrants(groups) is [var grant, ..])
+        {
+            var caller = grant.ToCaller(CallerKind.Machine, name, $"{jwt.Issuer} {name}");
+            return AuthenticationResult.Success(caller with { ExpiresAt = AsUtc(jwt.ValidTo) });
+        }
+
+        var cause = new MissingClaim().ExplainWhyMissing(claims, settings.RoleClaim);
+        var reason = settings.Roles.ExplainNoRole(name, $"the claim '{settings.RoleClaim}'", groups, cause);
+        return AuthenticationResult.Refused(reason);
     }
 
     private async Task<string> ExplainFailureAsync(Exception? fault, CancellationToken cancel) =>

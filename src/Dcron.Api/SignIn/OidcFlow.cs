@@ -43,9 +43,8 @@ public sealed class OidcFlow(
             return "This node has not connected to the active scheduler yet. Try again in a moment.";
         if (await provider.GetUnavailableReasonAsync(http.RequestAborted) is { } problem)
             return problem;
-        await (await CreateHandlerAsync(http)).ChallengeAsync(
-            new AuthenticationProperties { RedirectUri = to, Items = { [GroupPropertyKey] = group } }
-        );
+        var handler = await CreateHandlerAsync(http);
+        await handler.ChallengeAsync(new() { RedirectUri = to, Items = { [GroupPropertyKey] = group } });
         return null;
     }
 
@@ -114,32 +113,23 @@ public sealed class OidcFlow(
         var grants = settings.Roles.FindGrants(groups);
         if (grants.FirstOrDefault(grant => grant.Group == ticket.Properties?.GetString(GroupPropertyKey)) is { } chosen)
             grants = [chosen];
-        var roles = grants.Select(grant =>
-            (
-                grant.Group,
-                grant.ToCaller(CallerKind.Person, name, $"{claims.GetFirstValue("iss")} {claims.GetFirstValue("sub")}")
-            )
-        );
-        var refusal =
-            grants.Count > 0
-                ? null
-                : settings.Roles.ExplainNoRole(
-                    name,
-                    $"the claim '{settings.RoleClaim}'",
-                    groups,
-                    ticket.HttpContext.Features.Get<MissingClaim>()?.ExplainWhyMissing(claims, settings.RoleClaim)
-                );
+        var subject = $"{claims.GetFirstValue("iss")} {claims.GetFirstValue("sub")}";
+        var roles = grants.Select(grant => (grant.Group, grant.ToCaller(CallerKind.Person, name, subject)));
+        string? refusal = null;
+        if (grants.Count == 0)
+        {
+            var cause = ticket.HttpContext.Features.Get<MissingClaim>()?.ExplainWhyMissing(claims, settings.RoleClaim);
+            refusal = settings.Roles.ExplainNoRole(name, $"the claim '{settings.RoleClaim}'", groups, cause);
+        }
+
         return SetHttpFeature(ticket.HttpContext, new OidcResult(ticket.ReturnUri, [.. roles], refusal));
     }
 
     private Task HandleFailure(RemoteFailureContext failed)
     {
         failed.HandleResponse();
-        log.LogWarning(
-            "Sign-in with {Provider} failed: {Reason}",
-            settings.ProviderName,
-            failed.Failure?.Message.ReplaceLineEndings(" ")
-        );
+        var reason = failed.Failure?.Message.ReplaceLineEndings(" ");
+        log.LogWarning("Sign-in with {Provider} failed: {Reason}", settings.ProviderName, reason);
         // The handler has no exception type for a missing correlation cookie.
         var hasValidState = failed.Properties is not null && failed.Failure?.Message != "Correlation failed.";
         var why =
@@ -148,10 +138,8 @@ public sealed class OidcFlow(
             : failed.Request.Query["error"] == "access_denied"
                 ? $"{settings.ProviderName} denied access. Sign in again, or contact its administrator."
             : $"Sign-in with {settings.ProviderName} failed. Try again. If the problem persists, ask an administrator to check this node's log.";
-        return SetHttpFeature(
-            failed.HttpContext,
-            new OidcResult(hasValidState ? failed.Properties?.RedirectUri : null, [], why)
-        );
+        var returnUrl = hasValidState ? failed.Properties?.RedirectUri : null;
+        return SetHttpFeature(failed.HttpContext, new OidcResult(returnUrl, [], why));
     }
 
     private static Task SetHttpFeature<T>(HttpContext http, T found)

@@ -27,9 +27,8 @@ public sealed class OidcHandler(
     {
         var withIdToken = HandleRequestResult.Success(new AuthenticationTicket(principal, properties, Scheme.Name));
         var claims = Context.Features.Get<ClaimSet>()!;
-        var missing = new[] { settings.RoleClaim, settings.NameClaim }
-            .Where(claim => claims.GetValues(claim).Count == 0)
-            .ToList();
+        string[] needed = [settings.RoleClaim, settings.NameClaim];
+        var missing = needed.Where(claim => claims.GetValues(claim).Count == 0).ToList();
         if (missing.Count == 0)
             return withIdToken;
 

@@ -46,11 +46,8 @@ public sealed class OidcProvider : IDisposable
         }
         catch (InvalidOperationException e)
         {
-            log.LogWarning(
-                "Cannot use identity provider {Issuer} (dcron.auth.oidc.issuer): {Reason}",
-                issuer,
-                e.GetBaseException().Message
-            );
+            var reason = e.GetBaseException().Message;
+            log.LogWarning("Cannot use identity provider {Issuer} (dcron.auth.oidc.issuer): {Reason}", issuer, reason);
             return $"This node cannot reach the identity provider {issuer}; see the node's log for the cause. Try again later, or use an API token.";
         }
     }

@@ -28,12 +28,8 @@ public sealed record RoleMap(string ConfigKey, ImmutableArray<Grant> Grants)
     {
         var found = new List<Grant>();
         var theirs = Grants.Where(grant => groups.Contains(grant.Group));
-        foreach (
-            var grant in theirs
-                .OrderByDescending(g => g.Role)
-                .ThenBy(g => g.Labels.Length)
-                .ThenBy(g => g.Group, StringComparer.Ordinal)
-        )
+        var highestFirst = theirs.OrderByDescending(g => g.Role).ThenBy(g => g.Labels.Length);
+        foreach (var grant in highestFirst.ThenBy(g => g.Group, StringComparer.Ordinal))
             if (!found.Exists(higher => higher.Includes(grant)))
                 found.Add(grant);
         return found;
@@ -47,8 +43,8 @@ public sealed record RoleMap(string ConfigKey, ImmutableArray<Grant> Grants)
             string.Join(", ", groups.Take(MaxGroupsInMessage))
             + (groups.Count > MaxGroupsInMessage ? $" and {groups.Count - MaxGroupsInMessage} more" : "");
         var found = groups.Count == 0 ? whyEmpty ?? $"{source} is missing or empty" : $"{source} contains only {named}";
-        return $"'{name}' has no role in this cluster: {found}. Ask an administrator to assign one in {ConfigKey}.".ReplaceLineEndings(
-            " "
-        );
+        var message =
+            $"'{name}' has no role in this cluster: {found}. Ask an administrator to assign one in {ConfigKey}.";
+        return message.ReplaceLineEndings(" ");
     }
 }

@@ -4,10 +4,8 @@ using Dcron.Core.Access;
 
 namespace Dcron.Api.SignIn;
 
-/// <summary>
-/// Holds a browser's session token. It authenticates reads and the UI's own requests; a change through the API needs a
-/// header.
-/// </summary>
+/// <summary>Holds a browser's session token. It authenticates reads and the UI's own requests; a change through the API
+/// needs a header.</summary>
 /// <param name="clusterName">Part of the cookie name. Cookies ignore ports, so two clusters on one host would otherwise
 /// sign each other out.</param>
 public sealed class SessionCookie(
@@ -43,10 +41,9 @@ public sealed class SessionCookie(
             return false;
         var to = NodeOrigin.SanitizeReturnPath(request.Path + request.QueryString);
         var query = to == "/" ? QueryString.Empty : QueryString.Create("to", to);
-        http.Response.Redirect(
-            request.PathBase.Add(SignInPath)
-                + (request.Cookies.ContainsKey(cookieName) ? query.Add("session", "ended") : query)
-        );
+        if (request.Cookies.ContainsKey(cookieName))
+            query = query.Add("session", "ended");
+        http.Response.Redirect(request.PathBase.Add(SignInPath) + query);
         return true;
     }
 
@@ -64,12 +61,8 @@ public sealed class SessionCookie(
         if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
             return !nodeOrigin.IsCrossOrigin(request);
         var path = request.Path;
-        return nodeOrigin.IsSameOrigin(request)
-            && (
-                path.StartsWithSegments("/_blazor", StringComparison.Ordinal)
-                || path == SignInPath
-                || path == SignOutPath
-            );
+        var isBlazor = path.StartsWithSegments("/_blazor", StringComparison.Ordinal);
+        return nodeOrigin.IsSameOrigin(request) && (isBlazor || path == SignInPath || path == SignOutPath);
     }
 
     private CookieOptions CreateOptions(HttpRequest request, TimeSpan? lasts) =>

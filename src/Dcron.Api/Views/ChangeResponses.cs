@@ -60,13 +60,8 @@ internal static class ChangeResponses
     private static string[] GetChangedResourceNames(Proposal proposal)
     {
         var unchanged = proposal.SkippedJobs.Where(remark => !remark.IsPartial).Select(remark => remark.Thing);
-        return
-        [
-            .. proposal
-                .Steps.ExceptBy(unchanged, step => step.Subject)
-                .Select(GetResourceName)
-                .Order(StringComparer.Ordinal),
-        ];
+        var changed = proposal.Steps.ExceptBy(unchanged, step => step.Subject);
+        return [.. changed.Select(GetResourceName).Order(StringComparer.Ordinal)];
     }
 
     private static string GetResourceName(ChangeStep step) =>

@@ -88,6 +88,11 @@ internal static class ClusterResponses
             journal.LastWrite?.FormatMilliseconds()
         ));
         var observers = seen.Select(view => new ClusterObserver(view.ObserverNode, view.StatusByMemberName));
+        var awaitedNodes = awaited.Select(node => new ClusterAwaitedNode(
+            node.Name,
+            node.AwaitedUntil,
+            node.AttemptCount
+        ));
         return new(
             scheduler,
             [.. members],
@@ -102,17 +107,7 @@ internal static class ClusterResponses
                 : null
         )
         {
-            Awaited =
-                awaited.Count == 0
-                    ? null
-                    :
-                    [
-                        .. awaited.Select(node => new ClusterAwaitedNode(
-                            node.Name,
-                            node.AwaitedUntil,
-                            node.AttemptCount
-                        )),
-                    ],
+            Awaited = awaited.Count == 0 ? null : [.. awaitedNodes],
         };
     }
 

@@ -2,10 +2,8 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Sends each <see cref="AdminTokenFile"/> on a scheduler node to the token store, and deletes the file once the token
-/// is in the journal.
-/// </summary>
+/// <summary>Sends each <see cref="AdminTokenFile"/> on a scheduler node to the token store, and deletes the file once
+/// the token is in the journal.</summary>
 /// <param name="getTokenClient">Resolved lazily, because it does not exist until the actors have started.</param>
 public sealed class AdminTokenImporter(
     string dataDir,

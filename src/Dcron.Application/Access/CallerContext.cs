@@ -103,10 +103,8 @@ public sealed class CallerContext(
         if (Caller is not { Kind: not CallerKind.Anonymous, Name: var name })
             return supplied;
         var who = TokenCreator is { } creator ? $"{creator}'s token {name}" : name;
-        return Excerpt.Truncate(
-            supplied.Length == 0 || supplied == name || supplied == who ? who : $"{who} ({supplied})",
-            OperatorNote.MaxAuthorLength
-        );
+        var author = supplied.Length == 0 || supplied == name || supplied == who ? who : $"{who} ({supplied})";
+        return Excerpt.Truncate(author, OperatorNote.MaxAuthorLength);
     }
 
     /// <exception cref="RefusalException">The note is invalid.</exception>

@@ -2,10 +2,8 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// A read-only view of the cluster for callers with the same labels and the same access to masked values. It performs
-/// no authentication.
-/// </summary>
+/// <summary>A read-only view of the cluster for callers with the same labels and the same access to masked values. It
+/// performs no authentication.</summary>
 /// <param name="Client">A client with the viewer role.</param>
 public sealed record CallerView(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner WarningProvider);
 
@@ -37,18 +35,11 @@ public sealed class CallerViews(
 
     private CallerView CreateView(Caller caller)
     {
-        var visible =
-            caller.HasRight(Right.SeeValues) && !caller.IsLimitedToLabels
-                ? jobs
-                : new JobReadModelFilter(jobs, caller.FilterVisible, caller.FilterVisible);
+        var seesAll = caller.HasRight(Right.SeeValues) && !caller.IsLimitedToLabels;
+        var visible = seesAll ? jobs : new JobReadModelFilter(jobs, caller.FilterVisible, caller.FilterVisible);
         var access = new CallerContext(AccessSettings.NoAuthentication, tokens, clock);
         access.SetCaller(Caller.Anonymous with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
         var reader = new GuardedClient(client, jobs, visible, access);
-        return new CallerView(
-            reader,
-            visible,
-            new Timeline(reader, visible, clock),
-            new JobWarner(reader, visible, jobs, clock)
-        );
+        return new(reader, visible, new Timeline(reader, visible, clock), new JobWarner(reader, visible, jobs, clock));
     }
 }

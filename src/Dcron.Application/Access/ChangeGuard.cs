@@ -1,8 +1,6 @@
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Checks a change against the caller's label scope and the configured restrictions, and audits each denial.
-/// </summary>
+/// <summary>Checks a change against the caller's label scope and the configured restrictions. Audits denials.</summary>
 /// <param name="client">Reads jobs as the caller sees them.</param>
 internal sealed class ChangeGuard(
     GuardedClient client,
@@ -88,11 +86,8 @@ internal sealed class ChangeGuard(
             && (signed is JobCommand.Kill || !await HasOnlyTrashOutsideScopeAsync(caller, signed.Job, cancel))
         )
             return null;
-        var reply = LabelLimits.CheckScope(
-            signed,
-            present?.Definition,
-            present is null ? await unguarded.FindDeletedJobAsync(signed.Job, cancel) : null
-        );
+        var deleted = present is null ? await unguarded.FindDeletedJobAsync(signed.Job, cancel) : null;
+        var reply = LabelLimits.CheckScope(signed, present?.Definition, deleted);
         if (reply is not null)
             AuditOutsideLabels(caller, change);
         return reply;
@@ -127,28 +122,21 @@ internal sealed class ChangeGuard(
     private async Task<string?> WhyRestrictedAsync(Caller caller, JobCommand command, CancellationToken cancel)
     {
         var rules = access.Restrictions;
-        return command switch
+        // A job is restored from the trash unchanged, so restores are exempt.
+        if (command is JobCommand.Put { Restores: null } put)
         {
-            // A job is restored from the trash unchanged, so restores are exempt.
-            JobCommand.Put { Restores: null } put
-                when rules.GetSaveDenialReason(caller, put.Definition, stored: null) is not null =>
-                rules.GetSaveDenialReason(
-                    caller,
-                    put.Definition,
-                    (await client.FindJobAsync(put.Job, cancel))?.Definition
-                ),
-            JobCommand.Pause or JobCommand.Resume when rules.IsSubjectToPauseRestrictions(caller) =>
-                rules.GetPauseChangeDenialReason(caller, (await client.FindJobAsync(command.Job, cancel))?.Pause),
-            JobCommand.Run
-            or JobCommand.MarkSucceeded
-                when rules.IsSubjectToPauseRestrictions(caller)
-                    && await client.FindJobAsync(command.Job, cancel) is { } job => rules.GetRunDenialReason(
-                caller,
-                job,
-                await unguarded.ListPausesAsync(cancel)
-            ),
-            _ => null,
-        };
+            if (rules.GetSaveDenialReason(caller, put.Definition, stored: null) is null)
+                return null;
+            var stored = await client.FindJobAsync(put.Job, cancel);
+            return rules.GetSaveDenialReason(caller, put.Definition, stored?.Definition);
+        }
+
+        if (command is JobCommand.Pause or JobCommand.Resume && rules.IsSubjectToPauseRestrictions(caller))
+            return rules.GetPauseChangeDenialReason(caller, (await client.FindJobAsync(command.Job, cancel))?.Pause);
+        if (command is not (JobCommand.Run or JobCommand.MarkSucceeded) || !rules.IsSubjectToPauseRestrictions(caller))
+            return null;
+        var job = await client.FindJobAsync(command.Job, cancel);
+        return job is null ? null : rules.GetRunDenialReason(caller, job, await unguarded.ListPausesAsync(cancel));
     }
 
     private async Task<string?> WhyMaskedAsync(Caller caller, JobDefinition job, CancellationToken cancel) =>

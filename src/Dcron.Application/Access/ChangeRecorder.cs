@@ -21,18 +21,11 @@ public sealed class ChangeRecorder(ChangeLog changeLog, CallerContext callerCont
 
     internal static string NewId() => RandomNumberGenerator.GetHexString(IdLength, lowercase: true);
 
-    internal static ChangeHeader NewHeader(string id, CallerContext access, string by, string title) =>
-        new(
-            id,
-            access.RequirePermission(Right.Operate) with
-            {
-                TokenId = null,
-                ExpiresAt = null,
-            },
-            access.FormatAuthor(by),
-            access.Now,
-            title
-        );
+    internal static ChangeHeader NewHeader(string id, CallerContext access, string by, string title)
+    {
+        var caller = access.RequirePermission(Right.Operate) with { TokenId = null, ExpiresAt = null };
+        return new(id, caller, access.FormatAuthor(by), access.Now, title);
+    }
 
     internal ChangeRecorder AsOneChange() =>
         groupKey is null && bulkChangeHeader is null
@@ -42,11 +35,9 @@ public sealed class ChangeRecorder(ChangeLog changeLog, CallerContext callerCont
     internal ChangeRecorder ForBulkChange(ChangeHeader header) =>
         new(changeLog, callerContext) { bulkChangeHeader = header };
 
-    /// <summary>
-    /// Stores the expected steps while the command runs, so the usual case needs one write and no extra wait. If the
-    /// reply is lost, they are kept: the command may have been applied, and undoing a step that was not applied does
-    /// nothing.
-    /// </summary>
+    /// <summary>Stores the expected steps while the command runs, so the usual case needs one write and no extra wait.
+    /// If the reply is lost, they are kept: the command may have been applied, and undoing a step that was not applied
+    /// does nothing.</summary>
     /// <param name="actual">Returns the steps that the reply confirms.</param>
     internal async Task<T> RecordAsync<T>(
         IReadOnlyList<RecordedStep> expected,
@@ -83,12 +74,11 @@ public sealed class ChangeRecorder(ChangeLog changeLog, CallerContext callerCont
         return update is { Steps: [], Withdrawn: [] } ? Task.CompletedTask : changeLog.AddAsync(update);
     }
 
-    private string GetChangeId(Caller caller) =>
-        groupKey is null
-            ? NewId()
-            : Convert.ToHexStringLower(
-                SHA256.HashData(Encoding.UTF8.GetBytes($"{caller.Subject}\n{caller.RoleDescription}\n{groupKey}")),
-                0,
-                IdLength / 2
-            );
+    private string GetChangeId(Caller caller)
+    {
+        if (groupKey is null)
+            return NewId();
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{caller.Subject}\n{caller.RoleDescription}\n{groupKey}"));
+        return Convert.ToHexStringLower(hash, 0, IdLength / 2);
+    }
 }

@@ -21,11 +21,8 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
     {
         var all = await jobs.GetWithLocalChangesAsync(cancel);
         var found = new List<ExecutionView>();
-        if (
-            open
-            && query.Outcomes.IsEmpty
-            && position?.StartsWith(HistoryCursorPrefix, StringComparison.Ordinal) != true
-        )
+        var isInHistory = position?.StartsWith(HistoryCursorPrefix, StringComparison.Ordinal) == true;
+        if (open && query.Outcomes.IsEmpty && !isInHistory)
         {
             var after = position is null ? (ExecutionId?)null : ExecutionId.Parse(position[OpenCursorPrefix.Length..]);
             var rest = FindUnfinishedExecutions(all, query)

@@ -3,10 +3,8 @@ using Dcron.Application.Errors;
 
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// The client for one <see cref="CallerContext"/>. Every call checks its permission and may throw
-/// <see cref="RefusalException"/>. Jobs outside the caller's labels appear not to exist.
-/// </summary>
+/// <summary>The client for one <see cref="CallerContext"/>. Every call checks its permission and may throw
+/// <see cref="RefusalException"/>. Jobs outside the caller's labels appear not to exist.</summary>
 /// <param name="jobs">The jobs that the caller may see.</param>
 /// <param name="allJobs">For dry runs only, because the scheduler's rules consider every job.</param>
 /// <param name="recorder">If null, commands cannot be undone.</param>
@@ -48,10 +46,8 @@ public sealed class GuardedClient(
 
     // Changes
 
-    /// <summary>
-    /// Reads a job before a change. If it is outside the caller's labels it is not found, and the attempt is audited as
-    /// denied.
-    /// </summary>
+    /// <summary>Reads a job before a change. If it is outside the caller's labels it is not found, and the attempt is
+    /// audited as denied.</summary>
     /// <param name="action">The audit log action, such as <c>job.run</c>.</param>
     public async Task<JobView?> FindToChangeAsync(JobId job, string action, CancellationToken cancel)
     {
@@ -73,10 +69,8 @@ public sealed class GuardedClient(
         if (await Guard.CheckCommandAsync(caller, command, change, cancel) is { } reason)
             return new JobReply.Refused(reason);
         var signed = Guard.WithCaller(command, caller);
-        var present =
-            caller.IsLimitedToLabels || simulation is not null
-                ? await FindUnfilteredJobAsync(command.Job, cancel)
-                : null;
+        var needsJob = caller.IsLimitedToLabels || simulation is not null;
+        var present = needsJob ? await FindUnfilteredJobAsync(command.Job, cancel) : null;
         if (await Guard.RefuseOutsideLabelsAsync(signed, present, change, cancel) is { } hidden)
             return hidden;
         return await ApplyAsync(
@@ -121,13 +115,9 @@ public sealed class GuardedClient(
         var change = new Change("job.delete-output", $"job/{job}", execution?.ToString() ?? "all executions");
         var caller = access.RequirePermission(Right.Edit, change);
         // Executions of an earlier job with this name may be another team's.
-        if (
-            caller.IsLimitedToLabels
-            && !(
-                await Guard.MayDeleteHistoryAsync(caller, job, change, cancel)
-                && await Guard.IsJobOrTrashVisibleAsync(job, cancel)
-            )
-        )
+        if (caller.IsLimitedToLabels && !await Guard.MayDeleteHistoryAsync(caller, job, change, cancel))
+            return null;
+        if (caller.IsLimitedToLabels && !await Guard.IsJobOrTrashVisibleAsync(job, cancel))
             return null;
         return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
 
@@ -162,13 +152,8 @@ public sealed class GuardedClient(
     {
         var change = new Change("pause.lift", $"pause/{id}");
         await Guard.AuthorizePauseAsync(change, id, label: null, cancel);
-        return await ApplyAsync(
-            RequiredRights.ForPause(id),
-            change,
-            () => sender.LiftPauseAsync(id, cancel),
-            SimulatePause,
-            cancel
-        );
+        var right = RequiredRights.ForPause(id);
+        return await ApplyAsync(right, change, () => sender.LiftPauseAsync(id, cancel), SimulatePause, cancel);
     }
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
@@ -192,24 +177,14 @@ public sealed class GuardedClient(
     public Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel)
     {
         var change = new Change(rejoin ? "node.rejoin" : "node.leave", $"node/{node}", why);
-        return ApplyAsync(
-            Right.Administer,
-            change,
-            () => unguarded.RequestNodeLeaveAsync(node, rejoin, why, cancel),
-            simulate: null,
-            cancel
-        );
+        var leave = () => unguarded.RequestNodeLeaveAsync(node, rejoin, why, cancel);
+        return ApplyAsync(Right.Administer, change, leave, simulate: null, cancel);
     }
 
     public Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {
-        return ApplyAsync(
-            Right.Administer,
-            new Change("node.down", $"node/{string.Join(',', nodes)}", why),
-            DownNodesAsync,
-            simulate: null,
-            cancel
-        );
+        var change = new Change("node.down", $"node/{string.Join(',', nodes)}", why);
+        return ApplyAsync(Right.Administer, change, DownNodesAsync, simulate: null, cancel);
 
         async Task<bool> DownNodesAsync()
         {
@@ -229,23 +204,15 @@ public sealed class GuardedClient(
                 ProblemKind.ClusterRefused,
                 $"Node '{drain.Node}' cannot be drained because it does not have the executor role."
             );
-        return await ApplyAsync(
-            Right.Administer,
-            change,
-            () => sender.DrainNodeAsync(signed, node.Drain, cancel),
-            SimulateDrain,
-            cancel
-        );
+        var send = () => sender.DrainNodeAsync(signed, node.Drain, cancel);
+        return await ApplyAsync(Right.Administer, change, send, SimulateDrain, cancel);
     }
 
-    public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
-        ApplyAsync(
-            Right.Administer,
-            new Change("node.undrain", $"node/{node}"),
-            () => sender.UndrainNodeAsync(node, cancel),
-            SimulateDrain,
-            cancel
-        );
+    public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel)
+    {
+        var change = new Change("node.undrain", $"node/{node}");
+        return ApplyAsync(Right.Administer, change, () => sender.UndrainNodeAsync(node, cancel), SimulateDrain, cancel);
+    }
 
     private static string GetAuditAction(JobCommand command) =>
         command switch
@@ -284,17 +251,13 @@ public sealed class GuardedClient(
         Func<Task<T>> act,
         Func<SchedulerSimulation, Task<T>>? simulate,
         CancellationToken cancel
-    ) =>
-        access.RunAuthorizedChangeAsync(
-            right,
-            change,
-            simulation is { } dry
-                ? () =>
-                    simulate?.Invoke(dry)
-                    ?? throw new NotSupportedException($"{change.Action} does not support dry runs.")
-                : act,
-            cancel
-        );
+    )
+    {
+        if (simulation is { } dry)
+            act = () =>
+                simulate?.Invoke(dry) ?? throw new NotSupportedException($"{change.Action} does not support dry runs.");
+        return access.RunAuthorizedChangeAsync(right, change, act, cancel);
+    }
 
     // Reads of jobs, calendars and nodes
 
@@ -379,18 +342,10 @@ public sealed class GuardedClient(
         if (cluster.Stalls is not { IsEmpty: false } stalls)
             return cluster;
         var visibleJobs = jobs.Current;
-        return cluster with
-        {
-            Stalls =
-            [
-                .. stalls.Select(stall =>
-                    stall with
-                    {
-                        Jobs = stall.Jobs.RemoveAll(job => visibleJobs.Find(job) is null),
-                    }
-                ),
-            ],
-        };
+        var filtered = stalls.Select(stall => stall with { Jobs = stall.Jobs.RemoveAll(IsHidden) });
+        return cluster with { Stalls = [.. filtered] };
+
+        bool IsHidden(JobId job) => visibleJobs.Find(job) is null;
     }
 
     public Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel) =>
@@ -443,10 +398,8 @@ public sealed class GuardedClient(
     public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
     {
         var caller = AuthorizedReader;
-        return caller.FilterVisible(
-            await unguarded.FindExecutionAsync(id, cancel),
-            caller.IsLimitedToLabels ? await FindJobAsync(id.Job, cancel) : null
-        );
+        var execution = await unguarded.FindExecutionAsync(id, cancel);
+        return caller.FilterVisible(execution, caller.IsLimitedToLabels ? await FindJobAsync(id.Job, cancel) : null);
     }
 
     public async Task<Page<ExecutionView>> ListExecutionsAsync(
@@ -461,10 +414,8 @@ public sealed class GuardedClient(
         var view = caller.IsLimitedToLabels ? await FindJobAsync(job, cancel) : null;
         if (caller.IsLimitedToLabels && view is null)
             return new Page<ExecutionView>([], null);
-        return page with
-        {
-            Items = [.. page.Items.Select(run => caller.FilterVisible(run, view)).OfType<ExecutionView>()],
-        };
+        var visible = page.Items.Select(run => caller.FilterVisible(run, view)).OfType<ExecutionView>();
+        return page with { Items = [.. visible] };
     }
 
     public async Task<Page<ExecutionView>> FindExecutionsAsync(
@@ -482,10 +433,8 @@ public sealed class GuardedClient(
         for (var pages = 1; ; pages++)
         {
             var page = await unguarded.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
-            found.AddRange(
-                page.Items.Select(run => caller.FilterVisible(run, visibleJobs?.Find(run.Id.Job)))
-                    .OfType<ExecutionView>()
-            );
+            var visible = page.Items.Select(run => caller.FilterVisible(run, visibleJobs?.Find(run.Id.Job)));
+            found.AddRange(visible.OfType<ExecutionView>());
             cursor = page.Next;
             if (!caller.IsLimitedToLabels || cursor is null || found.Count >= limit || pages == MaxPagesSearched)
                 return new Page<ExecutionView>([.. found], cursor);
@@ -544,10 +493,8 @@ public sealed class GuardedClient(
             return null;
         var caller = AuthorizedReader;
         var visibleJobs = await jobs.GetWithLocalChangesAsync(cancel);
-        return
-        [
-            .. all.Select(summary => caller.FilterVisible(summary, visibleJobs.Find(summary.Job))).OfType<JobSummary>(),
-        ];
+        var visible = all.Select(summary => caller.FilterVisible(summary, visibleJobs.Find(summary.Job)));
+        return [.. visible.OfType<JobSummary>()];
     }
 
     public async Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel) =>

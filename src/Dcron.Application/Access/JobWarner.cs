@@ -1,11 +1,9 @@
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Computes <see cref="JobWarnings"/> from the nodes and jobs that this node knows. All of a node's interfaces share
-/// it.
-/// </summary>
-/// <param name="unfilteredJobs">Unfiltered, because an administrator may have given the caller's job an upstream job that the
-/// caller cannot see.</param>
+/// <summary>Computes <see cref="JobWarnings"/> from the nodes and jobs that this node knows. All of a node's interfaces
+/// share it.</summary>
+/// <param name="unfilteredJobs">Unfiltered, because an administrator may have given the caller's job an upstream job
+/// that the caller cannot see.</param>
 public sealed class JobWarner(
     IDcronClient client,
     IJobProjection jobs,
@@ -46,20 +44,16 @@ public sealed class JobWarner(
 
         // Only the stored job's upstream jobs count, so a preview cannot probe for hidden jobs.
         bool Exists(JobId name) =>
-            parents.Any(parent => parent?.Definition.Name == name)
-            || (
-                jobs.Current.Find(job.Name)?.Definition.Schedule is AfterSchedule stored
-                && stored.Jobs.Contains(name)
-                && IsHidden(name)
-            );
+            parents.Any(parent => parent?.Definition.Name == name) || (IsStoredParent(name) && IsHidden(name));
+
+        bool IsStoredParent(JobId name) =>
+            jobs.Current.Find(job.Name)?.Definition.Schedule is AfterSchedule stored && stored.Jobs.Contains(name);
 
         bool IsHidden(JobId name) => jobs.Current.Find(name) is null && unfilteredJobs.Current.Find(name) is not null;
     }
 
-    /// <summary>
-    /// Returns a function that computes warnings for stored or accepted jobs from the latest read model. Call it once
-    /// per batch.
-    /// </summary>
+    /// <summary>Returns a function that computes warnings for stored or accepted jobs from the latest read model. Call
+    /// it once per batch.</summary>
     /// <param name="exists">Overrides whether a job exists. If it is null or returns null, the read model
     /// decides.</param>
     public async Task<Func<Target, Schedule, ImmutableArray<string>>> CreateTargetWarningCheckAsync(
@@ -132,10 +126,8 @@ public sealed class JobWarner(
             return before.Nodes;
         try
         {
-            cachedNodes = new CachedNodes(
-                await client.ListNodesAsync(cancel).WaitAsync(NodeListTimeout, clock, cancel),
-                now
-            );
+            var nodes = await client.ListNodesAsync(cancel).WaitAsync(NodeListTimeout, clock, cancel);
+            cachedNodes = new CachedNodes(nodes, now);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or TimeoutException)
         {

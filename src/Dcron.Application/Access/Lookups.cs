@@ -13,19 +13,14 @@ public static class Lookups
         var remedy = jobs.Current.AwaitedNodes.FirstOrDefault(node => node.Name == name) is { } awaited
             ? $"it is away, and its attempts are awaited until {Instants.Format(awaited.AwaitedUntil)}. Start dcrond on it."
             : FormatUnknownNodeHint(name, nodes);
-        throw new RefusalException(
-            ProblemKind.NodeNotFound,
-            $"Node '{Excerpt.TruncateForErrorMessage(name)}' is not in the cluster; {remedy}"
-        );
+        var detail = $"Node '{Excerpt.TruncateForErrorMessage(name)}' is not in the cluster; {remedy}";
+        throw new RefusalException(ProblemKind.NodeNotFound, detail);
     }
 
     public static async Task<CalendarCatalogue> ReadCalendarsAsync(this IDcronClient client, CancellationToken cancel)
     {
-        var found = await Task.WhenAll(
-            (await client.ListCalendarsAsync(cancel)).Select(calendar =>
-                client.FindCalendarAsync(calendar.Name, cancel)
-            )
-        );
+        var calendars = await client.ListCalendarsAsync(cancel);
+        var found = await Task.WhenAll(calendars.Select(calendar => client.FindCalendarAsync(calendar.Name, cancel)));
         return CalendarCatalogue.Create(0, found.OfType<CalendarDefinition>());
     }
 

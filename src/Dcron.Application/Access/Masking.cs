@@ -40,10 +40,8 @@ public static class Masking
             : null;
     }
 
-    /// <summary>
-    /// Rejects a job that has the mask in place of a value, unless the stored job has that same value. Returns null if
-    /// the job may be saved.
-    /// </summary>
+    /// <summary>Rejects a job that has the mask in place of a value, unless the stored job has that same value. Returns
+    /// null if the job may be saved.</summary>
     /// <param name="caller">Without authentication nothing is masked, so the mask text is an ordinary value.</param>
     public static string? GetMaskedValueError(Caller caller, JobDefinition job, JobDefinition? stored)
     {
@@ -57,20 +55,12 @@ public static class Masking
             + "supply the real values, or export the job as an editor";
     }
 
-    private static JobDefinition MaskSecrets(JobDefinition job) =>
-        DkronExtraFields
-            .FromDefinition(job)
-            .WithoutSecrets()
-            .StoreIn(
-                JobFields.Secret.ReplaceTextValues(
-                    job with
-                    {
-                        Work = MaskSecrets(job.Work),
-                        Inputs = [.. job.Inputs.Select(MaskSecrets)],
-                    },
-                    MaskText
-                )
-            );
+    private static JobDefinition MaskSecrets(JobDefinition job)
+    {
+        var extraFields = DkronExtraFields.FromDefinition(job).WithoutSecrets();
+        var masked = job with { Work = MaskSecrets(job.Work), Inputs = [.. job.Inputs.Select(MaskSecrets)] };
+        return extraFields.StoreIn(JobFields.Secret.ReplaceTextValues(masked, MaskText));
+    }
 
     private static JobInput MaskSecrets(JobInput input) => HasSecret(input) ? input with { Default = MaskText } : input;
 

@@ -53,10 +53,8 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
         {
             if (line.Split(' ') is not [var hash, var expiry] || !token.MatchesSecretHash(hash))
                 continue;
-            if (
-                long.TryParse(expiry, CultureInfo.InvariantCulture, out var seconds)
-                && clock.GetUtcNow().ToUnixTimeSeconds() < seconds
-            )
+            var now = clock.GetUtcNow().ToUnixTimeSeconds();
+            if (long.TryParse(expiry, CultureInfo.InvariantCulture, out var seconds) && now < seconds)
                 return true;
         }
 

@@ -8,10 +8,8 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
     public async Task<JobReply> SendAsync(JobCommand command, JobView? known, CancellationToken cancel)
     {
         Func<Task<JobReply>> send = () => unguarded.SendAsync(command, cancel);
-        if (
-            recorder is null
-            || command is not (JobCommand.Put or JobCommand.Delete or JobCommand.Pause or JobCommand.Resume)
-        )
+        var isUndoable = command is JobCommand.Put or JobCommand.Delete or JobCommand.Pause or JobCommand.Resume;
+        if (recorder is null || !isUndoable)
             return await send();
         var present = known;
         var isReadable = true;
@@ -51,31 +49,22 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
 
     public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)
     {
+        var send = () => unguarded.PauseJobsAsync(pause, cancel);
         if (recorder is null)
-            return await unguarded.PauseJobsAsync(pause, cancel);
+            return await send();
         var before = new PauseRules(0, await unguarded.ListPausesAsync(cancel)).Find(PauseRule.GetId(pause.Label));
-        var steps = RecordedStep.ForLabelPause(
-            pause.Label,
-            PauseConversions.FromRule(before),
-            new Pause(default, pause.Reason) { By = pause.By, Until = pause.Until }
-        );
-        return await recorder.RecordAsync(
-            steps,
-            () => unguarded.PauseJobsAsync(pause, cancel),
-            answer => answer.Change == JobChange.None ? [] : steps
-        );
+        var after = new Pause(default, pause.Reason) { By = pause.By, Until = pause.Until };
+        var steps = RecordedStep.ForLabelPause(pause.Label, PauseConversions.FromRule(before), after);
+        return await recorder.RecordAsync(steps, send, answer => answer.Change == JobChange.None ? [] : steps);
     }
 
     public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
     {
+        var send = () => unguarded.RemovePauseAsync(id, cancel);
         if (recorder is null)
-            return await unguarded.RemovePauseAsync(id, cancel);
+            return await send();
         var before = new PauseRules(0, await unguarded.ListPausesAsync(cancel)).Find(id);
-        return await recorder.RecordAsync(
-            ToLiftSteps(before),
-            () => unguarded.RemovePauseAsync(id, cancel),
-            answer => ToLiftSteps(answer.Rule)
-        );
+        return await recorder.RecordAsync(ToLiftSteps(before), send, answer => ToLiftSteps(answer.Rule));
 
         static IReadOnlyList<RecordedStep> ToLiftSteps(PauseRule? rule) =>
             RecordedStep.ForLabelPause(rule?.Label, PauseConversions.FromRule(rule), null);
@@ -83,17 +72,10 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
 
     public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, Drain? before, CancellationToken cancel)
     {
-        var steps = RecordedStep.ForDrain(
-            drain.Node,
-            PauseConversions.FromDrain(before),
-            new Pause(default, drain.Reason) { By = drain.By }
-        );
-        return recorder?.RecordAsync(
-            steps,
-            () => unguarded.DrainNodeAsync(drain, cancel),
-            answer => answer.Change == JobChange.None ? [] : steps
-        )
-            ?? unguarded.DrainNodeAsync(drain, cancel);
+        var send = () => unguarded.DrainNodeAsync(drain, cancel);
+        var after = new Pause(default, drain.Reason) { By = drain.By };
+        var steps = RecordedStep.ForDrain(drain.Node, PauseConversions.FromDrain(before), after);
+        return recorder?.RecordAsync(steps, send, answer => answer.Change == JobChange.None ? [] : steps) ?? send();
     }
 
     // The node list lags behind drains, so only the reply shows the previous state.

@@ -1,10 +1,8 @@
 namespace Dcron.Application.Access;
 
-/// <summary>
-/// Simulates the scheduler for one dry run: it applies the scheduler's rules and changes nothing. Later commands see
-/// the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one request may carry a
-/// gigabyte of them.
-/// </summary>
+/// <summary>Simulates the scheduler for one dry run: it applies the scheduler's rules and changes nothing. Later
+/// commands see the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one
+/// request may carry a gigabyte of them.</summary>
 /// <param name="jobs">All jobs, regardless of the caller's labels.</param>
 internal sealed class SchedulerSimulation(IDcronClient unguardedClient, IJobProjection jobs, DateTimeOffset now)
 {
@@ -53,10 +51,8 @@ internal sealed class SchedulerSimulation(IDcronClient unguardedClient, IJobProj
         var decision = CalendarRules.Decide(known, command);
         if (decision.Change == JobChange.Deleted)
         {
-            var users = (await jobs.GetWithLocalChangesAsync(cancel))
-                .Jobs.Select(job => job.Definition)
-                .Where(job => job.Calendars.Contains(command.Calendar))
-                .ToList();
+            var definitions = (await jobs.GetWithLocalChangesAsync(cancel)).Jobs.Select(job => job.Definition);
+            var users = definitions.Where(job => job.Calendars.Contains(command.Calendar)).ToList();
             if (CalendarRules.WhyCannotDelete(command.Calendar, users.Count, users.Select(job => job.Name)) is { } why)
                 return new CalendarReply.Refused(why);
         }

@@ -15,10 +15,8 @@ public sealed class Sessions(ITokenClient tokenClient, TokenCopy tokens, TokenFa
     public async Task<IssuedToken> CreateSessionAsync(Caller caller, TokenUse use, CancellationToken cancel)
     {
         var secret = tokenFactory.Generate(use);
-        var answer = await tokenClient.SendAsync(
-            new TokenCommand.Begin(caller, secret.Id, secret.SecretHash, use),
-            cancel
-        );
+        var begin = new TokenCommand.Begin(caller, secret.Id, secret.SecretHash, use);
+        var answer = await tokenClient.SendAsync(begin, cancel);
         return new IssuedToken(secret.Text, answer.EnsureAccepted().Tokens[0]);
     }
 

@@ -25,11 +25,8 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
             past.Steps[^1].From + step > now
                 ? await CountFutureDueTimesAsync(past, job, now, cancel)
                 : new DuePlan([.. new int[past.Steps.Length]], 0);
-        return new TimelineView(
-            step,
-            [.. past.Steps.Zip(plan.CountsPerStep, (s, due) => new TimelineStep(s, due))],
-            plan.OmittedJobCount
-        );
+        var steps = past.Steps.Zip(plan.CountsPerStep, (s, due) => new TimelineStep(s, due));
+        return new TimelineView(step, [.. steps], plan.OmittedJobCount);
     }
 
     /// <summary>Lists the jobs with a future due time in the half-open range, each once, earliest first.</summary>

@@ -41,24 +41,17 @@ public sealed class TokenService(CallerContext callerContext, ITokenClient token
         var named = Token.TryParse(idOrName, out var token, out _)
             ? token.Id
             : Excerpt.TruncateForErrorMessage(idOrName);
-        return SendAuditedCommandAsync(
-            new Change("token.revoke", $"token/{named}"),
-            by => new TokenCommand.Revoke(by, named),
-            cancel
-        );
+        var change = new Change("token.revoke", $"token/{named}");
+        return SendAuditedCommandAsync(change, by => new TokenCommand.Revoke(by, named), cancel);
     }
 
     private async Task<TokenAnswer> SendAuditedCommandAsync(
         Change change,
         Func<Caller, TokenCommand> command,
         CancellationToken cancel
-    ) =>
-        (
-            await callerContext.RunAuthorizedChangeAsync(
-                Right.OwnTokens,
-                change,
-                () => tokenClient.SendAsync(command(callerContext.Caller!), cancel),
-                cancel
-            )
-        ).EnsureAccepted();
+    )
+    {
+        var send = () => tokenClient.SendAsync(command(callerContext.Caller!), cancel);
+        return (await callerContext.RunAuthorizedChangeAsync(Right.OwnTokens, change, send, cancel)).EnsureAccepted();
+    }
 }

@@ -7,13 +7,9 @@ public static class Visibility
     {
         if (job is null || !caller.CanAccess(job.Definition))
             return null;
-        var own =
-            caller.IsLimitedToLabels && job.OpenExecutions.Any(open => !ExecutionBelongsToJob(job, open))
-                ? job with
-                {
-                    OpenExecutions = job.OpenExecutions.RemoveAll(open => !ExecutionBelongsToJob(job, open)),
-                }
-                : job;
+        var own = job;
+        if (caller.IsLimitedToLabels && job.OpenExecutions.Any(open => !ExecutionBelongsToJob(job, open)))
+            own = job with { OpenExecutions = job.OpenExecutions.RemoveAll(open => !ExecutionBelongsToJob(job, open)) };
         return caller.HasRight(Right.SeeValues) ? own : Masking.Apply(own);
     }
 
@@ -56,18 +52,13 @@ public static class Visibility
             }
             : null;
 
-    public static LeftoverExecutions? FilterVisible(this Caller caller, LeftoverExecutions remains, bool seesJob) =>
-        caller.IsLimitedToLabels && !seesJob
-            ? null
-            : remains with
-            {
-                RunningAfterDeletion =
-                [
-                    .. remains
-                        .RunningAfterDeletion.Select(run => caller.FilterVisible(run, job: null))
-                        .OfType<ExecutionView>(),
-                ],
-            };
+    public static LeftoverExecutions? FilterVisible(this Caller caller, LeftoverExecutions remains, bool seesJob)
+    {
+        if (caller.IsLimitedToLabels && !seesJob)
+            return null;
+        var running = remains.RunningAfterDeletion.Select(run => caller.FilterVisible(run, job: null));
+        return remains with { RunningAfterDeletion = [.. running.OfType<ExecutionView>()] };
+    }
 
     public static ImmutableArray<AccountingEntry> FilterVisible(
         this Caller caller,
@@ -93,17 +84,13 @@ public static class Visibility
 
     /// <summary>Crontab problems name every team's files and jobs, and have no labels to filter by.</summary>
     public static ImmutableArray<NodeView> FilterVisible(this Caller caller, ImmutableArray<NodeView> nodes) =>
-        caller.IsLimitedToLabels
-            ?
-            [
-                .. nodes.Select(node =>
-                    node with
-                    {
-                        Problems = node.Problems.RemoveRange(["crontabs", NodeProblems.SecurityKey]),
-                    }
-                ),
-            ]
-            : nodes;
+        caller.IsLimitedToLabels ? [.. nodes.Select(WithoutRestrictedProblems)] : nodes;
+
+    private static NodeView WithoutRestrictedProblems(NodeView node) =>
+        node with
+        {
+            Problems = node.Problems.RemoveRange(["crontabs", NodeProblems.SecurityKey]),
+        };
 
     // History is keyed by job name, and an earlier job of this name may be another team's.
     private static bool ExecutionBelongsToJob(JobView job, ExecutionView run) =>

@@ -21,27 +21,21 @@ public sealed class AlertService(CallerContext callerContext, IAlertClient alert
     {
         var caller = callerContext.RequirePermission(Right.See);
         var labels = label is { } wanted ? caller.Labels.Add(wanted) : caller.Labels;
-        var shown = await alertClient.AskAsync(
-            new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit)
-            {
-                Search = Excerpt.TakeAndAppendEllipsis(search, 200),
-            },
-            cancel
-        );
-        return !caller.IsLimitedToLabels
-            ? shown
-            : shown with
-            {
-                Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
-                Open = [.. shown.Open.Select(RedactOtherJobNames)],
-                Alerts = [.. shown.Alerts.Select(RedactOtherJobNames)],
-                Deliveries =
-                [
-                    .. shown
-                        .Deliveries.Where(delivery => !delivery.Alerts.IsEmpty)
-                        .Select(delivery => delivery with { Title = "" }),
-                ],
-            };
+        var question = new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit)
+        {
+            Search = Excerpt.TakeAndAppendEllipsis(search, 200),
+        };
+        var shown = await alertClient.AskAsync(question, cancel);
+        if (!caller.IsLimitedToLabels)
+            return shown;
+        var deliveries = shown.Deliveries.Where(delivery => !delivery.Alerts.IsEmpty);
+        return shown with
+        {
+            Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
+            Open = [.. shown.Open.Select(RedactOtherJobNames)],
+            Alerts = [.. shown.Alerts.Select(RedactOtherJobNames)],
+            Deliveries = [.. deliveries.Select(delivery => delivery with { Title = "" })],
+        };
     }
 
     /// <summary>Has the scheduler send a test alert like a real one, and waits for the result.</summary>
@@ -52,25 +46,15 @@ public sealed class AlertService(CallerContext callerContext, IAlertClient alert
         CancellationToken cancel
     )
     {
-        var test = new TestAlert(
-            channel,
-            job?.Name.Value ?? "",
-            job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty,
-            job?.Owner ?? Owner.None
-        )
+        var labels = job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty;
+        var test = new TestAlert(channel, job?.Name.Value ?? "", labels, job?.Owner ?? Owner.None)
         {
             ShortName = job?.Crontab is null ? "" : WatchedNames.GetShortName(job.Name.Value),
         };
-        var change = new Change(
-            "alert.test",
-            channel.Length == 0 ? "cluster" : $"channel/{Excerpt.TruncateForErrorMessage(channel)}"
-        );
-        var made = await callerContext.RunAuthorizedChangeAsync(
-            Right.Administer,
-            change,
-            () => alertClient.AskAsync(test, cancel),
-            cancel
-        );
+        var resource = channel.Length == 0 ? "cluster" : $"channel/{Excerpt.TruncateForErrorMessage(channel)}";
+        var change = new Change("alert.test", resource);
+        var send = () => alertClient.AskAsync(test, cancel);
+        var made = await callerContext.RunAuthorizedChangeAsync(Right.Administer, change, send, cancel);
         var tests = made.Deliveries;
         var since = clock.GetTimestamp();
         while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestTimeout)

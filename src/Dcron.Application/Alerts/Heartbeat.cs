@@ -24,18 +24,14 @@ public sealed partial class Heartbeat(
             {
                 if (settings.Value.HeartbeatUrl is not { } url)
                     continue;
+                var outage = await probe.CheckAsync(stoppingToken);
                 if (
-                    await probe.CheckAsync(stoppingToken)
-                        is not { SchedulerError: null, StoreError: null, IsStalled: false }
+                    outage is not { SchedulerError: null, StoreError: null, IsStalled: false }
                     || !probe.IsNotifyingNode
                 )
                     continue;
-                var receipt = await http.SendAsync(
-                    new HttpTarget { Url = url, Method = HttpMethod.Get },
-                    [],
-                    null,
-                    stoppingToken
-                );
+                var target = new HttpTarget { Url = url, Method = HttpMethod.Get };
+                var receipt = await http.SendAsync(target, [], null, stoppingToken);
                 AlertMeters.RecordHeartbeat(receipt.State == DeliveryState.Delivered);
                 if (receipt.State != DeliveryState.Delivered)
                     LogHeartbeatFailed(log, receipt.Detail);

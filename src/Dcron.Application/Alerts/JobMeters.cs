@@ -3,9 +3,7 @@ using Dcron.Application.Access;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>
-/// Publishes every job's state as gauges. They come from the read model, so a scrape never waits for the scheduler.
-/// </summary>
+/// <summary>Publishes job states as gauges from the read model, so a scrape never waits for the scheduler.</summary>
 /// <param name="createWarningProvider">Called in StartAsync, because its client needs a running actor system.</param>
 public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarningProvider, TimeProvider clock)
     : IHostedService,

@@ -21,15 +21,7 @@ public sealed partial class OutageState
         this.options = options;
         this.log = log;
         State = new AlertState(options.NodeName);
-        TryFileOperation(() =>
-            State.Apply(
-                (
-                    File.Exists(FilePath)
-                        ? JsonSerializer.Deserialize<AlertEntry>(File.ReadAllBytes(FilePath), JsonOptions)
-                        : null
-                ) ?? new()
-            )
-        );
+        TryFileOperation(() => State.Apply(ReadFile() ?? new()));
         HasUnrecordedChanges = State.Alerts.Count > 0;
     }
 
@@ -56,14 +48,15 @@ public sealed partial class OutageState
     public void MarkRecordedByScheduler()
     {
         HasUnrecordedChanges = false;
-        if (
-            State.Deliveries.Values.Any(delivery => !delivery.IsOver)
-            || State.StatesBySubject.Values.Any(watch => !watch.Open.IsEmpty)
-        )
+        var hasPendingDeliveries = State.Deliveries.Values.Any(delivery => !delivery.IsOver);
+        if (hasPendingDeliveries || State.StatesBySubject.Values.Any(watch => !watch.Open.IsEmpty))
             return;
         State = new AlertState(options.NodeName);
         TryFileOperation(() => File.Delete(FilePath));
     }
+
+    private AlertEntry? ReadFile() =>
+        File.Exists(FilePath) ? JsonSerializer.Deserialize<AlertEntry>(File.ReadAllBytes(FilePath), JsonOptions) : null;
 
     private void Save() =>
         TryFileOperation(() =>

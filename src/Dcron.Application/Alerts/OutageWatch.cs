@@ -40,8 +40,9 @@ public sealed partial class OutageWatch(
                 if (!outageState.HasUnrecordedChanges || outage is not { SchedulerError: null, StoreError: null })
                     continue;
                 var alertClient = services.GetRequiredService<IAlertClient>();
+                var state = outageState.State;
                 await alertClient.AskAsync(
-                    new RecordAlerts([.. outageState.State.Alerts.Values], [.. outageState.State.Deliveries.Values]),
+                    new RecordAlerts([.. state.Alerts.Values], [.. state.Deliveries.Values]),
                     stoppingToken
                 );
                 outageState.MarkRecordedByScheduler();
@@ -67,12 +68,8 @@ public sealed partial class OutageWatch(
                 : StartupGrace;
         var store = outage.StoreError ?? outage.StoreWarning;
         // If a store failure is the confirmed cause, do not also alert that the scheduler is missing.
-        UpdateAlert(
-            AlertKind.NoScheduler,
-            outage is { IsConfirmed: true, StoreError: not null } && !IsFiring(AlertKind.NoScheduler)
-                ? null
-                : outage.SchedulerError
-        );
+        var isStoreCause = outage is { IsConfirmed: true, StoreError: not null } && !IsFiring(AlertKind.NoScheduler);
+        UpdateAlert(AlertKind.NoScheduler, isStoreCause ? null : outage.SchedulerError);
         // Only a scheduler can confirm that the journal accepts writes again.
         if (outage.SchedulerError is null || !IsFiring(AlertKind.StoreTrouble))
             UpdateAlert(AlertKind.StoreTrouble, store);
@@ -98,20 +95,11 @@ public sealed partial class OutageWatch(
 
     private async Task SendDueNotificationsAsync(CancellationToken cancel)
     {
+        var none = ImmutableHashSet<string>.Empty;
         outageState.ApplyAndSave(
-            NotificationQueue.ConsolidatePendingDeliveries(
-                outageState.State,
-                alerting.Policy,
-                ImmutableHashSet<string>.Empty,
-                clock.GetUtcNow()
-            )
+            NotificationQueue.ConsolidatePendingDeliveries(outageState.State, alerting.Policy, none, clock.GetUtcNow())
         );
-        var due = Dispatch.StartDueDeliveries(
-            outageState.State,
-            alerting.Policy,
-            ImmutableHashSet<string>.Empty,
-            clock.GetUtcNow()
-        );
+        var due = Dispatch.StartDueDeliveries(outageState.State, alerting.Policy, none, clock.GetUtcNow());
         outageState.ApplyAndSave(due);
         await foreach (var tried in Task.WhenEach([.. due.Deliveries.Select(TryAsync)]))
         {

@@ -25,13 +25,8 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
             By = note.Author,
         };
         RefusalException.ThrowIfAny(silence.Validate());
-        if (
-            caller.IsLimitedToLabels
-            && (
-                !silence.Nodes.IsEmpty
-                || silence.Labels.Any(label => caller.Labels.Any(own => own.Name == label.Name && own != label))
-            )
-        )
+        var conflicts = silence.Labels.Any(label => caller.Labels.Any(own => own.Name == label.Name && own != label));
+        if (caller.IsLimitedToLabels && (!silence.Nodes.IsEmpty || conflicts))
             throw access.RecordDenial(
                 change,
                 $"You may silence only jobs with the labels {string.Join(", ", caller.Labels)}."
@@ -49,16 +44,16 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
             {
                 Command = detail,
             },
-            async () =>
-                (
-                    await SendIfSupportedAsync(caller, new AddSilence(silence) { Scope = caller.Labels }, cancel)
-                ).Silences.FirstOrDefault()
-                ?? throw new RefusalException(
-                    ProblemKind.ClusterRefused,
-                    $"{limitReached} Delete some, or use one with a wildcard or a label."
-                ),
+            SendAsync,
             cancel
         );
+
+        async Task<Silence> SendAsync()
+        {
+            var answer = await SendIfSupportedAsync(caller, new AddSilence(silence) { Scope = caller.Labels }, cancel);
+            var refusal = $"{limitReached} Delete some, or use one with a wildcard or a label.";
+            return answer.Silences.FirstOrDefault() ?? throw new RefusalException(ProblemKind.ClusterRefused, refusal);
+        }
     }
 
     public async Task<Silence> RemoveAsync(string id, CancellationToken cancel)
@@ -78,19 +73,11 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
             throw notFound;
         }
 
-        return await access.RunAuthorizedChangeAsync(
-            Right.Operate,
-            change,
-            async () =>
-                (
-                    await SendIfSupportedAsync(
-                        caller,
-                        new RemoveSilence(caller.Labels, Excerpt.TruncateForErrorMessage(id)),
-                        cancel
-                    )
-                ).Silences.FirstOrDefault() ?? throw notFound,
-            cancel
-        );
+        var remove = new RemoveSilence(caller.Labels, Excerpt.TruncateForErrorMessage(id));
+        return await access.RunAuthorizedChangeAsync(Right.Operate, change, SendAsync, cancel);
+
+        async Task<Silence> SendAsync() =>
+            (await SendIfSupportedAsync(caller, remove, cancel)).Silences.FirstOrDefault() ?? throw notFound;
     }
 
     /// <summary>Returns the firing alerts of the job or node. A null note removes the acknowledgement.</summary>
@@ -118,18 +105,10 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         var given = note is null
             ? null
             : new Acknowledgement(access.Now, access.WithCallerAsAuthor(note).Author, note.Reason);
-        var asked = new AcknowledgeAlerts(
-            caller.Labels,
-            Excerpt.TakeAndAppendEllipsis(subject, Silence.MaxFilterLength),
-            isNode,
-            given
-        );
-        var answer = await access.RunAuthorizedChangeAsync(
-            Right.Operate,
-            change,
-            () => SendIfSupportedAsync(caller, asked, cancel),
-            cancel
-        );
+        var filter = Excerpt.TakeAndAppendEllipsis(subject, Silence.MaxFilterLength);
+        var asked = new AcknowledgeAlerts(caller.Labels, filter, isNode, given);
+        var send = () => SendIfSupportedAsync(caller, asked, cancel);
+        var answer = await access.RunAuthorizedChangeAsync(Right.Operate, change, send, cancel);
         return caller.IsLimitedToLabels ? [.. answer.Open.Select(AlertService.RedactOtherJobNames)] : answer.Open;
     }
 

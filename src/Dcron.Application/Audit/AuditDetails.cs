@@ -5,6 +5,8 @@ namespace Dcron.Application.Audit;
 /// <summary>Describes commands and their replies for the audit log.</summary>
 internal static class AuditDetails
 {
+    private const string NotFoundDetail = "not found, or outside the caller's scope";
+
     public static string DescribeCommand(object? command) =>
         command switch
         {
@@ -30,52 +32,36 @@ internal static class AuditDetails
         answer switch
         {
             JobReply.Accepted accepted => WithRevision(WithChangeOutcome(entry, accepted.Change), accepted),
-            JobReply.RunAccepted run => entry.WithOutcome(AuditOutcome.Done, run.Execution.ToString()),
-            JobReply.Changed => entry.WithOutcome(
-                AuditOutcome.Failed,
-                "the job does not match the request's precondition"
-            ),
-            JobReply.Refused refused => entry.WithOutcome(AuditOutcome.Failed, refused.Reason),
-            JobReply.NotFound or CalendarReply.NotFound or PauseAnswer { Rule: null } => entry.WithOutcome(
-                AuditOutcome.Failed,
-                "not found, or outside the caller's scope"
-            ),
+            JobReply.RunAccepted run => Done(entry, run.Execution.ToString()),
+            JobReply.Changed => Failed(entry, "the job does not match the request's precondition"),
+            JobReply.Refused refused => Failed(entry, refused.Reason),
+            JobReply.NotFound or CalendarReply.NotFound or PauseAnswer { Rule: null } => Failed(entry, NotFoundDetail),
             CalendarReply.Accepted accepted => WithChangeOutcome(entry, accepted.Change),
-            CalendarReply.Refused refused => entry.WithOutcome(AuditOutcome.Failed, refused.Reason),
+            CalendarReply.Refused refused => Failed(entry, refused.Reason),
             // The request has only the pause's id, so take the label from the reply.
-            PauseAnswer { Change: JobChange.Deleted, Rule: { } lifted } => entry.WithOutcome(
-                AuditOutcome.Done,
-                DescribeLabel(lifted.Label)
-            ),
+            PauseAnswer { Change: JobChange.Deleted, Rule: { } lifted } => Done(entry, DescribeLabel(lifted.Label)),
             PauseAnswer pause => WithChangeOutcome(entry, pause.Change),
-            ChannelAnswer { Refusal: [_, ..] why } => entry.WithOutcome(AuditOutcome.Failed, why),
+            ChannelAnswer { Refusal: [_, ..] why } => Failed(entry, why),
             ChannelAnswer { Changed: false } => WithChangeOutcome(entry, JobChange.None),
             AlertsShown { Open.IsEmpty: true } when entry.Action.EndsWith("acknowledge", StringComparison.Ordinal) =>
-                entry.WithOutcome(AuditOutcome.Failed, "no alert is firing"),
-            DeletedOutput deleted => entry.WithOutcome(
-                AuditOutcome.Done,
-                $"executions with output: {deleted.ExecutionCount}"
-            ),
-            null when entry.Action == "job.delete-output" => entry.WithOutcome(AuditOutcome.Failed, "not found"),
+                Failed(entry, "no alert is firing"),
+            DeletedOutput deleted => Done(entry, $"executions with output: {deleted.ExecutionCount}"),
+            null when entry.Action == "job.delete-output" => Failed(entry, "not found"),
             DrainAnswer drain => WithChangeOutcome(entry, drain.Change),
-            TrustAnswer { Refusal: { } why } => entry.WithOutcome(AuditOutcome.Failed, why),
-            TokenAnswer { Refusal: { } why, Fault: var fault } => entry.WithOutcome(
-                fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed,
-                why
-            ),
-            TokenAnswer { Tokens: var tokens } => entry.WithOutcome(
-                AuditOutcome.Done,
-                JoinParts([.. tokens.Select(DescribeToken)])
-            ),
+            TrustAnswer { Refusal: { } why } => Failed(entry, why),
+            TokenAnswer { Refusal: { } why, Fault: TokenFault.Denied } => entry.WithOutcome(AuditOutcome.Denied, why),
+            TokenAnswer { Refusal: { } why } => Failed(entry, why),
+            TokenAnswer { Tokens: var tokens } => Done(entry, JoinParts([.. tokens.Select(DescribeToken)])),
             // The node did not respond.
             false when entry.Action.StartsWith("node.", StringComparison.Ordinal) => entry,
             // The history of a missing job is still deleted, unless the caller is label-restricted.
-            false when caller is { IsLimitedToLabels: true } => entry.WithOutcome(
-                AuditOutcome.Failed,
-                "not found, or outside the caller's scope"
-            ),
+            false when caller is { IsLimitedToLabels: true } => Failed(entry, NotFoundDetail),
             _ => entry.WithDoneOutcome(),
         };
+
+    private static AuditEntry Done(AuditEntry entry, string detail) => entry.WithOutcome(AuditOutcome.Done, detail);
+
+    private static AuditEntry Failed(AuditEntry entry, string why) => entry.WithOutcome(AuditOutcome.Failed, why);
 
     private static AuditEntry WithChangeOutcome(AuditEntry entry, JobChange change) =>
         change == JobChange.None ? entry.WithOutcome(AuditOutcome.Unchanged, "") : entry.WithDoneOutcome();
@@ -86,10 +72,8 @@ internal static class AuditDetails
             return entry;
         var hasConcurrentChange =
             accepted.Change == JobChange.Updated && accepted.Revision > entry.RevisionBefore.GetValueOrDefault() + 1;
-        return entry.WithOutcome(entry.Outcome, hasConcurrentChange ? "the diff includes a concurrent change" : "") with
-        {
-            RevisionAfter = accepted.Revision,
-        };
+        var detail = hasConcurrentChange ? "the diff includes a concurrent change" : "";
+        return entry.WithOutcome(entry.Outcome, detail) with { RevisionAfter = accepted.Revision };
     }
 
     private static string DescribeToken(AccessToken token) =>

@@ -16,11 +16,8 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Ser
         CancellationToken cancel
     )
     {
-        var asked = await AddResourceDocumentsAsync(
-            CreateEntry(access, change.Action, change.Resource, AuditDetails.DescribeCommand(change.Command)),
-            change,
-            cancel
-        );
+        var request = CreateEntry(access, change.Action, change.Resource, AuditDetails.DescribeCommand(change.Command));
+        var asked = await AddDocumentsAsync(request, change, cancel);
         Task<T>? begun = null;
         try
         {
@@ -33,9 +30,8 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Ser
         }
         catch (SchedulerUnavailableException) when (begun is null && IsEmergencyAction(change.Action))
         {
-            audit.RecordEvent(
-                asked.WithOutcome(AuditOutcome.Unknown, "forwarded although the audit log was unavailable")
-            );
+            var unknown = asked.WithOutcome(AuditOutcome.Unknown, "forwarded although the audit log was unavailable");
+            audit.RecordEvent(unknown);
             return await act();
         }
     }
@@ -54,24 +50,17 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Ser
     private static bool IsEmergencyAction(string action) =>
         action is "node.join" or "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
 
-    private async Task<AuditEntry> AddResourceDocumentsAsync(
-        AuditEntry entry,
-        Change change,
-        CancellationToken cancel
-    ) =>
-        change switch
+    private async Task<AuditEntry> AddDocumentsAsync(AuditEntry entry, Change change, CancellationToken cancel)
+    {
+        if (change.Command is CalendarCommand command)
         {
-            { Command: CalendarCommand command } => AuditDocuments.WithCalendarDocuments(
-                entry,
-                await client.FindCalendarAsync(command.Calendar, cancel),
-                command
-            ),
-            _ when change.Resource.StartsWith(JobResourcePrefix, StringComparison.Ordinal) =>
-                AuditDocuments.WithJobDocuments(
-                    entry,
-                    await client.FindJobAsync(JobId.Parse(change.Resource[JobResourcePrefix.Length..]), cancel),
-                    change.Command as JobCommand
-                ),
-            _ => entry,
-        };
+            var calendar = await client.FindCalendarAsync(command.Calendar, cancel);
+            return AuditDocuments.WithCalendarDocuments(entry, calendar, command);
+        }
+
+        if (!change.Resource.StartsWith(JobResourcePrefix, StringComparison.Ordinal))
+            return entry;
+        var job = await client.FindJobAsync(JobId.Parse(change.Resource[JobResourcePrefix.Length..]), cancel);
+        return AuditDocuments.WithJobDocuments(entry, job, change.Command as JobCommand);
+    }
 }

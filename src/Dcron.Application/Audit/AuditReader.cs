@@ -20,12 +20,8 @@ public sealed class AuditReader(IAudit audit, CallerContext access)
     public async Task<Page<AuditEntry>> ListForJobAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
         var caller = access.RequirePermission(Right.See);
-        var page = await audit.ListAsync(
-            new AuditQuery { Thing = AuditObserver.JobResourcePrefix + job.Value },
-            cursor,
-            limit,
-            cancel
-        );
+        var query = new AuditQuery { Thing = AuditObserver.JobResourcePrefix + job.Value };
+        var page = await audit.ListAsync(query, cursor, limit, cancel);
         if (caller.HasRight(Right.Administer))
             return page;
         var seen = page.Items.Where(entry =>

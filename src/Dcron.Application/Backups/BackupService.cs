@@ -8,15 +8,12 @@ namespace Dcron.Application.Backups;
 /// job's secret values.</summary>
 public sealed class BackupService(CallerContext access, IBackups backups)
 {
-    public Task<BackupFile> CreateAsync(CancellationToken cancel) =>
-        TranslateErrorsAsync(() =>
-            access.RunAuthorizedChangeAsync(
-                Right.Administer,
-                new Change("backup.create", "cluster"),
-                () => backups.CreateAsync(cancel),
-                cancel
-            )
-        );
+    public Task<BackupFile> CreateAsync(CancellationToken cancel)
+    {
+        var change = new Change("backup.create", "cluster");
+        var create = () => backups.CreateAsync(cancel);
+        return TranslateErrorsAsync(() => access.RunAuthorizedChangeAsync(Right.Administer, change, create, cancel));
+    }
 
     public Task<Restored> RestoreAsync(Stream file, RestoreRequest request, CancellationToken cancel) =>
         TranslateErrorsAsync(async () =>
@@ -40,10 +37,8 @@ public sealed class BackupService(CallerContext access, IBackups backups)
         }
         catch (Exception e) when (e is BackupRefusedException or InvalidDataException)
         {
-            throw new RefusalException(
-                e is InvalidDataException ? ProblemKind.InvalidDocument : ProblemKind.ClusterRefused,
-                e.Message
-            );
+            var kind = e is InvalidDataException ? ProblemKind.InvalidDocument : ProblemKind.ClusterRefused;
+            throw new RefusalException(kind, e.Message);
         }
     }
 }

@@ -23,13 +23,10 @@ public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
                 ?? throw RefusalException.ValidationFailed(problem!);
             if (!days.Dates.IsEmpty)
                 return new CalendarImport(days, from, to);
-            throw RefusalException.ValidationFailed(
-                new Problem(
-                    "",
-                    $"has no all-day events on or after {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar was "
-                        + $"not changed (timed events: {days.TimedEventCount}, cancelled: {days.CancelledEventCount})"
-                )
-            );
+            var message =
+                $"has no all-day events on or after {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar was "
+                + $"not changed (timed events: {days.TimedEventCount}, cancelled: {days.CancelledEventCount})";
+            throw RefusalException.ValidationFailed(new Problem("", message));
         }
         catch (UnreadableTextException e)
         {

@@ -21,10 +21,8 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
     private const int MaxOccurrences = 20_000;
     private static readonly TimeSpan ExpansionTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// Reads the days from <paramref name="from"/> up to, but excluding, <paramref name="to"/>. Recurring events are
-    /// expanded.
-    /// </summary>
+    /// <summary>Reads the days from <paramref name="from"/> up to, but excluding, <paramref name="to"/>. Recurring
+    /// events are expanded.</summary>
     /// <returns>Null if the file cannot be read. The out parameter then gives the reason.</returns>
     public static IcalDates? Read(string text, DateOnly from, DateOnly to, TimeProvider clock, out Problem? problem)
     {
@@ -40,24 +38,14 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
             var events = IcalFile.Read(text);
             var timed = events.Count(each => !each.TryWriteAllDayEvent(normalized));
             var rules = events.Where(each => each.Rule is not null).ToLookup(each => each.Uid, each => each.Rule!);
-            if (
-                rules.FirstOrDefault(series =>
-                    series.Sum(rule => rule.EstimateCost(from.AddYears(-1), to)) > MaxSeriesCost
-                ) is
-                { } costly
-            )
+            long EstimateCost(IcalRule rule) => rule.EstimateCost(from.AddYears(-1), to);
+            if (rules.FirstOrDefault(series => series.Sum(EstimateCost) > MaxSeriesCost) is { } costly)
                 throw new IcalException(
                     costly.First().Line,
                     "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID"
                 );
-            var read = ExpandRecurrences(
-                CalendarCollection.Load(normalized.Append("END:VCALENDAR\n").ToString()),
-                rules,
-                from,
-                to,
-                clock,
-                out problem
-            );
+            var calendars = CalendarCollection.Load(normalized.Append("END:VCALENDAR\n").ToString());
+            var read = ExpandRecurrences(calendars, rules, from, to, clock, out problem);
             return read is null ? null : read with { TimedEventCount = timed };
         }
         catch (IcalException e)
@@ -68,10 +56,8 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
         // The library documents no exception types for invalid input, and lets internal ones escape.
         catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {
-            problem = new Problem(
-                "",
-                $"cannot be parsed as iCalendar: {Excerpt.Truncate(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}"
-            );
+            var reason = Excerpt.Truncate(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200);
+            problem = new Problem("", $"cannot be parsed as iCalendar: {reason}");
             return null;
         }
     }
@@ -100,12 +86,8 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
             try
             {
                 var options = new EvaluationOptions { MaxUnmatchedIncrementsLimit = MaxUnmatchedIncrements };
-                foreach (
-                    var occurrence in seriesCalendar.GetOccurrences<CalendarEvent>(
-                        new CalDateTime(from.AddYears(-1)),
-                        options
-                    )
-                )
+                var start = new CalDateTime(from.AddYears(-1));
+                foreach (var occurrence in seriesCalendar.GetOccurrences<CalendarEvent>(start, options))
                 {
                     if (occurrence.Period.StartTime.Date >= to)
                         break;

@@ -4,10 +4,8 @@ using NodaTime.TimeZones;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>
-/// One event of an iCalendar file. Converts the different forms of all-day events to dates: plain dates (Google,
-/// Apple), midnight to midnight in a time zone (Outlook), or the same times in UTC.
-/// </summary>
+/// <summary>One event of an iCalendar file. Converts the different forms of all-day events to dates: plain dates
+/// (Google, Apple), midnight to midnight in a time zone (Outlook), or the same times in UTC.</summary>
 /// <param name="startLineNumber">The line number at which the event begins.</param>
 /// <param name="calendarZone">The zone in which UTC times are checked for midnight. Null if the file names
 /// none.</param>
@@ -25,6 +23,8 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
 
     /// <summary>Null if the event does not recur, or before <see cref="TryWriteAllDayEvent"/> has written it.</summary>
     public IcalRule? Rule { get; private set; }
+
+    private bool IsMarkedAllDay => FindProperty("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
 
     public bool HasProperty(string name) => lines.Any(each => each.Name == name);
 
@@ -47,7 +47,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
 
         if (days is not var (first, end))
         {
-            if (FindProperty("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE")
+            if (IsMarkedAllDay)
                 throw new IcalException(
                     start.Number,
                     $"the event is marked as all-day but starts at {start.Value}; export the calendar with its time zone"
@@ -93,10 +93,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
             FindProperty("DTEND") is { } ends ? ParseTime(ends, ends.Value)
             : FindProperty("DURATION") is { } lasts ? AddDuration(first, lasts)
             : first;
-        var lastsDays =
-            IsDate(start.Value)
-            || end > first
-            || FindProperty("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
+        var lastsDays = IsDate(start.Value) || end > first || IsMarkedAllDay;
         return first.TimeOfDay == default && end.TimeOfDay == default && lastsDays ? (first, end) : null;
     }
 
@@ -121,12 +118,8 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
         var text = value.Split('/')[0].Trim();
         var time = ParseTime(source, text);
         // The date of a UTC time depends on the zone: late evening in UTC is already the next day further east.
-        if (
-            text.EndsWith('Z')
-            && zone is null
-            && time.TimeOfDay != default
-            && FindProperty("DTSTART")?.Zone is { } unknown
-        )
+        var needsZone = text.EndsWith('Z') && time.TimeOfDay != default;
+        if (needsZone && zone is null && FindProperty("DTSTART")?.Zone is { } unknown)
             throw new IcalException(
                 source.Number,
                 $"cannot determine the date of '{text}': unknown time zone '{Excerpt.TruncateForErrorMessage(unknown)}'"
@@ -137,25 +130,16 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
     private DateTime ParseTime(IcalLine source, string value)
     {
         var format = IsDate(value) ? "yyyyMMdd" : "yyyyMMdd'T'HHmmss";
-        if (
-            !DateTime.TryParseExact(
-                value.TrimEnd('Z', 'z'),
-                format,
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.None,
-                out var time
-            )
-        )
+        var text = value.TrimEnd('Z', 'z');
+        if (!DateTime.TryParseExact(text, format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
             throw new IcalException(
                 source.Number,
                 $"'{Excerpt.TruncateForErrorMessage(value)}' in {source.Name} is not a valid date, such as 20261225 or 20261225T000000"
             );
         if (!value.EndsWith('Z') || zone is null)
             return time;
-        return Instant
-            .FromDateTimeUtc(DateTime.SpecifyKind(time, DateTimeKind.Utc))
-            .InZone(zone)
-            .ToDateTimeUnspecified();
+        var instant = Instant.FromDateTimeUtc(DateTime.SpecifyKind(time, DateTimeKind.Utc));
+        return instant.InZone(zone).ToDateTimeUnspecified();
     }
 
     private static bool IsDate(string value) => value.Length == 8;
@@ -165,9 +149,8 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
     {
         if (name is null)
             return null;
-        var known = TzdbDateTimeZoneSource.Default.WindowsMapping.PrimaryMapping.TryGetValue(name, out var ofWindows)
-            ? ofWindows
-            : name;
+        var windowsZones = TzdbDateTimeZoneSource.Default.WindowsMapping.PrimaryMapping;
+        var known = windowsZones.TryGetValue(name, out var ofWindows) ? ofWindows : name;
         return DateTimeZoneProviders.Tzdb.GetZoneOrNull(known)
             ?? DateTimeZoneProviders.Tzdb.GetZoneOrNull(string.Join('/', known.Split('/').TakeLast(2)));
     }

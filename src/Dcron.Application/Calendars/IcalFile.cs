@@ -79,9 +79,8 @@ internal static class IcalFile
         if (calendarEvent.HasProperty("RRULE"))
             throw new IcalException(line.Number, "the event has more than one RRULE; use a separate event for each");
         var value = line.Value.ToUpperInvariant();
-        var frequency = value
-            .Split(';')
-            .Select(part => part.Trim())
+        var parts = value.Split(';').Select(part => part.Trim());
+        var frequency = parts
             .FirstOrDefault(part => part.StartsWith("FREQ=", StringComparison.Ordinal))
             ?["FREQ=".Length..];
         if (frequency is null || !SupportedFrequencies.Contains(frequency))

@@ -23,13 +23,9 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
             );
         var head = line[..colon];
         var name = head.Split(';')[0].Trim().ToUpperInvariant();
-        var zone = ZoneParameterPattern().Match(head);
-        return new IcalLine(
-            number,
-            name,
-            zone.Success ? zone.Groups["zone"].Value.Trim() : null,
-            line[(colon + 1)..].Trim()
-        );
+        var match = ZoneParameterPattern().Match(head);
+        var zone = match.Success ? match.Groups["zone"].Value.Trim() : null;
+        return new IcalLine(number, name, zone, line[(colon + 1)..].Trim());
     }
 
     // Skips colons in quoted parameters, such as TZID="(UTC+01:00) Berlin".

@@ -2,10 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Application.Calendars;
 
-/// <summary>
-/// The RRULE of an all-day event, and the cost of expanding it. The library cannot be interrupted, so the cost is
-/// checked beforehand.
-/// </summary>
+/// <summary>The RRULE of an all-day event, and the cost of expanding it. The library cannot be interrupted, so the cost
+/// is checked beforehand.</summary>
 /// <param name="value">In upper case.</param>
 /// <param name="start">The first day of the event.</param>
 internal sealed class IcalRule(int line, string value, DateOnly start)
@@ -36,12 +34,8 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
             _ => 1,
         };
         var steps = Math.Max(0, to.DayNumber - start.DayNumber) / period;
-        var hasCount = int.TryParse(
-            FindPartValue("COUNT"),
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var count
-        );
+        var countText = FindPartValue("COUNT");
+        var hasCount = int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var count);
         if (!parts.Exists(part => part.Name.StartsWith("BY", StringComparison.Ordinal)))
             return hasCount ? Math.Min(steps, count) : steps;
 

@@ -66,17 +66,7 @@ public sealed class ChangeRun
 
     public int SucceededCount => Enumerable.Range(0, StepCount).Count(HasStepSucceeded);
 
-    public IReadOnlyList<Remark> RejectedSteps =>
-        [
-            .. results
-                .Select(
-                    (result, i) =>
-                        result?.RejectionReason is { } why
-                            ? new Remark(getStepName(i), why) { IsPartial = result.IsPartial }
-                            : null
-                )
-                .OfType<Remark>(),
-        ];
+    public IReadOnlyList<Remark> RejectedSteps => [.. results.Select(ToRejection).OfType<Remark>()];
 
     /// <summary>Nodes that did not confirm in time, and may still start attempts that were armed earlier.</summary>
     public IReadOnlyList<string> UnconfirmedNodes =>
@@ -123,4 +113,7 @@ public sealed class ChangeRun
             await Completion;
         cancel.ThrowIfCancellationRequested();
     }
+
+    private Remark? ToRejection(StepResult? result, int step) =>
+        result?.RejectionReason is { } why ? new Remark(getStepName(step), why) { IsPartial = result.IsPartial } : null;
 }

@@ -29,26 +29,14 @@ public sealed class ChangeService(
         if (request.Jobs?.RemoveAll(job => readModel.Find(job) is not null) is [var missing, ..])
         {
             // Audits a denial if the job belongs to another team.
-            await client.FindToChangeAsync(
-                missing,
-                request.Action is "edit" or "spread" ? "job.put" : $"job.{request.Action}",
-                cancel
-            );
+            var action = request.Action is "edit" or "spread" ? "job.put" : $"job.{request.Action}";
+            await client.FindToChangeAsync(missing, action, cancel);
             throw RefusalException.JobNotFound(missing);
         }
 
+        var query = JobQuery.All with { SearchText = request.SearchText, Label = request.Label };
         var chosen = request.Jobs?.Select(job => readModel.Find(job)!)
-            ?? readModel
-                .SelectPage(
-                    JobQuery.All with
-                    {
-                        SearchText = request.SearchText,
-                        Label = request.Label,
-                    },
-                    0,
-                    int.MaxValue
-                )
-                .Items;
+            ?? readModel.SelectPage(query, 0, int.MaxValue).Items;
         var names = chosen.Select(job => job.Definition.Name).ToHashSet();
         var spread = request.SpreadHourStart is { } hour
             ? await PlanLoadSpreadAsync(hour, job => names.Contains(job.Name), cancel)
@@ -108,19 +96,10 @@ public sealed class ChangeService(
         var executor = CreateExecutor(proposal, client.WithRecorder(own));
         var start = new ChangeProgress("", proposal.Steps.Length) { LeftOut = proposal.SkippedJobs };
         if (proposal.Steps.IsEmpty)
-            return new RunningChange(
-                IsUndo: false,
-                ChangeRun.None,
-                Task.FromResult(Summarize(start with { IsOver = true }))
-            );
+            return new(IsUndo: false, ChangeRun.None, Task.FromResult(Summarize(start with { IsOver = true })));
         _ = changeLog.AddAsync(Report(start));
-        return runningChanges.Track(
-            header.Id,
-            isUndo: false,
-            new ChangeRun(proposal.Steps, executor.ExecuteAsync),
-            Report,
-            Summarize
-        );
+        var run = new ChangeRun(proposal.Steps, executor.ExecuteAsync);
+        return runningChanges.Track(header.Id, isUndo: false, run, Report, Summarize);
 
         ChangeUpdate Report(ChangeProgress progress) =>
             new(header) { Doing = (progress with { LeftOut = proposal.SkippedJobs }).ToTruncated() };

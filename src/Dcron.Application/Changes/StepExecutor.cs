@@ -33,10 +33,8 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.Job step)
     {
-        if (
-            await client.FindToChangeAsync(step.Name, step.After is null ? "job.delete" : "job.put", NeverCancelled)
-            is not { } present
-        )
+        var action = step.After is null ? "job.delete" : "job.put";
+        if (await client.FindToChangeAsync(step.Name, action, NeverCancelled) is not { } present)
             return step.Before is null ? await RestoreDeletedJobAsync(step) : DeletedResult;
         if (present.Definition.Equals(step.After))
             return StepResult.Success;
@@ -72,10 +70,8 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.JobPause step)
     {
-        if (
-            await client.FindToChangeAsync(step.Name, step.After is null ? "job.resume" : "job.pause", NeverCancelled)
-            is not { } job
-        )
+        var action = step.After is null ? "job.resume" : "job.pause";
+        if (await client.FindToChangeAsync(step.Name, action, NeverCancelled) is not { } job)
             return DeletedResult;
         if (ResolveWithoutCommand(ref step, PauseConversions.FromJob(job)) is { } settled)
             return settled;
@@ -93,17 +89,12 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
 
     private async Task<StepResult> ExecuteAsync(ChangeStep.LabelPause step)
     {
-        var rules = await client.ListPausesAsync(NeverCancelled);
-        if (
-            ResolveWithoutCommand(ref step, PauseConversions.FromRule(new PauseRules(0, rules).Find(step.Id))) is
-            { } settled
-        )
+        var rules = new PauseRules(0, await client.ListPausesAsync(NeverCancelled));
+        if (ResolveWithoutCommand(ref step, PauseConversions.FromRule(rules.Find(step.Id))) is { } settled)
             return settled;
-        var answer = await (
-            step.After is { } pause
-                ? client.PauseJobsAsync(new SetPause(step.Label, pause.Reason, pause.By, pause.Until), NeverCancelled)
-                : client.RemovePauseAsync(step.Id, NeverCancelled)
-        );
+        var answer = step.After is { } pause
+            ? await client.PauseJobsAsync(new SetPause(step.Label, pause.Reason, pause.By, pause.Until), NeverCancelled)
+            : await client.RemovePauseAsync(step.Id, NeverCancelled);
         return StepResult.Success with { UnconfirmedNodes = answer.Unreached };
     }
 
@@ -113,16 +104,13 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         if ((await client.ListNodesAsync(NeverCancelled)).FirstOrDefault(one => one.Name == name) is not { } node)
             return new StepResult("the node is not currently in the cluster");
         // The node list is updated late, so a node listed without a drain may still be drained.
-        if (
-            (node.Drain is not null || step.After is not null)
-            && ResolveWithoutCommand(ref step, PauseConversions.FromDrain(node.Drain)) is { } settled
-        )
+        var canCompare = node.Drain is not null || step.After is not null;
+        if (canCompare && ResolveWithoutCommand(ref step, PauseConversions.FromDrain(node.Drain)) is { } settled)
             return settled;
-        await (
-            step.After is { } drain
-                ? client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), NeverCancelled)
-                : client.UndrainNodeAsync(name, NeverCancelled)
-        );
+        if (step.After is { } drain)
+            await client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), NeverCancelled);
+        else
+            await client.UndrainNodeAsync(name, NeverCancelled);
         return StepResult.Success;
     }
 

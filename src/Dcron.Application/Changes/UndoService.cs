@@ -96,9 +96,8 @@ public sealed class UndoService(
             {
                 // Ignore cancellation from here on: an abandoned claim would block the change until its lease expires.
                 cancel = CancellationToken.None;
-                await changeLog.AddAsync(
-                    new ChangeUpdate(change.Header) { Undoing = new ChangeProgress(runId, change.PendingItems) }
-                );
+                var claim = new ChangeProgress(runId, change.PendingItems);
+                await changeLog.AddAsync(new ChangeUpdate(change.Header) { Undoing = claim });
             }
 
             change = await FindAsync(id, cancel);
@@ -115,10 +114,8 @@ public sealed class UndoService(
             id == FindChange.LatestChangeId
                 ? "You have no change to undo."
                 : $"Change '{Excerpt.TruncateForErrorMessage(id)}' was not found.";
-        throw new RefusalException(
-            ProblemKind.ChangeNotFound,
-            $"{notFound} Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'."
-        );
+        var detail = $"{notFound} Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'.";
+        throw new RefusalException(ProblemKind.ChangeNotFound, detail);
     }
 
     private RunningChange StartUndo(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
@@ -169,9 +166,8 @@ public sealed class UndoService(
             if (reversal.ConflictMessage is { } why)
                 return result with { RejectionReason = why, IsPartial = reversal.Step is not null };
             // Not awaited: the final report is queued after this update, and is awaited.
-            _ = changeLog.AddAsync(
-                new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] }
-            );
+            var update = new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] };
+            _ = changeLog.AddAsync(update);
             return result;
         });
 

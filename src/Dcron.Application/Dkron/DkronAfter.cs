@@ -28,10 +28,8 @@ internal sealed record DkronAfter(DateTimeOffset DueAt, TimeSpan GracePeriod)
     /// <exception cref="FormatException">The message says which part is invalid.</exception>
     public static DkronAfter Parse(string schedule)
     {
-        if (
-            schedule.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)
-            is not [_, var time, ['<', .. var duration]]
-        )
+        var words = schedule.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+        if (words is not [_, var time, ['<', .. var duration]])
             throw new FormatException(
                 $"'{schedule}' must have a time and a grace period, as in '@after 2027-01-01T09:00:00Z <PT30M'"
             );

@@ -148,14 +148,11 @@ internal static class DkronConnectors
             throw new FormatException("headers must each be a name, a colon and a value");
         if (headers.RemoveAll(parts => ConnectorRules.IsReservedGrpcHeader(parts[0])) > 0)
             notes.Add("headers: those that gRPC sets itself are left out");
-        foreach (
-            var same in headers.GroupBy(
-                parts => parts[0],
-                parts => parts.ElementAtOrDefault(1),
-                StringComparer.OrdinalIgnoreCase
-            )
-        )
-            work = work.With(ConnectorWork.Header + same.Key, string.Join(',', same));
+        foreach (var same in headers.GroupBy(parts => parts[0], StringComparer.OrdinalIgnoreCase))
+        {
+            var values = same.Select(parts => parts.ElementAtOrDefault(1));
+            work = work.With(ConnectorWork.Header + same.Key, string.Join(',', values));
+        }
 
         // Dkron also accepts "service.method".
         if (url.Split('/') is [var server, var symbol] && symbol.LastIndexOf('.') is > 0 and var dot)
@@ -246,22 +243,17 @@ internal static class DkronConnectors
     {
         if (url.Split("://", 2) is not [var scheme, var rest] || rest.LastIndexOf('@') is not (>= 0 and var at))
             return (url, null, null);
-        var parts = rest[..at]
-            .Split(':', 2)
-            .Select(part => part.Length > 0 ? Uri.UnescapeDataString(part) : null)
-            .ToList();
+        var account = rest[..at].Split(':', 2);
+        var parts = account.Select(part => part.Length > 0 ? Uri.UnescapeDataString(part) : null).ToList();
         return ($"{scheme}://{rest[(at + 1)..]}", parts[0], parts.ElementAtOrDefault(1));
     }
 
     private static string WithCredentials(string urls, string? user, string? password)
     {
-        return user is null
-            ? urls
-            : urls.Replace(
-                "://",
-                $"://{Escape(user)}{(password is null ? "" : ":" + Escape(password))}@",
-                StringComparison.Ordinal
-            );
+        if (user is null)
+            return urls;
+        var account = password is null ? Escape(user) : $"{Escape(user)}:{Escape(password)}";
+        return urls.Replace("://", $"://{account}@", StringComparison.Ordinal);
 
         // Asterisks stay unescaped, so that a masked value is recognizable.
         static string Escape(string text) => Uri.EscapeDataString(text).Replace("%2A", "*", StringComparison.Ordinal);

@@ -49,15 +49,8 @@ public sealed record DkronExecution(
             running ? null
             : attempt.Result?.FinishedAt < started ? started
             : attempt.Result?.FinishedAt;
-        return new DkronExecution(
-            attempt.Id.Execution,
-            attempt.Id.Node,
-            attempt.Id.Number,
-            started,
-            finished,
-            success,
-            output
-        );
+        var id = attempt.Id;
+        return new DkronExecution(id.Execution, id.Node, id.Number, started, finished, success, output);
     }
 
     /// <summary>Returns a copy with only the last bytes of the output.</summary>

@@ -29,12 +29,10 @@ internal sealed class DkronExtraFields
         try
         {
             using var json = GoJson.Parse(Encoding.UTF8.GetBytes(text));
-            return json.RootElement.ValueKind == JsonValueKind.Object
-                ? new DkronExtraFields(
-                    DkronJobReader.Read(json.RootElement),
-                    [.. json.RootElement.EnumerateObject().Select(GoJson.GetPropertyName)]
-                )
-                : Empty;
+            var root = json.RootElement;
+            if (root.ValueKind != JsonValueKind.Object)
+                return Empty;
+            return new(DkronJobReader.Read(root), [.. root.EnumerateObject().Select(GoJson.GetPropertyName)]);
         }
         catch (GoJsonException)
         {
@@ -50,11 +48,8 @@ internal sealed class DkronExtraFields
         var has = ImmutableSortedSet.CreateBuilder<string>(StringComparer.Ordinal);
         StoreIf(job.DisplayName.Length > 0, "displayname");
         StoreIf(job.Schedule != plain.Schedule || job.TimeZone != plain.TimeZone, "schedule", "timezone");
-        StoreIf(
-            job.Executor != plain.Executor || !DkronJob.MapsEqual(job.ExecutorConfig, plain.ExecutorConfig),
-            "executor",
-            "executor_config"
-        );
+        var isSameConfig = DkronJob.MapsEqual(job.ExecutorConfig, plain.ExecutorConfig);
+        StoreIf(job.Executor != plain.Executor || !isSameConfig, "executor", "executor_config");
         StoreIf(!DkronJob.MapsEqual(job.Tags, plain.Tags), "tags");
         StoreIf(job.Concurrency != plain.Concurrency, "concurrency");
         StoreIf(!DkronProcessors.AreEqual(job.Processors, plain.Processors), "processors");
@@ -88,13 +83,8 @@ internal sealed class DkronExtraFields
     public DkronExtraFields WithoutDependent(string dependent)
     {
         var left = (Job.DependentJobs ?? []).Remove(dependent);
-        return new DkronExtraFields(
-            Job with
-            {
-                DependentJobs = left,
-            },
-            left.IsEmpty ? storedFields.Remove("dependent_jobs") : storedFields
-        );
+        var fields = left.IsEmpty ? storedFields.Remove("dependent_jobs") : storedFields;
+        return new DkronExtraFields(Job with { DependentJobs = left }, fields);
     }
 
     public JobDefinition StoreIn(JobDefinition definition) =>
@@ -108,16 +98,15 @@ internal sealed class DkronExtraFields
     private string ToJson()
     {
         using var whole = JsonDocument.Parse(Serialize(json => DkronJobWriter.Write(json, Job)));
-        return Encoding.UTF8.GetString(
-            Serialize(json =>
-            {
-                json.WriteStartObject();
-                foreach (var member in whole.RootElement.EnumerateObject())
-                    if (storedFields.Contains(member.Name))
-                        member.WriteTo(json);
-                json.WriteEndObject();
-            }).Span
-        );
+        var stored = Serialize(json =>
+        {
+            json.WriteStartObject();
+            foreach (var member in whole.RootElement.EnumerateObject())
+                if (storedFields.Contains(member.Name))
+                    member.WriteTo(json);
+            json.WriteEndObject();
+        });
+        return Encoding.UTF8.GetString(stored.Span);
     }
 
     private static ReadOnlyMemory<byte> Serialize(Action<Utf8JsonWriter> write)

@@ -35,11 +35,10 @@ internal static partial class DkronHttp
         if (authorization is not null && !headers.ContainsKey("Authorization"))
             headers = headers.Add("Authorization", authorization);
         var codes = ParseStatusCodes(job.GetExecutorSetting("expectCode"));
+        var method = job.GetExecutorSetting("method") ?? throw new FormatException("it has no method");
         var work = new HttpWork
         {
-            Method = (
-                job.GetExecutorSetting("method") ?? throw new FormatException("it has no method")
-            ).ToUpperInvariant(),
+            Method = method.ToUpperInvariant(),
             Url = url,
             Headers = headers,
             Body = job.GetExecutorSetting("body"),
@@ -184,14 +183,11 @@ internal static partial class DkronHttp
     {
         if (text is null)
             return [];
-        ImmutableArray<int> codes =
-        [
-            .. StatusCodePattern()
-                .Matches(text)
-                .Select(code => int.Parse(code.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture))
-                .Distinct(),
-        ];
-        return codes.IsEmpty ? throw new FormatException($"expectCode '{text}' names no status code") : codes;
+        var matches = StatusCodePattern().Matches(text);
+        if (matches.Count == 0)
+            throw new FormatException($"expectCode '{text}' names no status code");
+        var codes = matches.Select(code => int.Parse(code.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture));
+        return [.. codes.Distinct()];
     }
 
     private static string? ValidatePattern(string? pattern)
@@ -223,15 +219,11 @@ internal static partial class DkronHttp
     public static TimeSpan ReadTimeout(DkronJob job)
     {
         // Like Dkron, use the default for an unparsable value.
-        var given =
-            int.TryParse(
-                job.GetExecutorSetting("timeout"),
-                NumberStyles.AllowLeadingSign,
-                CultureInfo.InvariantCulture,
-                out var seconds
-            )
-            && seconds > 0;
-        return TimeSpan.FromSeconds(given ? Math.Min(seconds, MaxTimeoutSeconds) : DefaultTimeoutSeconds);
+        var text = job.GetExecutorSetting("timeout");
+        var isNumber = int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds);
+        return TimeSpan.FromSeconds(
+            isNumber && seconds > 0 ? Math.Min(seconds, MaxTimeoutSeconds) : DefaultTimeoutSeconds
+        );
     }
 
     [GeneratedRegex(@"(?<!\d)[1-5]\d\d(?!\d)", RegexOptions.CultureInvariant, System.Threading.Timeout.Infinite)]

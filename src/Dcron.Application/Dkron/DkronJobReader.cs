@@ -68,18 +68,17 @@ public static class DkronJobReader
             _ => throw GoJson.CreateTypeMismatchError(value, field, "bool"),
         };
 
-    private static long ReadInteger(JsonElement value, string field, string goType, long min) =>
-        value.ValueKind == JsonValueKind.Number
-        && long.TryParse(
-            value.GetRawText(),
-            NumberStyles.AllowLeadingSign,
-            CultureInfo.InvariantCulture,
-            out var number
-        )
-        && number >= min
-        && number <= int.MaxValue
-            ? number
-            : throw GoJson.CreateTypeMismatchError(value, field, goType);
+    private static long ReadInteger(JsonElement value, string field, string goType, long min)
+    {
+        var text = value.ValueKind == JsonValueKind.Number ? value.GetRawText() : null;
+        var isLong = long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
+        if (!isLong || number < min || number > int.MaxValue)
+            throw GoJson.CreateTypeMismatchError(value, field, goType);
+        return number;
+    }
+
+    private static string ReadStringOrEmpty(JsonElement value, string field) =>
+        value.ValueKind == JsonValueKind.Null ? "" : ReadString(value, field);
 
     private static DateTimeOffset? ReadTime(JsonElement value, string field)
     {
@@ -95,12 +94,7 @@ public static class DkronJobReader
     {
         if (value.ValueKind != JsonValueKind.Array)
             throw GoJson.CreateTypeMismatchError(value, field, "[]string");
-        return
-        [
-            .. value
-                .EnumerateArray()
-                .Select(item => item.ValueKind == JsonValueKind.Null ? "" : ReadString(item, field)),
-        ];
+        return [.. value.EnumerateArray().Select(item => ReadStringOrEmpty(item, field))];
     }
 
     private static ImmutableSortedDictionary<string, string> ReadMap(JsonElement value, string field)
@@ -109,8 +103,7 @@ public static class DkronJobReader
             throw GoJson.CreateTypeMismatchError(value, field, "map[string]string");
         var map = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var member in value.EnumerateObject())
-            map[GoJson.GetPropertyName(member)] =
-                member.Value.ValueKind == JsonValueKind.Null ? "" : ReadString(member.Value, field);
+            map[GoJson.GetPropertyName(member)] = ReadStringOrEmpty(member.Value, field);
         return map.ToImmutable();
     }
 

@@ -90,10 +90,8 @@ public static class DkronJobWriter
         }
 
         json.WriteStartObject("processors"u8);
-        foreach (
-            var (name, config) in processors
-                ?? ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>.Empty
-        )
+        processors ??= ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>.Empty;
+        foreach (var (name, config) in processors)
         {
             json.WriteStartObject(name);
             foreach (var (key, value) in config)

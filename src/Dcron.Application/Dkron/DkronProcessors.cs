@@ -25,14 +25,12 @@ internal static class DkronProcessors
         ];
 
     /// <summary>Returns a note for each processor that is stored but does not run.</summary>
-    public static IEnumerable<string> DescribeUnsupported(Processors? processors) =>
-        (processors ?? Processors.Empty)
-            .Select(p =>
-                GetUnsupportedReason(p.Key, p.Value) is { } why
-                    ? $"processor {p.Key} is kept but does not run: {why}"
-                    : null
-            )
-            .OfType<string>();
+    public static IEnumerable<string> DescribeUnsupported(Processors? processors)
+    {
+        foreach (var (name, config) in processors ?? Processors.Empty)
+            if (GetUnsupportedReason(name, config) is { } why)
+                yield return $"processor {name} is kept but does not run: {why}";
+    }
 
     /// <summary>Dkron allows only one processor of each kind.</summary>
     public static Processors? ToProcessors(ImmutableArray<OutputCopy> copies) =>
@@ -80,14 +78,8 @@ internal static class DkronProcessors
     private static OutputCopy ToOutputCopy(string name, ImmutableSortedDictionary<string, string> config)
     {
         var to = SupportedProcessors.First(known => known.Name == name).To;
-        return new OutputCopy(
-            to,
-            to == OutputPlace.File ? GetLogDirectory(config) : null,
-            DkronJob.IsTrue(config.GetValueOrDefault("forward"))
-        )
-        {
-            BodyOnly = true,
-        };
+        var folder = to == OutputPlace.File ? GetLogDirectory(config) : null;
+        return new OutputCopy(to, folder, DkronJob.IsTrue(config.GetValueOrDefault("forward"))) { BodyOnly = true };
     }
 
     private static ImmutableSortedDictionary<string, string> ToConfig(OutputCopy copy)

@@ -98,16 +98,10 @@ internal static partial class DkronShell
         if (job.GetExecutorSetting("mem_limit") is not { } text)
             return null;
         var read = MemoryPattern().Match(text.Trim());
-        if (
-            !read.Success
-            || !decimal.TryParse(
-                read.Groups["number"].ValueSpan,
-                NumberStyles.AllowDecimalPoint,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
-            || number > MaxMemoryBytes
-        )
+        var digits = read.Groups["number"].ValueSpan;
+        var culture = CultureInfo.InvariantCulture;
+        var isNumber = decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, culture, out var number);
+        if (!read.Success || !isNumber || number > MaxMemoryBytes)
             throw new DkronRefusal(
                 "Job validation failed: Error parsing job memory limit value: it is a number of bytes, or a number and a unit such as 512MB."
             );

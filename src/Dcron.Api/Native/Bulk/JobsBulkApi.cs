@@ -92,10 +92,8 @@ internal static class JobsBulkApi
             size.MaxRequestBodySize = MaxApplyBodyBytes;
 
         var apply = new JobsApply(access.RequirePermission(Right.Edit), client, clock, owner, dryRun, paused);
-        await apply.ApplyAsync(
-            JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted),
-            http.RequestAborted
-        );
+        var documents = JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted);
+        await apply.ApplyAsync(documents, http.RequestAborted);
         if (prune)
             await apply.PruneAsync(http.RequestAborted);
         await apply.AddWarningsAsync(warner, http.RequestAborted);
@@ -103,9 +101,8 @@ internal static class JobsBulkApi
             word => word,
             word => apply.Results.Count(applied => applied.Result == word)
         );
-        return JsonReply.CreateStreamed(
-            new AppliedResponse(dryRun, summary, [.. apply.Results.Select(ToResponse)], Next: null)
-        );
+        var response = new AppliedResponse(dryRun, summary, [.. apply.Results.Select(ToResponse)], Next: null);
+        return JsonReply.CreateStreamed(response);
     }
 
     private static AppliedJobResponse ToResponse(AppliedJob applied) =>
@@ -132,12 +129,8 @@ internal static class JobsBulkApi
         if (query.ValidationError is { } refusal)
             return refusal;
         var all = (await JobReads.ReadAllAsync(http, projection, clock)).Jobs;
-        return await JobsExport.CreateAsync(
-            owner is { } label ? [.. all.Where(j => label.IsSetOn(j.Definition))] : all,
-            full,
-            client,
-            http.RequestAborted
-        );
+        IReadOnlyCollection<JobView> jobs = owner is { } label ? [.. all.Where(j => label.IsSetOn(j.Definition))] : all;
+        return await JobsExport.CreateAsync(jobs, full, client, http.RequestAborted);
     }
 
     private static JobLabel? ReadOwner(QueryReader query)

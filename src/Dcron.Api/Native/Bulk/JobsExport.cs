@@ -13,28 +13,17 @@ internal static class JobsExport
         CancellationToken cancel
     )
     {
-        var drained = (await client.ListNodesAsync(cancel))
-            .Where(n => n.Drain is not null)
-            .Select(n => n.Name)
-            .ToList();
+        var nodes = await client.ListNodesAsync(cancel);
+        var drained = nodes.Where(n => n.Drain is not null).Select(n => n.Name).ToList();
         var jobs = all.Where(job => job.Definition.Crontab is null).ToList();
         var notes = DescribeOmissions(jobs, full, drained).ToList();
-        if (jobs.Count < all.Count)
-            notes.Add(
-                $"This export omits {Pluralize(all.Count - jobs.Count, "job")} of watched crontabs. Copy the files instead."
-            );
-        return new ExportedJobs(
-            jobs,
-            full ? (await client.ReadCalendarsAsync(cancel)).All.Values.ToImmutableArray() : null,
-            notes
-        );
+        var omitted = all.Count - jobs.Count;
+        if (omitted > 0)
+            notes.Add($"This export omits {Pluralize(omitted, "job")} of watched crontabs. Copy the files instead.");
+        return new(jobs, full ? (await client.ReadCalendarsAsync(cancel)).All.Values.ToImmutableArray() : null, notes);
     }
 
-    private static IEnumerable<string> DescribeOmissions(
-        IReadOnlyCollection<JobView> jobs,
-        bool full,
-        List<string> drained
-    )
+    private static IEnumerable<string> DescribeOmissions(List<JobView> jobs, bool full, List<string> drained)
     {
         var paused = jobs.Count(j => j.Pause is not null);
         var calendars = jobs.SelectMany(j => j.Definition.Calendars).Distinct().Count();

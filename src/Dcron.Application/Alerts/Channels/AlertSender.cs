@@ -24,21 +24,17 @@ public sealed partial class AlertSender(
     public async Task<Receipt> SendAsync(AlertMessage message, CancellationToken cancel)
     {
         var delivery = message.Delivery;
-        if (
-            settings.Policy.FindChannel(delivery.Channel) is not { } channel
-            || (channel.DigestSchedule is null) == message.Alerts.IsEmpty
-        )
+        var channel = settings.Policy.FindChannel(delivery.Channel);
+        if (channel is null || (channel.DigestSchedule is null) == message.Alerts.IsEmpty)
             return new Receipt(DeliveryState.Failed, "the channel is no longer configured on the sending node");
         // Retried, so that it is delivered once the channel is repaired.
         if (settings.ErrorsByChannel.TryGetValue(channel.Name, out var problem))
             return new Receipt(DeliveryState.Sending, $"the channel is broken: {problem}");
         try
         {
-            return await (
-                channel.DigestSchedule is null
-                    ? SendAlertsAsync(channel, message, cancel)
-                    : SendDigestAsync(channel, delivery, cancel)
-            );
+            return channel.DigestSchedule is null
+                ? await SendAlertsAsync(channel, message, cancel)
+                : await SendDigestAsync(channel, delivery, cancel);
         }
         catch (SchedulerUnavailableException e)
         {
@@ -48,10 +44,7 @@ public sealed partial class AlertSender(
         {
             // Fail permanently: a retry would fail again and block the queue.
             LogSendFailed(log, e, channel.Name);
-            return new Receipt(
-                DeliveryState.Failed,
-                $"internal error ({e.GetType().Name}); see the log of the sending node"
-            );
+            return new(DeliveryState.Failed, $"internal error ({e.GetType().Name}); see the log of the sending node");
         }
     }
 
@@ -68,21 +61,12 @@ public sealed partial class AlertSender(
                 MaxSections = MaxMailSections,
                 MaxNamesPerField = Routing.MaxAlertsPerMessage,
             };
-            return SendMailAsync(
-                channel,
-                message.Delivery,
-                (mail.Subject, mail.Text, MailTemplate.RenderHtml(mail)),
-                cancel
-            );
+            var content = (mail.Subject, mail.Text, MailTemplate.RenderHtml(mail));
+            return SendMailAsync(channel, message.Delivery, content, cancel);
         }
 
-        return http.SendAsync(
-            target,
-            RenderBody(notification),
-            () => RenderBody(notification with { MaxOutputLength = 0 }),
-            message.Delivery.Id,
-            cancel
-        );
+        var withoutOutput = () => RenderBody(notification with { MaxOutputLength = 0 });
+        return http.SendAsync(target, RenderBody(notification), withoutOutput, message.Delivery.Id, cancel);
 
         byte[] RenderBody(Notification full) =>
             SizeLimit.RenderWithinLimit(full, target.MaxBodyBytes, fitted => channel.Type switch
@@ -96,27 +80,15 @@ public sealed partial class AlertSender(
 
     private async Task<Receipt> SendDigestAsync(AlertChannel channel, Delivery delivery, CancellationToken cancel)
     {
-        var digestSettings = settings.DigestsByChannel[channel.Name];
+        var digest = settings.DigestsByChannel[channel.Name];
         if (
-            !RunReportWindow.TryParse(
-                digestSettings.ReportWindow,
-                delivery.CreatedAt,
-                digestSettings.Zone,
-                out var window,
-                out var why
-            )
+            !RunReportWindow.TryParse(digest.ReportWindow, delivery.CreatedAt, digest.Zone, out var window, out var why)
         )
             return new Receipt(DeliveryState.Failed, why);
-        var letter = await DigestGenerator(
-            new RunReportQuery(window) { Label = digestSettings.Label, Owner = digestSettings.Owner },
-            cancel
-        );
-        return await SendMailAsync(
-            channel,
-            delivery,
-            ($"[{ClusterName}] {letter.Subject}", letter.Text, letter.Html),
-            cancel
-        );
+        var query = new RunReportQuery(window) { Label = digest.Label, Owner = digest.Owner };
+        var letter = await DigestGenerator(query, cancel);
+        var content = ($"[{ClusterName}] {letter.Subject}", letter.Text, letter.Html);
+        return await SendMailAsync(channel, delivery, content, cancel);
     }
 
     private Task<Receipt> SendMailAsync(

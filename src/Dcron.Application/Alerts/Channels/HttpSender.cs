@@ -50,16 +50,13 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
     public void Dispose() => http.Dispose();
 
     internal static string DescribeConnectionError(HttpRequestException e) =>
-        "connection failed: "
-        + (
-            e switch
-            {
-                { InnerException: SocketException socket } => socket.Message,
-                { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-                    "the server does not support TLS, or its certificate is not trusted",
-                _ => $"transport error ({e.HttpRequestError})",
-            }
-        );
+        e switch
+        {
+            { InnerException: SocketException socket } => $"connection failed: {socket.Message}",
+            { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+                "connection failed: the server does not support TLS, or its certificate is not trusted",
+            _ => $"connection failed: transport error ({e.HttpRequestError})",
+        };
 
     /// <summary>Whether the text is a code such as <c>channel_is_archived</c>, and not an echo of a secret.</summary>
     internal static bool IsErrorCode(string text, IEnumerable<string> secrets)
@@ -99,23 +96,14 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
             var receipt = status switch
             {
                 < 300 => new Receipt(DeliveryState.Delivered, $"HTTP {status}"),
-                < 400 => new Receipt(
-                    DeliveryState.Failed,
-                    $"HTTP {status}; redirects are not followed, so configure the target URL"
-                ),
+                < 400 => Failed($"HTTP {status}; redirects are not followed, so configure the target URL"),
                 >= 500 or 408 or 429 => new Receipt(DeliveryState.Sending, $"HTTP {status} {code}".TrimEnd())
                 {
                     RetryAfter = GetRetryAfterDelay(answer),
                 },
-                _ when code.Length > 0 => new Receipt(DeliveryState.Failed, $"rejected with HTTP {status} {code}"),
-                413 => new Receipt(
-                    DeliveryState.Failed,
-                    "rejected with HTTP 413; lower the channel's max-size setting"
-                ),
-                _ => new Receipt(
-                    DeliveryState.Failed,
-                    $"rejected with HTTP {status}; check the channel's url and headers settings"
-                ),
+                _ when code.Length > 0 => Failed($"rejected with HTTP {status} {code}"),
+                413 => Failed("rejected with HTTP 413; lower the channel's max-size setting"),
+                _ => Failed($"rejected with HTTP {status}; check the channel's url and headers settings"),
             };
             return (receipt, status);
         }
@@ -125,14 +113,11 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return (
-                new Receipt(
-                    DeliveryState.Sending,
-                    $"timed out after {RequestTimeout.TotalSeconds:0} s{DescribeProxy(target.Url)}"
-                ),
-                null
-            );
+            var detail = $"timed out after {RequestTimeout.TotalSeconds:0} s{DescribeProxy(target.Url)}";
+            return (new Receipt(DeliveryState.Sending, detail), null);
         }
+
+        static Receipt Failed(string reason) => new(DeliveryState.Failed, reason);
     }
 
     private TimeSpan? GetRetryAfterDelay(HttpResponseMessage answer)
@@ -153,12 +138,8 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         {
             await answer.Content.LoadIntoBufferAsync(2 * MaxErrorCodeLength, cancel);
             var text = Encoding.ASCII.GetString(await answer.Content.ReadAsByteArrayAsync(cancel)).Trim();
-            return IsErrorCode(
-                text,
-                [target.Url.OriginalString, target.SigningSecret, .. target.Headers.Select(header => header.Value)]
-            )
-                ? text
-                : "";
+            var headerValues = target.Headers.Select(header => header.Value);
+            return IsErrorCode(text, [target.Url.OriginalString, target.SigningSecret, .. headerValues]) ? text : "";
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
         {
@@ -173,11 +154,8 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         {
             Content = body.Length > 0 ? new ByteArrayContent(body) : null,
         };
-        foreach (
-            var (name, value) in target
-                .Headers.Where(header => !IsContentType(header))
-                .Append((ContentTypeHeader, GetContentType(target)))
-        )
+        var headers = target.Headers.Where(header => !IsContentType(header));
+        foreach (var (name, value) in headers.Append((ContentTypeHeader, GetContentType(target))))
             if (!request.Headers.TryAddWithoutValidation(name, value))
                 request.Content?.Headers.TryAddWithoutValidation(name, value);
         if (!request.Headers.Contains("User-Agent"))
@@ -196,11 +174,8 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         var time = clock.GetUtcNow().ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
         byte[] signed = [.. Encoding.ASCII.GetBytes(time + "."), .. body];
         request.Headers.Add("X-Dcron-Timestamp", time);
-        request.Headers.Add(
-            "X-Dcron-Signature",
-            "sha256="
-                + Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(target.SigningSecret), signed))
-        );
+        var signature = HMACSHA256.HashData(Encoding.UTF8.GetBytes(target.SigningSecret), signed);
+        request.Headers.Add("X-Dcron-Signature", "sha256=" + Convert.ToHexStringLower(signature));
         return request;
     }
 }

@@ -43,10 +43,8 @@ internal static class JsonPayloads
             + string.Concat(section.Fields.Select(fact => $"\n{fact.Name}: {Escape(fact.Value)}"))
             + (section.Output.Length > 0 ? $"\n```\n{Escape(section.Output)}\n```" : "")
         );
-        return JsonSerializer.SerializeToUtf8Bytes(
-            new { text = string.Join("\n\n", sections), unfurl_links = false },
-            Options
-        );
+        var body = new { text = string.Join("\n\n", sections), unfurl_links = false };
+        return JsonSerializer.SerializeToUtf8Bytes(body, Options);
 
         // Keeps job output from mentioning users or closing its code block.
         static string Escape(string text) =>
@@ -59,14 +57,8 @@ internal static class JsonPayloads
         List<object> body = [];
         foreach (var section in notification.Sections)
         {
-            body.Add(
-                Line(
-                    $"{section.Headline} ({notification.ClusterName})",
-                    "Large",
-                    "Bolder",
-                    section.IsProblem ? "Attention" : "Good"
-                )
-            );
+            var headline = $"{section.Headline} ({notification.ClusterName})";
+            body.Add(Line(headline, "Large", "Bolder", section.IsProblem ? "Attention" : "Good"));
             body.AddRange(section.Fields.Select(fact => Line($"{fact.Name}: {fact.Value}")));
             if (section.Output.Length > 0)
                 body.Add(Line(section.Output, "Small", fontType: "Monospace"));
@@ -95,15 +87,13 @@ internal static class JsonPayloads
                 body,
             },
         };
-        return JsonSerializer.SerializeToUtf8Bytes(
-            new
-            {
-                type = "message",
-                summary = notification.Subject,
-                attachments = new[] { card },
-            },
-            Options
-        );
+        var message = new
+        {
+            type = "message",
+            summary = notification.Subject,
+            attachments = new[] { card },
+        };
+        return JsonSerializer.SerializeToUtf8Bytes(message, Options);
 
         static object Line(
             string text,

@@ -27,16 +27,12 @@ internal sealed class MailRecipients
     public void RecordRejection(MailboxAddress mailbox, SmtpStatusCode status, string text) =>
         rejections.Add((mailbox.Address, SmtpReplies.IsPermanentFailure(status), $"{(int)status} {text}"));
 
-    public Receipt CreateAcceptedReceipt() =>
-        new(DeliveryState.Delivered, string.Join(", ", DescribeProblems().Prepend("accepted by the mail server")))
-        {
-            DeferredRecipients =
-            [
-                .. rejections
-                    .Where(refusal => !refusal.IsPermanent)
-                    .Select(refusal => configuredTextByAddress[refusal.Address]),
-            ],
-        };
+    public Receipt CreateAcceptedReceipt()
+    {
+        var detail = string.Join(", ", DescribeProblems().Prepend("accepted by the mail server"));
+        var deferred = rejections.Where(one => !one.IsPermanent).Select(one => configuredTextByAddress[one.Address]);
+        return new(DeliveryState.Delivered, detail) { DeferredRecipients = [.. deferred] };
+    }
 
     /// <summary>No recipient got the message, so it can be retried as a whole.</summary>
     public Receipt CreateAllRejectedReceipt() =>
@@ -46,16 +42,12 @@ internal sealed class MailRecipients
         );
 
     // Permanent rejections come first: the text is truncated, and no retry reports them again.
-    private IEnumerable<string> DescribeProblems() =>
-        [
-            .. invalidAddressCount == 0
-                ? []
-                : new[]
-                {
-                    "skipped " + DisplayText.Pluralize(invalidAddressCount, "invalid address", "invalid addresses"),
-                },
-            .. rejections
-                .OrderBy(refusal => !refusal.IsPermanent)
-                .Select(one => $"{(one.IsPermanent ? "rejected" : "deferred")} for {one.Address} ({one.Reply})"),
-        ];
+    private IEnumerable<string> DescribeProblems()
+    {
+        if (invalidAddressCount > 0)
+            yield return "skipped "
+                + DisplayText.Pluralize(invalidAddressCount, "invalid address", "invalid addresses");
+        foreach (var (address, isPermanent, reply) in rejections.OrderBy(refusal => !refusal.IsPermanent))
+            yield return $"{(isPermanent ? "rejected" : "deferred")} for {address} ({reply})";
+    }
 }

@@ -37,12 +37,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
         if (recipients.ValidAddresses.Count == 0)
             return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
         var body = new BodyBuilder { TextBody = content.Text, HtmlBody = content.Html }.ToMessageBody();
-        using var mail = new MimeMessage(
-            [smtp.From],
-            recipients.ValidAddresses,
-            content.Subject.ReplaceLineEndings(" "),
-            body
-        )
+        var subject = content.Subject.ReplaceLineEndings(" ");
+        using var mail = new MimeMessage([smtp.From], recipients.ValidAddresses, subject, body)
         {
             Date = clock.GetUtcNow(),
             MessageId = $"{delivery}@{smtp.From.Domain}",
@@ -61,10 +57,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
         }
         catch (SmtpCommandException e)
         {
-            return new Receipt(
-                SmtpReplies.IsPermanentFailure(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
-                $"the mail server returned {(int)e.StatusCode} {replies.Sanitize(e.Message)}"
-            );
+            var state = SmtpReplies.IsPermanentFailure(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending;
+            return new Receipt(state, $"the mail server returned {(int)e.StatusCode} {replies.Sanitize(e.Message)}");
         }
         catch (Exception e)
             when (!cancel.IsCancellationRequested && DescribeRetryableError(e, replies, deadline) is { } detail)

@@ -40,21 +40,8 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
         get
         {
             var shown = OrderByImpact().Take(MaxSections).ToHashSet();
-            return alertsByReason
-                .Where(shown.Contains)
-                .Select(CreateSection)
-                .Concat(SummarizeOmittedAlerts(shown))
-                .Select(section =>
-                    section with
-                    {
-                        Fields =
-                        [
-                            .. section.Fields.Select(fact =>
-                                (fact.Name, Excerpt.TakeAndAppendEllipsis(fact.Value, MaxFieldLength))
-                            ),
-                        ],
-                    }
-                );
+            var sections = alertsByReason.Where(shown.Contains).Select(CreateSection);
+            return sections.Concat(SummarizeOmittedAlerts(shown)).Select(TruncateFields);
         }
     }
 
@@ -65,10 +52,8 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
     /// <summary>In chronological order.</summary>
     public IReadOnlyList<Alert> GetHighestImpactAlerts()
     {
-        var listed = OrderByImpact()
-            .SelectMany(same => same)
-            .Take(MaxAlerts)
-            .ToHashSet(ReferenceEqualityComparer.Instance);
+        var alerts = OrderByImpact().SelectMany(same => same);
+        var listed = alerts.Take(MaxAlerts).ToHashSet(ReferenceEqualityComparer.Instance);
         return [.. Message.Alerts.Where(listed.Contains).Select(alert => alert with { Output = GetOutputTail(alert) })];
     }
 
@@ -92,13 +77,19 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
             .. section.Link is null ? [] : new[] { section.Link },
         ];
 
+    private Section TruncateFields(Section section)
+    {
+        var fields = section.Fields.Select(fact =>
+            (fact.Name, Excerpt.TakeAndAppendEllipsis(fact.Value, MaxFieldLength))
+        );
+        return section with { Fields = [.. fields] };
+    }
+
     private string FormatNames(IEnumerable<string> all)
     {
         var names = all.Distinct().ToList();
-        var listed = Excerpt.TakeAndAppendEllipsis(
-            string.Join(", ", names.Take(MaxNamesPerField)),
-            MaxNamesPerField <= ShortListMaxNames ? ShortListMaxChars : int.MaxValue
-        );
+        var maxLength = MaxNamesPerField <= ShortListMaxNames ? ShortListMaxChars : int.MaxValue;
+        var listed = Excerpt.TakeAndAppendEllipsis(string.Join(", ", names.Take(MaxNamesPerField)), maxLength);
         return listed + (names.Count > MaxNamesPerField ? $" and {names.Count - MaxNamesPerField} more" : "");
     }
 
@@ -110,15 +101,13 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
         // A long list must not push the cause off the screen.
         var affected = many ? FormatNames(same.Select(alert => alert.Subject)) : "";
         var isLong = Math.Min(same.Count, MaxNamesPerField) > ShortListMaxNames;
+        var nodes = same.Select(alert => alert.Node).Where(node => node.Length > 0);
         (string Name, string Value)[] facts =
         [
             ("Affected", isLong ? "" : affected),
             (first.Kind == AlertKind.Recovered ? "Resolved" : "Cause", StoredReason.ToDisplayText(first.Cause)),
             ("Time", $"{TimeZoneInfo.ConvertTime(first.At, Zone):ddd d MMM HH:mm:ss} {Zone.Id}"),
-            (
-                "Node",
-                first.IsAboutJob ? FormatNames(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""
-            ),
+            ("Node", first.IsAboutJob ? FormatNames(nodes) : ""),
             ("Downstream", FormatNames(GetDownstreamJobs(same))),
             ("Description", ValueIfShared(alert => alert.Description)),
             // A truncated link would be broken.
@@ -127,13 +116,8 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
             ("Output from", many && GetOutputTail(first).Length > 0 ? first.Subject : ""),
         ];
         var headline = AlertWords.FormatHeadline(first, same.Count);
-        return new Section(
-            headline,
-            IsProblem(first),
-            [.. facts.Where(f => f.Value.Length > 0)],
-            GetOutputTail(first),
-            GetPageUrl(first.Page)
-        );
+        var fields = facts.Where(fact => fact.Value.Length > 0);
+        return new Section(headline, IsProblem(first), [.. fields], GetOutputTail(first), GetPageUrl(first.Page));
 
         // In a section for several jobs, a value from only one of them would mislead.
         string ValueIfShared(Func<Alert, string> value) =>
@@ -143,7 +127,8 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
     private IEnumerable<Section> SummarizeOmittedAlerts(HashSet<List<Alert>> shown)
     {
         var rest = alertsByReason.Where(same => !shown.Contains(same)).SelectMany(same => same).ToList();
-        if (rest.Count + Message.Delivery.Omitted == 0)
+        var count = rest.Count + Message.Delivery.Omitted;
+        if (count == 0)
             yield break;
         // List only each job's latest alert, so that the summary never shows an outdated state.
         var latest = alertsByReason
@@ -154,13 +139,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
             alert => alert.Kind,
             (kind, same) => (kind.ToName(), FormatNames(same.Select(alert => alert.Subject)))
         );
-        yield return new Section(
-            $"And {rest.Count + Message.Delivery.Omitted} more",
-            IsProblem: true,
-            [.. facts],
-            "",
-            GetPageUrl("alerts")
-        );
+        yield return new Section($"And {count} more", IsProblem: true, [.. facts], "", GetPageUrl("alerts"));
     }
 
     public sealed record Section(

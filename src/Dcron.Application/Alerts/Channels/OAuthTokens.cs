@@ -73,19 +73,12 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
             var json = ParseJsonOrDefault(await response.Content.ReadAsByteArrayAsync(linked.Token));
             if (!response.IsSuccessStatusCode)
                 throw new OAuthException($"HTTP {(int)response.StatusCode}{DescribeError(json, settings)}");
-            if (
-                GetJsonProperty(json, "access_token") is not { ValueKind: JsonValueKind.String } value
-                || value.ValueEquals("")
-            )
+            var value = GetJsonProperty(json, "access_token");
+            if (value.ValueKind != JsonValueKind.String || value.ValueEquals(""))
                 throw new OAuthException("the response has no access_token");
             // Some providers send the lifetime as a string.
-            var seconds = int.TryParse(
-                $"{GetJsonProperty(json, "expires_in")}",
-                CultureInfo.InvariantCulture,
-                out var given
-            )
-                ? given
-                : DefaultLifetimeSeconds;
+            if (!int.TryParse($"{GetJsonProperty(json, "expires_in")}", CultureInfo.InvariantCulture, out var seconds))
+                seconds = DefaultLifetimeSeconds;
             return new Token(settings, value.GetString()!, requestedAt, TimeSpan.FromSeconds(seconds * 0.9));
         }
         catch (HttpRequestException e)
@@ -105,10 +98,9 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         var number = GetJsonProperty(json, "error_codes") is { ValueKind: JsonValueKind.Array } list
             ? list.EnumerateArray().FirstOrDefault()
             : default;
-        return (HttpSender.IsErrorCode(code, [settings.ClientSecret]) ? " " + code : "")
-            + (
-                number.ValueKind == JsonValueKind.Number && number.TryGetInt32(out var entra) ? $" (AADSTS{entra})" : ""
-            );
+        var suffix =
+            number.ValueKind == JsonValueKind.Number && number.TryGetInt32(out var entra) ? $" (AADSTS{entra})" : "";
+        return HttpSender.IsErrorCode(code, [settings.ClientSecret]) ? $" {code}{suffix}" : suffix;
     }
 
     private static JsonElement GetJsonProperty(JsonElement json, string name) =>

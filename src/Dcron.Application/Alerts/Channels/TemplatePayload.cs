@@ -37,9 +37,8 @@ public static class TemplatePayload
             : type.Contains("urlencoded") ? "urlquery"
             : type.Contains("xml") || type.Contains("html") ? "html"
             : "";
-        return Encoding.UTF8.GetBytes(
-            target.BodyTemplate!.Render(name => ValueGettersByVariable[name](notification), escape)
-        );
+        var body = target.BodyTemplate!.Render(name => ValueGettersByVariable[name](notification), escape);
+        return Encoding.UTF8.GetBytes(body);
     }
 
     /// <summary>Whether the template triggers and resolves incidents.</summary>
@@ -50,14 +49,8 @@ public static class TemplatePayload
     public static bool ProducesInvalidJson(HttpTarget target)
     {
         var sample = target.BodyTemplate?.Render(name => name == "Count" ? "1" : "x") ?? "";
-        if (
-            sample.Length == 0
-            || !HttpSender
-                .GetContentType(target)
-                .Split(';')[0]
-                .TrimEnd()
-                .EndsWith("/json", StringComparison.OrdinalIgnoreCase)
-        )
+        var mediaType = HttpSender.GetContentType(target).Split(';')[0].TrimEnd();
+        if (sample.Length == 0 || !mediaType.EndsWith("/json", StringComparison.OrdinalIgnoreCase))
             return false;
         try
         {

@@ -70,18 +70,11 @@ public sealed partial class ChannelDirectory
         {
             var credentials = ChannelKey.DecryptCredentials(channel, keys);
             var problems = new List<Problem>();
-            all.Add(
-                own.ManagedChannelReader(
-                    channel.Name,
-                    channel.Settings.SetItems(credentials ?? ChannelField.EmptyValues),
-                    problems
-                )
-            );
+            var values = channel.Settings.SetItems(credentials ?? ChannelField.EmptyValues);
+            all.Add(own.ManagedChannelReader(channel.Name, values, problems));
             // A broken channel keeps its route, so that its notifications are queued and listed instead of skipped.
-            channels = channels.Add(
-                all[^1].Policy.FindChannel(channel.Name)
-                    ?? new AlertChannel(channel.Name, channel.Type, MaxMessagesPerHour: 60)
-            );
+            var route = all[^1].Policy.FindChannel(channel.Name);
+            channels = channels.Add(route ?? new AlertChannel(channel.Name, channel.Type, MaxMessagesPerHour: 60));
             if (credentials is null)
                 broken[channel.Name] = ExplainDecryptionFailure(channel, keys);
             else if (problems.Count > 0)

@@ -51,16 +51,8 @@ public sealed class ChannelList(
         var attempted = shown
             .Deliveries.Where(delivery => delivery.IsOver || delivery.Detail.Length > 0 && delivery.Tries > 0)
             .ToLookup(one => one.Channel);
-        return
-        [
-            .. from info in managed
-                .Select(ToChannelInfo)
-                .Concat(inFiles)
-                .OrderBy(info => info.Name, StringComparer.Ordinal)
-            select info.Status == ChannelStatus.Overridden
-                ? info
-                : WithLatestDelivery(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
-        ];
+        var all = managed.Select(ToChannelInfo).Concat(inFiles).OrderBy(info => info.Name, StringComparer.Ordinal);
+        return [.. all.Select(info => WithLatestDelivery(info, attempted[info.Name].MaxBy(one => one.ChangedAt)))];
     }
 
     internal ChannelInfo ToChannelInfo(ManagedChannel channel)
@@ -77,18 +69,14 @@ public sealed class ChannelList(
         var settings = directory.EffectiveSettings;
         var problem = directory.EffectiveSettings.ErrorsByChannel.GetValueOrDefault(channel.Name);
         var receives = settings.Policy.FindChannel(channel.Name)?.DescribeFilters() ?? "";
-        return new ChannelInfo(
-            channel.Name,
-            channel.Type,
-            receives,
-            channel,
-            problem is null ? ChannelStatus.Ok : ChannelStatus.Broken,
-            problem ?? ""
-        );
+        var status = problem is null ? ChannelStatus.Ok : ChannelStatus.Broken;
+        return new ChannelInfo(channel.Name, channel.Type, receives, channel, status, problem ?? "");
     }
 
     private static ChannelInfo WithLatestDelivery(ChannelInfo info, Delivery? latest)
     {
+        if (info.Status == ChannelStatus.Overridden)
+            return info;
         if (info.Status != ChannelStatus.Ok || latest is null or { State: DeliveryState.Delivered })
             return info with { LatestDelivery = latest };
         var problem = $"its latest delivery {(latest.IsOver ? "failed" : "is being retried")}: {latest.Detail}";

@@ -24,11 +24,8 @@ public sealed class ChannelService(
         get
         {
             var problems = new List<Problem>();
-            directory.FileSettings.ManagedChannelReader(
-                "email",
-                ChannelField.EmptyValues.Add("type", "email").Add("to", AlertChannel.OwnerRecipientKeyword),
-                problems
-            );
+            var values = ChannelField.EmptyValues.Add("type", "email").Add("to", AlertChannel.OwnerRecipientKeyword);
+            directory.FileSettings.ManagedChannelReader("email", values, problems);
             return problems.Count == 0;
         }
     }
@@ -42,10 +39,8 @@ public sealed class ChannelService(
     public async Task<ChannelInfo> GetAsync(string name, CancellationToken cancel) =>
         (await ListAsync(cancel)).FirstOrDefault(info => info.Name == name) ?? throw CreateNotFoundError(name);
 
-    /// <summary>
-    /// Creates or replaces a channel. Credentials that <paramref name="given"/> omits are kept, unless their
-    /// destination changes.
-    /// </summary>
+    /// <summary>Creates or replaces a channel. Credentials that <paramref name="given"/> omits are kept, unless their
+    /// destination changes.</summary>
     /// <param name="revision">The revision that the caller edited, 0 for a new channel, or null to skip the
     /// check.</param>
     public async Task<ChannelSaved> PutAsync(string name, Values given, long? revision, CancellationToken cancel)
@@ -77,14 +72,8 @@ public sealed class ChannelService(
         var isSame = stored is not null && credentials is not null && before.SequenceEqual(values);
         var put = isSame ? new ChannelCommand.Put(stored!, []) : CreateEncryptedPutCommand(name, values);
         put = put with { Channel = put.Channel with { Revision = revision ?? stored?.Revision ?? 0 } };
-        var answer = await SendAsync(
-            change with
-            {
-                Command = ChannelRules.DescribeChanges(before, values),
-            },
-            put,
-            cancel
-        );
+        var changes = ChannelRules.DescribeChanges(before, values);
+        var answer = await SendAsync(change with { Command = changes }, put, cancel);
         var saved = channelReplica.Current.Value.Channels.FirstOrDefault(channel =>
             channel.Name == name && channel.Ciphertext == put.Channel.Ciphertext
         );
@@ -132,9 +121,8 @@ public sealed class ChannelService(
 
     private ChannelCommand.Put CreateEncryptedPutCommand(string name, Values values)
     {
-        var settings = values.RemoveRange(
-            ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name)
-        );
+        var credentialNames = ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name);
+        var settings = values.RemoveRange(credentialNames);
         var channel = new ManagedChannel(name, settings)
         {
             UpdatedAt = access.Now,
@@ -158,12 +146,8 @@ public sealed class ChannelService(
 
     private async Task<ChannelAnswer> SendAsync(Change change, ChannelCommand command, CancellationToken cancel)
     {
-        var answer = await access.RunAuthorizedChangeAsync(
-            Right.Administer,
-            change,
-            () => client.SendAsync(command, cancel),
-            cancel
-        );
+        var send = () => client.SendAsync(command, cancel);
+        var answer = await access.RunAuthorizedChangeAsync(Right.Administer, change, send, cancel);
         return answer.Refusal.Length == 0
             ? answer
             : throw new RefusalException(ProblemKind.ClusterRefused, answer.Refusal);
