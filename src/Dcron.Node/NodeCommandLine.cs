@@ -29,7 +29,7 @@ internal sealed record NodeCommandLine(
         var optional = syntax.ConfigIfExistsOption;
         var result = root.Parse(args);
         List<string> errors = [.. result.Errors.Select(error => error.Message)];
-        var verb = root.Subcommands.FirstOrDefault(command => result.GetResult(command) is not null) ?? root;
+        var verb = root.Subcommands.FirstOrDefault(one => result.GetResult(one) is not null) ?? root;
         if (verb != root && args[0] != verb.Name)
             errors.Add($"'{verb.Name}' must come before its options.");
         if (errors.Count == 0 && result.GetValue(syntax.CrontabOption) is "")
@@ -38,9 +38,8 @@ internal sealed record NodeCommandLine(
         {
             foreach (var error in errors)
                 await console.Error.WriteLineAsync($"dcrond: {error}");
-            await console.Error.WriteLineAsync(
-                verb == root ? "Run 'dcrond --help' for usage." : $"Run 'dcrond {verb.Name} --help' for usage."
-            );
+            var command = verb == root ? "dcrond" : $"dcrond {verb.Name}";
+            await console.Error.WriteLineAsync($"Run '{command} --help' for usage.");
             return new NodeCommandLine([], [], false, NodeExitCode.UsageError);
         }
 
@@ -58,18 +57,10 @@ internal sealed record NodeCommandLine(
         }
 
         var crontab = NodeOptions.ToSetArguments(CrontabKeys.FileKey, result.GetValue(syntax.CrontabOption));
-        string[] settings =
-        [
-            .. options.GetSettings(result),
-            .. crontab,
-            .. syntax.WebhookFlags.SelectMany(hook => hook.ToSettings(result)),
-        ];
-        return new NodeCommandLine(
-            [.. first, .. options.GetConfigFiles(result)],
-            settings,
-            result.GetValue(syntax.PrintConfigOption),
-            null
-        );
+        var webhooks = syntax.WebhookFlags.SelectMany(hook => hook.ToSettings(result));
+        string[] settings = [.. options.GetSettings(result), .. crontab, .. webhooks];
+        string[] files = [.. first, .. options.GetConfigFiles(result)];
+        return new NodeCommandLine(files, settings, result.GetValue(syntax.PrintConfigOption), null);
     }
 
     // A service must not start empty and unauthenticated just because init was run in another directory.

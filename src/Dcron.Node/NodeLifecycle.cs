@@ -50,10 +50,7 @@ internal sealed class NodeLifecycle(
             foreach (var exposure in Exposure.FindSecurityProblems(config, Environment.IsPrivilegedProcess))
                 log.Warning("Security: {Warning:l}", exposure);
             outageState = new(() =>
-                new OutageState(
-                    config.ApplicationLayerOptions,
-                    new SerilogLoggerFactory(log).CreateLogger<OutageState>()
-                )
+                new(config.ApplicationLayerOptions, new SerilogLoggerFactory(log).CreateLogger<OutageState>())
             );
             await using var local = await CrontabHost.StartAsync(config, reloader, log);
             if (!config.IsFallback)
@@ -115,10 +112,8 @@ internal sealed class NodeLifecycle(
         }
         finally
         {
-            await local.DrainAsync(
-                isRestart(),
-                config.DrainTimeout - TimeProvider.System.GetElapsedTime(stopBegan.Value)
-            );
+            var timeLeft = config.DrainTimeout - TimeProvider.System.GetElapsedTime(stopBegan.Value);
+            await local.DrainAsync(isRestart(), timeLeft);
         }
     }
 
@@ -129,10 +124,8 @@ internal sealed class NodeLifecycle(
         {
             var began = TimeProvider.System.GetTimestamp();
             var reloaded = reloader.NextReload;
-            var failure = new StartException(
-                NodeExitCode.Downed,
-                "It was removed from its cluster, or could not reach it. Its log has the cause."
-            );
+            const string removed = "It was removed from its cluster, or could not reach it. Its log has the cause.";
+            var failure = new StartException(NodeExitCode.Downed, removed);
             try
             {
                 if (config.IsFallback)
@@ -216,48 +209,36 @@ internal sealed class NodeLifecycle(
         if (TrustAgent.GetRevocationMessage(config) is not null)
             TerminateRunningJobCommands(config);
         var renewal = TrustAgent.EnsureValidCertificateAsync(config, log, stopToken);
-        await ReportIfSlowAsync(
-            renewal,
-            config,
-            NodeExitCode.ConfigurationError,
-            "It is waiting for a new certificate. Check that it can reach a scheduler node."
-        );
+        const string noCertificate = "It is waiting for a new certificate. Check that it can reach a scheduler node.";
+        await ReportIfSlowAsync(renewal, config, NodeExitCode.ConfigurationError, noCertificate);
         await renewal;
         SqliteFolder.EnsureMigrationStateMatchesConfig(config.Storage);
         SqliteFolder.MarkIfJournalLost(config.Storage);
-        await using var etcd = await ManagedEtcd.StartAsync(
-            config.Storage,
-            Revocations.From(config.Storage),
-            log,
-            TimeProvider.System
-        );
+        var revocations = Revocations.From(config.Storage);
+        await using var etcd = await ManagedEtcd.StartAsync(config.Storage, revocations, log, TimeProvider.System);
         config = config.WithStorage(PostgreSqlStart.WithNamedSessions(config.Storage));
         await using var abandoned = new AbandonedTransactions(config.Storage, log);
         var check = () => StoreCheck.RunAsync(config.Storage, CancellationToken.None);
         var checking = etcd?.RunWhenAvailableAsync(check, stopToken) ?? check();
+        const string noEtcd = "It is waiting for the managed etcd. Run 'dcrond store status'.";
         if (etcd is not null)
-            await ReportIfSlowAsync(
-                checking,
-                config,
-                NodeExitCode.StoreUnavailable,
-                "It is waiting for the managed etcd. Run 'dcrond store status'."
-            );
+            await ReportIfSlowAsync(checking, config, NodeExitCode.StoreUnavailable, noEtcd);
         foreach (var warning in await checking)
             log.Warning("{Warning}", warning);
         config = config.WithStorage(await PostgreSqlStart.SkipExistingTableCreationAsync(config.Storage, stopToken));
         using var sqlite = SqliteFolder.HoldJournalOpen(config.Storage);
         await using var pods = config.DiscoversSeeds ? KubernetesPods.Open(config.Hocon) : null;
         if (pods is not null)
-            config = config with
-            {
-                SeedFinder = new SeedFinder(
-                    config.Seeds,
-                    config.Trust,
-                    pods.ListSchedulerAddressesAsync,
-                    log,
-                    TimeProvider.System
-                ),
-            };
+        {
+            var finder = new SeedFinder(
+                config.Seeds,
+                config.Trust,
+                pods.ListSchedulerAddressesAsync,
+                log,
+                TimeProvider.System
+            );
+            config = config with { SeedFinder = finder };
+        }
         onStarted?.Invoke();
         while (true)
         {
@@ -344,22 +325,16 @@ internal sealed class NodeLifecycle(
         using var stopping = stopToken.Register(lifetime.StopApplication);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        if (
-            shutdown.ShutdownReason is null
-            && config.HasRole(NodeRoles.Scheduler)
-            && config.HasRole(NodeRoles.Executor)
-            && await IsStoreFailingAsync(host)
-        )
+        var schedulesAndExecutes = config.HasRole(NodeRoles.Scheduler) && config.HasRole(NodeRoles.Executor);
+        if (shutdown.ShutdownReason is null && schedulesAndExecutes && await IsStoreFailingAsync(host))
             await ExecutorShutdown.SkipDrainIfIdleAsync(system, crontabs, isRestart(), TimeProvider.System);
         if (isRestart())
             _ = shutdown.Run(Restarting.Instance);
         // On a downed node, open requests would wait for an unreachable scheduler while the cluster waits for the
         // node's restart.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
-        using var stopTimeout = new CancellationTokenSource(
-            isDowned ? RequestDrainTimeoutWhenDowned : Timeout.InfiniteTimeSpan,
-            TimeProvider.System
-        );
+        var drainTimeout = isDowned ? RequestDrainTimeoutWhenDowned : Timeout.InfiniteTimeSpan;
+        using var stopTimeout = new CancellationTokenSource(drainTimeout, TimeProvider.System);
         await host.StopAsync(stopTimeout.Token);
         return (shutdown.ShutdownReason, cause.Reason, await revocation);
     }
@@ -384,12 +359,8 @@ internal sealed class NodeLifecycle(
             case CoordinatedShutdown.ClusterDowningReason:
                 cause ??=
                     "this node was removed from the cluster (it was unreachable, or on the minority side of a network partition)";
-                log.Error(
-                    "{End:l}: {Cause:l}. {Advice:l}",
-                    DescribeExit(config),
-                    cause,
-                    RevocationNotice.GetRejoinAdvice(config)
-                );
+                var advice = RevocationNotice.GetRejoinAdvice(config);
+                log.Error("{End:l}: {Cause:l}. {Advice:l}", DescribeExit(config), cause, advice);
                 return NodeExitCode.Downed;
             case CoordinatedShutdown.ClusterJoinUnsuccessfulReason:
                 log.Error(

@@ -44,21 +44,19 @@ internal static class NodeProcess
         var reloader = new Reloader(config, load, levels, log);
         // systemd cannot cancel a restart. It would wait for its stop timeout, and then kill the node together with its
         // jobs.
-        using var signals = new StopSignals(
-            log,
-            () => new SystemdNotifier().IsEnabled || reloader.ValidateConfigForRestart(start),
-            service?.StopToken ?? default
-        );
+        var mayRestart = () => new SystemdNotifier().IsEnabled || reloader.ValidateConfigForRestart(start);
+        using var signals = new StopSignals(log, mayRestart, service?.StopToken ?? default);
         hangUps?.SetReloadHandler(reloader.Reload, log);
         if (!OperatingSystem.IsWindows())
             config = config with { ShimProgram = ShimProgram.CommandLine };
-        return await new NodeLifecycle(
+        var node = new NodeLifecycle(
             reloader,
             log,
             ring,
             () => signals.IsRestart,
             service?.OnStarted,
             signals.StoppingToken
-        ).RunAsync(config);
+        );
+        return await node.RunAsync(config);
     }
 }

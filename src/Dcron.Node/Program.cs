@@ -65,10 +65,8 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
         return (int)NodeExitCode.Ok;
     }
 
-    if (FirstProcess.IsCurrentProcess)
-        return await FirstProcess.RunNodeAsync(
-            args,
-            adopts: DcronSettings.FromConfig(config.Hocon).OrphanedCommandPolicy == OrphanPolicy.Adopt
-        );
-    return (int)await NodeProcess.RunAsync(config, load, start, hangUps, service);
+    if (!FirstProcess.IsCurrentProcess)
+        return (int)await NodeProcess.RunAsync(config, load, start, hangUps, service);
+    var adopts = DcronSettings.FromConfig(config.Hocon).OrphanedCommandPolicy == OrphanPolicy.Adopt;
+    return await FirstProcess.RunNodeAsync(args, adopts);
 }

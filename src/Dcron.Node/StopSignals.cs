@@ -8,7 +8,7 @@ namespace Dcron.Node;
 internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource stopSource;
-    private readonly PosixSignalRegistration[] registrations;
+    private readonly List<PosixSignalRegistration> registrations = [];
     private readonly ILogger log;
     private readonly Func<bool> mayRestart;
     private int interruptCount;
@@ -19,17 +19,10 @@ internal sealed class StopSignals : IDisposable
         this.log = log;
         this.mayRestart = mayRestart;
         stopSource = CancellationTokenSource.CreateLinkedTokenSource(service);
-        registrations =
-        [
-            PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal),
-            PosixSignalRegistration.Create(PosixSignal.SIGINT, OnInterrupt),
-        ];
+        registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal));
+        registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGINT, OnInterrupt));
         if (!OperatingSystem.IsWindows())
-            registrations =
-            [
-                .. registrations,
-                PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, OnRestartSignal),
-            ];
+            registrations.Add(PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, OnRestartSignal));
     }
 
     /// <summary>Canceled when the process must stop.</summary>

@@ -16,18 +16,8 @@ public static class LaunchWarmUp
         var id = new AttemptId(new ExecutionId(JobId.Parse("warm-up"), now, ""), node, 1);
         var work = new ShellWork { Command = "exit 0" };
         var ledger = new ExecutorLedger();
-        ledger.Arm(
-            new ArmedAttempt(
-                id,
-                now,
-                Trigger.Manual,
-                1,
-                work,
-                null,
-                JobDefinition.DefaultKillGrace,
-                new HistoryPolicy(0, null)
-            )
-        );
+        var history = new HistoryPolicy(0, null);
+        ledger.Arm(new ArmedAttempt(id, now, Trigger.Manual, 1, work, null, JobDefinition.DefaultKillGrace, history));
         var attempt = ledger.StartNextDue(now)!.Value.Attempt;
         var run = new Run(attempt, node, new OutputBuffer(outputLimit), clock, pid => ProcessIdentity.Find(pid));
         return await runners.RunAsync(run, CancellationToken.None);

@@ -77,12 +77,9 @@ public sealed class RunnerSet
                 return CatchAsFailure(runner.RunAsync(run, stop), run);
 
             var ruled = run with { Rules = rules };
-            return CatchAsFailureAsync(
-                NeedsSetUp(run.Attempt)
-                    ? SetUpAndRunAsync(runner, ruled, stop)
-                    : RunWithoutSetUpAsync(runner, ruled, stop),
-                run
-            );
+            if (NeedsSetUp(run.Attempt))
+                return CatchAsFailureAsync(SetUpAndRunAsync(runner, ruled, stop), run);
+            return CatchAsFailureAsync(RunWithoutSetUpAsync(runner, ruled, stop), run);
         }
         catch (Exception fault)
         {
@@ -98,12 +95,8 @@ public sealed class RunnerSet
 
     // Set-up runs on another thread because reading files may block. Most HTTP requests reference no files and skip it.
     private static bool NeedsSetUp(ArmedAttempt attempt) =>
-        attempt
-            is not {
-                CopyOutput.IsEmpty: true,
-                Request: null,
-                Work: HttpWork { Tls: { CaFile: null, CertificateFile: null, KeyFile: null } } http
-            }
+        attempt is not { CopyOutput.IsEmpty: true, Request: null, Work: HttpWork http }
+        || http.Tls is not { CaFile: null, CertificateFile: null, KeyFile: null }
         || SecretReferences.MayContainReference(http);
 
     private static ValueTask<RunEnd> RunWithoutSetUpAsync(IWorkRunner runner, Run run, CancellationToken stop)

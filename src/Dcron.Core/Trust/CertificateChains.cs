@@ -31,11 +31,10 @@ public static class CertificateChains
         {
             if (!chain.Build(certificate))
                 return $"its certificate was issued by an untrusted CA ({GetIssuerName(certificate)})";
-            return now is { } at
-                ? chain
-                    .ChainElements.Select(link => CheckValidityPeriod(link.Certificate, at))
-                    .FirstOrDefault(said => said is not null)
-                : null;
+            if (now is not { } at)
+                return null;
+            var problems = chain.ChainElements.Select(link => CheckValidityPeriod(link.Certificate, at));
+            return problems.FirstOrDefault(problem => problem is not null);
         }
         catch (CryptographicException)
         {
@@ -80,8 +79,7 @@ public static class CertificateChains
     public static DateTimeOffset ValidUntil(X509Certificate2 certificate) =>
         new(certificate.NotAfter.ToUniversalTime());
 
-    /// <summary>Returns why the certificate is expired or not yet valid, as a clause, or null if it is
-    /// current.</summary>
+    /// <summary>Why the certificate is expired or not yet valid, as a clause. Null if it is current.</summary>
     public static string? CheckValidityPeriod(X509Certificate2 certificate, DateTimeOffset now)
     {
         var start = ValidFrom(certificate);

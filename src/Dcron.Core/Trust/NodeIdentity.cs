@@ -17,8 +17,7 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
 
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
-    /// <summary>Maps a node name to its roles. Null for certificates of the built-in CA, which are never
-    /// shared.</summary>
+    /// <summary>Maps a node name to its roles. Null for the built-in CA, whose certificates are never shared.</summary>
     internal Func<string, ImmutableArray<string>>? RoleLookup { get; init; }
 
     public bool HasRole(string role) => Roles.Contains(role);
@@ -38,8 +37,7 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
         return node.StartsWith(prefix, StringComparison.Ordinal) && RoleLookup?.Invoke(node) is [NodeRoles.Executor];
     }
 
-    /// <summary>Reads the identity without validating the signature. Returns null if it is not a node
-    /// certificate.</summary>
+    /// <summary>Reads the identity without validating the signature. Null if it is not a node certificate.</summary>
     public static NodeIdentity? FromCertificate(X509Certificate2 certificate)
     {
         if (certificate.Extensions[SubjectAltNameOid] is not { } extension)

@@ -36,11 +36,8 @@ public static class NodeKeys
         FalseIfMalformed(() =>
         {
             using var read = ImportPublicKey(key).GetECDsaPublicKey();
-            return read?.VerifyData(
-                    Encoding.UTF8.GetBytes(text),
-                    Convert.FromBase64String(signature),
-                    HashAlgorithmName.SHA256
-                ) == true;
+            var bytes = Encoding.UTF8.GetBytes(text);
+            return read?.VerifyData(bytes, Convert.FromBase64String(signature), HashAlgorithmName.SHA256) == true;
         });
 
     /// <summary>Encrypts for the holder of the key: ECDH with an ephemeral key, then AES-GCM.</summary>
@@ -70,10 +67,8 @@ public static class NodeKeys
     {
         using var theirs = ImportPublicKey(other).GetECDiffieHellmanPublicKey()
             ?? throw new CryptographicException("The key is not an elliptic curve key.");
-        return new AesGcm(
-            own.DeriveKeyFromHmac(theirs.PublicKey, HashAlgorithmName.SHA256, "dcron sealed authority"u8.ToArray()),
-            TagSize
-        );
+        var hmacKey = "dcron sealed authority"u8.ToArray();
+        return new AesGcm(own.DeriveKeyFromHmac(theirs.PublicKey, HashAlgorithmName.SHA256, hmacKey), TagSize);
     }
 
     private static bool FalseIfMalformed(Func<bool> check)

@@ -55,12 +55,8 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
         else
         {
             var fingerprint = body.Substring(IdLength + SecretLength, Fingerprints.Length);
-            token = new Token(
-                kind,
-                body[..IdLength],
-                body.Substring(IdLength, SecretLength),
-                fingerprint == NoFingerprint ? null : fingerprint
-            );
+            var secret = body.Substring(IdLength, SecretLength);
+            token = new Token(kind, body[..IdLength], secret, fingerprint == NoFingerprint ? null : fingerprint);
         }
 
         return token is not null;

@@ -28,33 +28,20 @@ public static class TrustRules
             _ when !state.Cluster.HasBuiltInAuthority() => (state, NoBuiltInAuthorityMessage),
             TrustCommand.Invite invite => CreateInvitation(state, invite, context),
             TrustCommand.Admit admit => AdmitNode(state, admit, context),
-            TrustCommand.Rotate when !state.Cluster.IsRotatingAuthority() => (
-                WithNewVersion(
-                    WithoutUnusedInvitations(state),
-                    state.Cluster with
-                    {
-                        WantsAuthority = true,
-                    },
-                    context.Now
-                ),
-                null
-            ),
-            TrustCommand.Propose offer
-                when state.Cluster is { WantsAuthority: true, Next: null } && offer.Version == state.Cluster.Version =>
-                (
-                    WithNewVersion(
-                        state,
-                        state.Cluster with
-                        {
-                            WantsAuthority = false,
-                            Next = offer.Next,
-                        },
-                        context.Now
-                    ),
-                    null
-                ),
+            TrustCommand.Rotate => (RequestRotation(state, context.Now), null),
+            TrustCommand.Propose offer => (AcceptProposal(state, offer, context.Now), null),
             _ => (state, null),
         };
+
+    private static TrustState RequestRotation(TrustState state, DateTimeOffset now) =>
+        state.Cluster.IsRotatingAuthority()
+            ? state
+            : WithNewVersion(WithoutUnusedInvitations(state), state.Cluster with { WantsAuthority = true }, now);
+
+    private static TrustState AcceptProposal(TrustState state, TrustCommand.Propose offer, DateTimeOffset now) =>
+        state.Cluster is { WantsAuthority: true, Next: null } && offer.Version == state.Cluster.Version
+            ? WithNewVersion(state, state.Cluster with { WantsAuthority = false, Next = offer.Next }, now)
+            : state;
 
     /// <summary>Applies a report from an authenticated node about itself.</summary>
     /// <returns>The same state instance if the report contains nothing new.</returns>
@@ -66,27 +53,22 @@ public static class TrustRules
     )
     {
         var cluster = state.Cluster;
-        var named = state.Cluster.FindByName(node.Name);
+        var named = cluster.FindByName(node.Name);
+        var holder = cluster.FindByKey(node.Key);
         // A known name can get a new key only from an external CA. An unknown node is accepted: its certificate is from
         // an external CA or predates a restore.
-        if (
-            cluster.FindByKey(node.Key) is { } holder
-                ? holder != named
-                : named is not null && cluster.HasBuiltInAuthority()
-        )
+        if (holder is not null ? holder != named : named is not null && cluster.HasBuiltInAuthority())
             return state;
         // Nodes that share a certificate would overwrite each other's reports forever, so the newest certificate wins.
-        if (
-            named?.ToIdentity(cluster).GetSharedNamePrefix() is not null
-            && state.FindReportedCertificate(named)?.ExpiresAt >= seen.ExpiresAt
-        )
+        var isShared = named?.ToIdentity(cluster).GetSharedNamePrefix() is not null;
+        if (isShared && state.FindReportedCertificate(named!)?.ExpiresAt >= seen.ExpiresAt)
             return state;
         if (named is null || (named.Key, named.Remoting, named.Https) != (node.Key, node.Remoting, node.Https))
             state = WithNewVersion(
                 state,
                 cluster with
                 {
-                    Nodes = [.. cluster.Nodes.Where(other => other != named), node],
+                    Nodes = [.. cluster.Nodes.Where(n => n != named), node],
                 },
                 now
             );
@@ -124,13 +106,8 @@ public static class TrustRules
                 state,
                 $"The limit of {MaxInvitations} unexpired invitations has been reached. Wait for some to expire."
             );
-        return (
-            state with
-            {
-                Invitations = kept.Add(new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts)),
-            },
-            null
-        );
+        var invitation = new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts);
+        return (state with { Invitations = kept.Add(invitation) }, null);
     }
 
     private static (TrustState, string?) AdmitNode(TrustState state, TrustCommand.Admit admit, TrustContext context)
@@ -144,10 +121,8 @@ public static class TrustRules
                 state,
                 $"The invitation is for the roles {string.Join(", ", invitation.Roles)}, not {beyond}. Create one with 'dcron node invite --roles'."
             );
-        var spent = state with
-        {
-            Invitations = state.Invitations.Replace(invitation, invitation with { SpentBy = node.Key }),
-        };
+        var invitations = state.Invitations.Replace(invitation, invitation with { SpentBy = node.Key });
+        var spent = state with { Invitations = invitations };
         if (state.Cluster.FindByKey(node.Key) is { } before)
         {
             if (before.RevokedAt is not null)
@@ -168,17 +143,8 @@ public static class TrustRules
             spent = WithRevokedNode(spent, old, context.Now);
         }
 
-        return (
-            WithNewVersion(
-                spent,
-                spent.Cluster with
-                {
-                    Nodes = [.. spent.Cluster.Nodes.Where(other => other.Key != node.Key), node],
-                },
-                context.Now
-            ),
-            null
-        );
+        var joined = spent.Cluster with { Nodes = [.. spent.Cluster.Nodes.Where(n => n.Key != node.Key), node] };
+        return (WithNewVersion(spent, joined, context.Now), null);
     }
 
     private static string? WhyNodeCannotBeReplaced(

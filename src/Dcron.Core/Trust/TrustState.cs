@@ -18,15 +18,10 @@ public sealed record TrustState(
         if (Cluster.Next is not { } next)
             return [];
         var name = CertificateChains.GetSubjectName(Pem.ReadCertificates(next.Certificate)[0]);
-        return
-        [
-            .. Cluster
-                .GetUnrevokedNodes()
-                .Where(node =>
-                    (next.Signs ? FindReportedCertificate(node)?.Issuer : FindReportedCertificate(node)?.Trusts) != name
-                )
-                .Select(n => n.Name),
-        ];
+        return [.. Cluster.GetUnrevokedNodes().Where(node => GetReportedAuthority(node) != name).Select(n => n.Name)];
+
+        string? GetReportedAuthority(TrustedNode node) =>
+            next.Signs ? FindReportedCertificate(node)?.Issuer : FindReportedCertificate(node)?.Trusts;
     }
 
     /// <summary>An error message if the invitation does not admit this key, or else null.</summary>

@@ -29,11 +29,8 @@ internal static partial class BodyPatterns
     {
         try
         {
-            _ = new Regex(
-                TokenRegex().Replace(pattern, token => token.Groups["set"].Success ? "a" : token.Value),
-                NonBacktrackingOptions,
-                MatchTimeout
-            );
+            var simplified = TokenRegex().Replace(pattern, token => token.Groups["set"].Success ? "a" : token.Value);
+            _ = new Regex(simplified, NonBacktrackingOptions, MatchTimeout);
         }
         catch (ArgumentException)
         {

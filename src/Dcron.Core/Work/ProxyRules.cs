@@ -18,8 +18,7 @@ public sealed class ProxyRules(IWebProxy inner, string noProxy) : IWebProxy
     public static string? ReadNoProxy(Func<string, string?> variable) =>
         new[] { "no_proxy", "NO_PROXY" }.Select(variable).FirstOrDefault(text => text?.Length > 0);
 
-    /// <summary>The host and port of a request's proxy, without credentials. Null if the request uses no
-    /// proxy.</summary>
+    /// <summary>The host and port of a request's proxy, without credentials. Null if it uses no proxy.</summary>
     public static string? GetProxyAddress(IWebProxy proxy, Uri url) =>
         !proxy.IsBypassed(url) && proxy.GetProxy(url) is { } used && used != url ? used.Authority : null;
 

@@ -9,10 +9,8 @@ public sealed record SystemCron(CronFlavor Flavor, string SpoolDirectory)
     {
         var shipped = CronFlavor.Detect(ReadOsRelease(root));
         var hasCronie = File.Exists(Path.Join(root, "usr/bin/cronnext"));
-        return new SystemCron(
-            hasCronie && shipped != CronFlavor.Suse ? CronFlavor.Cronie : shipped,
-            shipped.SpoolDirectory
-        );
+        var flavor = hasCronie && shipped != CronFlavor.Suse ? CronFlavor.Cronie : shipped;
+        return new SystemCron(flavor, shipped.SpoolDirectory);
     }
 
     private static string ReadOsRelease(string root)

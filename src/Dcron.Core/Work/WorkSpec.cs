@@ -4,8 +4,7 @@ namespace Dcron.Core.Work;
 [JobPart]
 public abstract record WorkSpec
 {
-    /// <summary>The job type's name in documents and on the wire: <c>shell</c>, <c>http</c>, <c>noop</c> or
-    /// <c>foreign</c>.</summary>
+    /// <summary>The job type's name in documents and on the wire: shell, http, noop or foreign.</summary>
     public abstract string Kind { get; }
 }
 
@@ -27,8 +26,7 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public ImmutableArray<string> Arguments { get; init; } = [];
 
-    /// <summary>The shell for <see cref="Command"/>. The default is <c>/bin/sh</c>, or <c>cmd.exe</c> on
-    /// Windows.</summary>
+    /// <summary>The shell for <see cref="Command"/>. Defaults to /bin/sh, or cmd.exe on Windows.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public string? Shell { get; init; }
 

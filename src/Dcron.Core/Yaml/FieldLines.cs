@@ -77,9 +77,7 @@ public sealed class FieldLines
     }
 
     private void BeginContainer(int line, bool isList) =>
-        openContainers.Push(
-            new Container(isList && openContainers.Count == 0 ? null : RecordKeyOrValue(line, ""), isList)
-        );
+        openContainers.Push(new(isList && openContainers.Count == 0 ? null : RecordKeyOrValue(line, ""), isList));
 
     /// <summary>Records a key or a value, and returns its path.</summary>
     private string RecordKeyOrValue(int line, string text)

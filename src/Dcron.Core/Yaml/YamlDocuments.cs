@@ -8,8 +8,7 @@ public static class YamlDocuments
     private const int DefaultMaxAliasBytes = 64 << 20;
 
     /// <param name="maxCopiedBytes">The maximum number of bytes that alias expansion may add.</param>
-    /// <exception cref="UnreadableYamlException">The text is not valid YAML, or cannot be represented as
-    /// JSON.</exception>
+    /// <exception cref="UnreadableYamlException">The text is invalid YAML, or JSON cannot represent it.</exception>
     public static List<JsonElement> Parse(string text, int maxCopiedBytes = DefaultMaxAliasBytes)
     {
         // YAML forbids NUL, and the library may treat it as the end of the text.

@@ -65,22 +65,13 @@ internal static partial class YamlScalar
         }
 
         if (IntegerRegex().IsMatch(text))
-            json.WriteRawValue(
-                BigInteger
-                    .Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture)
-                    .ToString(CultureInfo.InvariantCulture)
-            );
+            WriteInteger(json, BigInteger.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture));
         else if (OctalRegex().IsMatch(text))
-            json.WriteRawValue(
-                text[2..]
-                    .Aggregate(BigInteger.Zero, (sum, c) => (sum * 8) + (c - '0'))
-                    .ToString(CultureInfo.InvariantCulture)
-            );
+            WriteInteger(json, text[2..].Aggregate(BigInteger.Zero, (sum, c) => (sum * 8) + (c - '0')));
         else if (HexadecimalRegex().IsMatch(text))
-            json.WriteRawValue(
-                BigInteger
-                    .Parse("0" + text[2..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
-                    .ToString(CultureInfo.InvariantCulture)
+            WriteInteger(
+                json,
+                BigInteger.Parse("0" + text[2..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
             );
         else if (FloatRegex().IsMatch(text))
             WriteFloat(json, scalar, text);
@@ -89,6 +80,9 @@ internal static partial class YamlScalar
         else
             json.WriteStringValue(text);
     }
+
+    private static void WriteInteger(Utf8JsonWriter json, BigInteger number) =>
+        json.WriteRawValue(number.ToString(CultureInfo.InvariantCulture));
 
     private static void WriteFloat(Utf8JsonWriter json, ScalarEvent scalar, string text)
     {

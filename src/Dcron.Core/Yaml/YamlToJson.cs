@@ -49,12 +49,9 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
         catch (Exception e)
             when (e is InvalidOperationException or ArgumentException or FormatException or OverflowException)
         {
-            throw new YamlException(
-                after,
-                after,
-                "invalid YAML after this point; check for an unclosed bracket or an invalid tag or escape sequence",
-                e
-            );
+            const string message =
+                "invalid YAML after this point; check for an unclosed bracket or an invalid tag or escape sequence";
+            throw new YamlException(after, after, message, e);
         }
     }
 
@@ -73,13 +70,8 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
         else if (begin is NodeEvent { Anchor.IsEmpty: false } node && !source.IsAliasExpansion)
         {
             var events = ReadNodeEvents(node, source);
-            WriteNode(
-                json,
-                node,
-                new Source(CreateEventReader(events, from: 1), IsAliasExpansion: false),
-                depth,
-                place
-            );
+            var content = new Source(CreateEventReader(events, from: 1), IsAliasExpansion: false);
+            WriteNode(json, node, content, depth, place);
             anchors[node.Anchor] = events;
         }
         else
@@ -109,15 +101,8 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
                 break;
             case MappingStart when place == YamlPlace.InputItem:
                 var events = ReadNodeEvents(begin, source);
-                WriteMapping(
-                    json,
-                    source with
-                    {
-                        Next = CreateEventReader(events, from: 1),
-                    },
-                    depth,
-                    ClassifyInputDefault(events)
-                );
+                var members = source with { Next = CreateEventReader(events, from: 1) };
+                WriteMapping(json, members, depth, ClassifyInputDefault(events));
                 break;
             case MappingStart:
                 WriteMapping(json, source, depth, YamlPlace.Other);
@@ -139,18 +124,13 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
                 throw CreateError(key, $"duplicate key {name.Value}");
             CountAliasBytes(name, source);
             json.WritePropertyName(name.Value);
-            WriteNodeOrAlias(
-                json,
-                source.Next(),
-                source,
-                depth + 1,
-                name.Value switch
-                {
-                    "inputs" => YamlPlace.InputList,
-                    "default" => ofDefault,
-                    _ => YamlPlace.Other,
-                }
-            );
+            var place = name.Value switch
+            {
+                "inputs" => YamlPlace.InputList,
+                "default" => ofDefault,
+                _ => YamlPlace.Other,
+            };
+            WriteNodeOrAlias(json, source.Next(), source, depth + 1, place);
         }
 
         json.WriteEndObject();
@@ -181,10 +161,8 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
     {
         if (!source.IsAliasExpansion)
             return;
-        expandedAliasBytes += Math.Max(
-            MinBytesPerToken,
-            token is ScalarEvent scalar ? Encoding.UTF8.GetByteCount(scalar.Value) : 0
-        );
+        var bytes = token is ScalarEvent scalar ? Encoding.UTF8.GetByteCount(scalar.Value) : 0;
+        expandedAliasBytes += Math.Max(MinBytesPerToken, bytes);
         if (expandedAliasBytes > maxAliasBytes)
             throw CreateError(token, "alias expansion exceeds the size limit");
     }

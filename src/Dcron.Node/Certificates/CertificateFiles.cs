@@ -24,10 +24,8 @@ internal sealed record CertificateFiles(string CertificatePath, string KeyPath)
         var key = TrustException.ReadFile(KeyPath, text => text);
         try
         {
-            return (
-                Pem.ReadCertificateWithKey(Pem.Export([all[0]]), key),
-                [.. all.Skip(1).Where(c => !CertificateChains.IsRoot(c))]
-            );
+            var withKey = Pem.ReadCertificateWithKey(Pem.Export([all[0]]), key);
+            return (withKey, [.. all.Skip(1).Where(c => !CertificateChains.IsRoot(c))]);
         }
         catch (CryptographicException e)
         {

@@ -63,24 +63,20 @@ internal sealed class ExternalCertificates(string folder, ExternalCertificates.S
                 RolesByName = RolesByCertificateName,
             };
             var uses = own.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
-            var wrong =
+            var lacksUsage =
                 uses is not null
                 && (
                     uses[CertificateChains.ServerAuthOid.Value!] is null
                     || uses[CertificateChains.ClientAuthOid.Value!] is null
-                )
-                    ? "it is not valid for both server and client authentication"
-                    : read.ValidatePeer(
-                        own,
-                        [],
-                        read.GetClaimedIdentity(own)?.GetSharedNamePrefix() is null ? Host : null,
-                        now
-                    ).RefusalReason;
-            return wrong is null
-                ? read
-                : throw new TrustException(
-                    $"other nodes would reject the certificate {Files.CertificatePath}: {wrong}"
                 );
+            var wrong = lacksUsage
+                ? "it is not valid for both server and client authentication"
+                : read.ValidatePeer(own, [], GetHostToVerify(), now).RefusalReason;
+            if (wrong is not null)
+                throw new TrustException($"other nodes would reject the certificate {Files.CertificatePath}: {wrong}");
+            return read;
+
+            string? GetHostToVerify() => read.GetClaimedIdentity(own)?.GetSharedNamePrefix() is null ? Host : null;
         }
     }
 }

@@ -29,12 +29,12 @@ internal sealed class SignerClient : IDisposable
             DisableCertificateDownloads = true,
         };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
-            (
-                certificateError = shown is X509Certificate2 certificate
-                    ? validateCertificate(certificate)
-                    : "it presented no certificate"
-            )
-                is null;
+        {
+            certificateError = shown is X509Certificate2 certificate
+                ? validateCertificate(certificate)
+                : "it presented no certificate";
+            return certificateError is null;
+        };
         http = new HttpClient(new ConnectionResetHandler(handler))
         {
             BaseAddress = new Uri($"https://{JoinProtocol.TlsServerName}"),
@@ -56,46 +56,38 @@ internal sealed class SignerClient : IDisposable
                 return await response.Content.ReadFromJsonAsync<T>(JoinProtocol.JsonOptions, cancel)
                     ?? throw new JsonException();
             var detail = (await response.Content.ReadFromJsonAsync<Refusal>(JoinProtocol.JsonOptions, cancel))?.Detail;
-            throw new StartException(
-                (int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable,
-                $"{address} responded: {detail}"
-            );
+            var code = (int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable;
+            throw new StartException(code, $"{address} responded: {detail}");
         }
         catch (HttpRequestException e) when (certificateError is not null)
         {
-            throw new StartException(
-                NodeExitCode.Refused,
-                $"{address} could not be verified: {certificateError}. Nothing was sent to it; check the address.",
-                e
-            );
+            var message =
+                $"{address} could not be verified: {certificateError}. Nothing was sent to it; check the address.";
+            throw new StartException(NodeExitCode.Refused, message, e);
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
         {
-            throw CreateUnreachableException(
-                "does not respond over HTTPS. Check that this is the dcron.http.port of a node that was started with its node.conf.",
-                e
-            );
+            const string remedy =
+                "Check that this is the dcron.http.port of a node that was started with its node.conf.";
+            throw CreateUnreachableException($"does not respond over HTTPS. {remedy}", e);
         }
         catch (HttpRequestException e)
         {
+            const string remedy = "Check that dcrond is running there and that this is its dcron.http.port.";
             throw CreateUnreachableException(
-                $"is unreachable: {e.GetBaseException().Message.TrimEnd('.')}. Check that dcrond is running there and that this is its dcron.http.port.",
+                $"is unreachable: {e.GetBaseException().Message.TrimEnd('.')}. {remedy}",
                 e
             );
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {
-            throw CreateUnreachableException(
-                $"did not respond within {http.Timeout.TotalSeconds:0} s. Check whether a firewall blocks that port.",
-                e
-            );
+            const string remedy = "Check whether a firewall blocks that port.";
+            throw CreateUnreachableException($"did not respond within {http.Timeout.TotalSeconds:0} s. {remedy}", e);
         }
         catch (JsonException e)
         {
-            throw CreateUnreachableException(
-                "sent a response that this release of dcrond cannot read. Check that node's log.",
-                e
-            );
+            const string why = "sent a response that this release of dcrond cannot read. Check that node's log.";
+            throw CreateUnreachableException(why, e);
         }
     }
 
@@ -109,10 +101,8 @@ internal sealed class SignerClient : IDisposable
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(
-                NodeAddress.Parse(address) ?? throw new IOException("expected host:port"),
-                cancel
-            );
+            var endpoint = NodeAddress.Parse(address) ?? throw new IOException("expected host:port");
+            await socket.ConnectAsync(endpoint, cancel);
             var local = ((IPEndPoint)socket.LocalEndPoint!).Address;
             LocalAddress = local.IsIPv4MappedToIPv6 ? local.MapToIPv4() : local;
             return new NetworkStream(socket, ownsSocket: true);

@@ -65,9 +65,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
     protected static void WriteClusterTrust(string folder, ClusterTrust cluster)
     {
         PrivateFile.CreateFolder(folder);
-        PrivateFile.Write(
-            Path.Combine(folder, ClusterFileName),
-            JsonSerializer.Serialize(cluster, JoinProtocol.JsonOptions)
-        );
+        var json = JsonSerializer.Serialize(cluster, JoinProtocol.JsonOptions);
+        PrivateFile.Write(Path.Combine(folder, ClusterFileName), json);
     }
 }

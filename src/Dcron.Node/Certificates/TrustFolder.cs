@@ -32,27 +32,21 @@ internal sealed class TrustFolder(
     /// <exception cref="TrustException">The files cannot be used.</exception>
     public static NodeCredentials Read(string folder)
     {
-        var certificate = TrustException.ReadFile(Path.Combine(folder, NodeCertificateFile), text =>
-            Pem.ReadCertificateWithKey(text)
-        );
+        var path = Path.Combine(folder, NodeCertificateFile);
+        var certificate = TrustException.ReadFile(path, text => Pem.ReadCertificateWithKey(text));
         var read = NodeCredentials.ForBuiltInAuthority(certificate, ReadClusterTrust(folder));
-        return
-            read.GetRevocationTime(certificate) is null
-            && read.ValidatePeer(certificate, [], host: null, now: null).RefusalReason is { } wrong
-            ? throw new TrustException(
-                $"{Path.Combine(folder, NodeCertificateFile)} does not match the other files in its directory: {wrong}"
-            )
-            : read;
+        var isRevoked = read.GetRevocationTime(certificate) is not null;
+        if (!isRevoked && read.ValidatePeer(certificate, [], host: null, now: null).RefusalReason is { } wrong)
+            throw new TrustException($"{path} does not match the other files in its directory: {wrong}");
+        return read;
     }
 
     public static void Write(string folder, IssuedCertificate issued, ECDsa key)
     {
         WriteClusterTrust(folder, issued.Cluster);
         WriteAuthorities(folder, issued.Cluster);
-        PrivateFile.Write(
-            Path.Combine(folder, NodeCertificateFile),
-            Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key)
-        );
+        var withKey = Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key);
+        PrivateFile.Write(Path.Combine(folder, NodeCertificateFile), withKey);
         foreach (var (text, name) in issued.Authorities.Zip([AuthorityKeyFile, NextAuthorityKeyFile]))
             PrivateFile.Write(Path.Combine(folder, name), text);
     }
@@ -73,11 +67,8 @@ internal sealed class TrustFolder(
                 .Issue(NodeKeys.ImportPublicKey(key), identity, names, Clock.GetUtcNow(), certificateLifetime);
             string?[] given =
                 withKeys && identity.HasRole(NodeRoles.Scheduler) ? [cluster.Authority, cluster.Next?.Certificate] : [];
-            return new IssuedCertificate(
-                Pem.Export([certificate]),
-                cluster,
-                [.. given.OfType<string>().Select(one => LoadAuthority(one).ToPem())]
-            );
+            var authorities = given.OfType<string>().Select(one => LoadAuthority(one).ToPem());
+            return new IssuedCertificate(Pem.Export([certificate]), cluster, [.. authorities]);
         }
     }
 
@@ -87,15 +78,9 @@ internal sealed class TrustFolder(
     /// <summary>Requests a renewal only to learn whether this node is revoked. Null if no signer says so.</summary>
     public async Task<string?> FetchRevocationMessageAsync(CancellationToken cancel)
     {
-        var answers = await Task.WhenAll(
-            Trust
-                .Current.Cluster.GetCertificateSigningNodes()
-                .Where(node => node.Name != Trust.Identity.Name)
-                .Select(GetRefusalAsync)
-        );
-        return Array.Find(answers, said =>
-            said.Contains($"The node {Trust.Identity.Name} {RevokedMessageMarker}", StringComparison.Ordinal)
-        );
+        var answers = await Task.WhenAll(GetOtherSigners().Select(GetRefusalAsync));
+        var revoked = $"The node {Trust.Identity.Name} {RevokedMessageMarker}";
+        return Array.Find(answers, answer => answer.Contains(revoked, StringComparison.Ordinal));
 
         async Task<string> GetRefusalAsync(TrustedNode signer)
         {
@@ -103,11 +88,8 @@ internal sealed class TrustFolder(
             {
                 using var key = LoadNodeKey();
                 using var client = new SignerClient(signer.Https, ValidateSigner, RenewTimeout);
-                await client.PostAsync<IssuedCertificate>(
-                    JoinProtocol.RenewPath,
-                    RenewRequest.Create(key, hosts),
-                    cancel
-                );
+                var request = RenewRequest.Create(key, hosts);
+                await client.PostAsync<IssuedCertificate>(JoinProtocol.RenewPath, request, cancel);
                 return "";
             }
             catch (Exception e) when (e is StartException or TrustException or OperationCanceledException)
@@ -129,10 +111,8 @@ internal sealed class TrustFolder(
             var keys = cluster
                 .GetSchedulerNodes()
                 .ToImmutableSortedDictionary(node => node.Key, node => NodeKeys.Encrypt(next.ToPem(), node.Key));
-            return new TrustCommand.Propose(
-                new NextAuthority(Pem.Export([next.Certificate]), keys, Signs: false),
-                cluster.Version
-            );
+            var proposed = new NextAuthority(Pem.Export([next.Certificate]), keys, Signs: false);
+            return new TrustCommand.Propose(proposed, cluster.Version);
         }
     }
 
@@ -205,11 +185,7 @@ internal sealed class TrustFolder(
     private async Task<IssuedCertificate> RequestRenewalAsync(RenewRequest request, CancellationToken cancel)
     {
         var failures = new List<string>();
-        foreach (
-            var signer in Trust
-                .Current.Cluster.GetCertificateSigningNodes()
-                .Where(node => node.Name != Trust.Identity.Name)
-        )
+        foreach (var signer in GetOtherSigners())
         {
             using var client = new SignerClient(signer.Https, ValidateSigner, RenewTimeout);
             try
@@ -226,6 +202,9 @@ internal sealed class TrustFolder(
             $"No node with the scheduler and api roles could renew this node's certificate. {string.Join(' ', failures).TrimEnd('.')}"
         );
     }
+
+    private IEnumerable<TrustedNode> GetOtherSigners() =>
+        Trust.Current.Cluster.GetCertificateSigningNodes().Where(node => node.Name != Trust.Identity.Name);
 
     private string? ValidateSigner(X509Certificate2 shown) =>
         Trust.VerifyPeerCertificate(shown) switch

@@ -18,18 +18,13 @@ internal static class AccessSettingsReader
     public static AccessSettings Read(SettingsReader root, bool secured, List<string> warnings)
     {
         var keys = root.ForSection("dcron.auth");
-        if (keys.ReadString("mode") == "anonymous")
+        var mode = keys.ReadString("mode");
+        if (mode == "anonymous")
             warnings.Add(
                 "dcron.auth.mode = anonymous: authentication is disabled, so anyone who can reach this node over HTTP can run commands on every executor"
             );
-        return new AccessSettings(
-            keys.ReadString("mode") switch
-            {
-                "anonymous" => false,
-                "auto" => secured,
-                _ => true,
-            }
-        )
+        var requiresAuthentication = mode == "auto" ? secured : mode != "anonymous";
+        return new AccessSettings(requiresAuthentication)
         {
             AllowsAnonymousMetrics = keys.IsOn("open-metrics"),
             TrustedProxies =

@@ -148,10 +148,8 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             httpTargetsByChannel[name] = ReadHttpTarget(type, keys);
 
         // A grouped recovery would resolve the incident of its first job only.
-        var groups =
-            httpTargetsByChannel.GetValueOrDefault(name) is { } target && TemplatePayload.ResolvesIncidents(target)
-                ? "off"
-                : "on";
+        var target = httpTargetsByChannel.GetValueOrDefault(name);
+        var groups = target is not null && TemplatePayload.ResolvesIncidents(target) ? "off" : "on";
         channels.Add(
             new AlertChannel(name, type, keys.ReadInt("per-hour", 1, 1_000_000, DefaultMaxMessagesPerHour))
             {
@@ -213,22 +211,16 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         var window = keys.ReadString("window", RunReportWindow.DefaultRangeText);
         var cron = DayTime.TryParse(at, out var time) ? $"{time.Minute} {time.Hour} * * *" : at;
         var now = TimeProvider.System.GetUtcNow();
-        if (
-            !ScheduleParser.TryParse(cron, zone, JobId.Parse("letter"), out var schedule, out _)
-            || schedule.GetNextDueTime(DateTimeOffset.UnixEpoch) is null
-        )
+        var isParsed = ScheduleParser.TryParse(cron, zone, JobId.Parse("letter"), out var schedule, out _);
+        if (!isParsed || schedule!.GetNextDueTime(DateTimeOffset.UnixEpoch) is null)
             keys.ReportInvalid("at", "a time of day or a cron schedule", "\"07:30\"");
         var clock = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
         if (!RunReportWindow.TryParse(window, now, clock, out _, out _))
             keys.ReportInvalid("window", $"a time such as {RunReportWindow.ExampleRangesText}");
         var labels = keys.ReadString("label").Length > 0 ? ReadLabels(keys, "label") : [];
         var owner = keys.ReadString("owner");
-        digestsByName[name] = new DigestSettings(
-            window,
-            clock,
-            labels.IsEmpty ? null : labels[0],
-            owner.Length > 0 ? owner : null
-        );
+        JobLabel? label = labels.IsEmpty ? null : labels[0];
+        digestsByName[name] = new DigestSettings(window, clock, label, owner.Length > 0 ? owner : null);
         mailServers[name] = ReadMailServer(null);
         channels.Add(
             new AlertChannel(name, "letter", DefaultMaxMessagesPerHour)
@@ -253,12 +245,11 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             ? (int)Math.Min(bytes, int.MaxValue)
             : null;
 
-    private string ReadTimeZone(SettingsReader keys) =>
-        keys.ReadValidated(
-            "timezone",
-            ExpectedTimeZone,
-            alertsSection.ReadValidated("timezone", ExpectedTimeZone, "UTC")
-        );
+    private string ReadTimeZone(SettingsReader keys)
+    {
+        var defaultZone = alertsSection.ReadValidated("timezone", ExpectedTimeZone, "UTC");
+        return keys.ReadValidated("timezone", ExpectedTimeZone, defaultZone);
+    }
 
     private static ImmutableArray<string> ReadRecipients(SettingsReader keys, Expected expected)
     {
@@ -294,11 +285,8 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             keys.ReportInvalid("from", "the sender's address", "\"Dcron <dcron@example.org>\"");
         if (keys.ReadString("user").Length == 0 && keys.ReadString("password").Length > 0)
             keys.ReportInvalid("user", "the user name for the configured password", "dcron");
-        var (security, port) = keys.ReadValidated(
-            "security",
-            Expected.OneOf("starttls", "tls", "none"),
-            "starttls"
-        ) switch
+        var mode = keys.ReadValidated("security", Expected.OneOf("starttls", "tls", "none"), "starttls");
+        var (security, port) = mode switch
         {
             "tls" => (SecureSocketOptions.SslOnConnect, 465),
             "none" => (SecureSocketOptions.None, 25),
@@ -323,16 +311,11 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
     {
         if (keys.GetChildKeys().All(key => keys.ReadList(key).IsEmpty))
             return null;
+        const string exampleUrl = "\"https://login.microsoftonline.com/TENANT/oauth2/v2.0/token\"";
         // The request carries the client secret.
-        if (
-            !Uri.TryCreate(keys.ReadString("token-url"), UriKind.Absolute, out var url)
-            || !(url.Scheme == "https" || url is { Scheme: "http", IsLoopback: true })
-        )
-            keys.ReportInvalid(
-                "token-url",
-                "an https URL",
-                "\"https://login.microsoftonline.com/TENANT/oauth2/v2.0/token\""
-            );
+        var isUrl = Uri.TryCreate(keys.ReadString("token-url"), UriKind.Absolute, out var url);
+        if (!isUrl || url is not ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true }))
+            keys.ReportInvalid("token-url", "an https URL", exampleUrl);
         if (keys.ReadString("client-id").Length == 0)
             keys.ReportInvalid("client-id", "the ID of the OAuth client");
         if (keys.ReadString("client-secret").Length == 0)

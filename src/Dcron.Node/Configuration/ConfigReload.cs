@@ -56,10 +56,8 @@ internal static class ConfigReload
     public static void ValidateForRunningNode(NodeConfig running, NodeConfig read)
     {
         // Without its node.conf, a node would fall back to the default allow-lists, which allow everything.
-        if (
-            running.RawSettings.Find(TrustSettings.ClusterIdKey)?.Text
-            != read.RawSettings.Find(TrustSettings.ClusterIdKey)?.Text
-        )
+        var clusterId = running.RawSettings.Find(TrustSettings.ClusterIdKey)?.Text;
+        if (clusterId != read.RawSettings.Find(TrustSettings.ClusterIdKey)?.Text)
         {
             throw new ConfigException(
                 TrustSettings.ClusterIdKey,
@@ -73,24 +71,13 @@ internal static class ConfigReload
 
     public static NodeConfig MergeReloadableSettings(NodeConfig running, NodeConfig read)
     {
-        var given = new Settings(
-            running
-                .RawSettings.All.Where(setting => !IsReloadable(setting.Path))
-                .Concat(read.RawSettings.All.Where(setting => IsReloadable(setting.Path)))
-        );
+        var kept = running.RawSettings.All.Where(setting => !IsReloadable(setting.Path));
+        var given = new Settings(kept.Concat(read.RawSettings.All.Where(setting => IsReloadable(setting.Path))));
         var tags = MergeTags(running, read);
-        var agreed = GetAgreedSettings(running)
-            .SetItems(
-                AgreedKeys
-                    .CollectAdvertisedSettings(new SettingsReader(given), running.Roles)
-                    .Where(setting => IsReloadable(setting.Key))
-            );
-        var roles = new Setting(
-            TrustSettings.RolesKey,
-            null,
-            [.. NodeRoles.Encode(running.Roles, running.Name, tags, agreed)],
-            "derived"
-        );
+        var advertised = AgreedKeys.CollectAdvertisedSettings(new SettingsReader(given), running.Roles);
+        var agreed = GetAgreedSettings(running).SetItems(advertised.Where(setting => IsReloadable(setting.Key)));
+        var encoded = NodeRoles.Encode(running.Roles, running.Name, tags, agreed);
+        var roles = new Setting(TrustSettings.RolesKey, null, [.. encoded], "derived");
         var hocon = ReloadableSections
             .Add("akka.loglevel")
             .Aggregate(running.Hocon.Root, (root, path) =>
@@ -115,15 +102,13 @@ internal static class ConfigReload
     /// <exception cref="ConfigException">The process cannot continue as that node.</exception>
     public static NodeConfig ResumeFromFallback(NodeConfig fallback, NodeConfig read)
     {
-        if ((fallback.Name, fallback.DataDir) != (read.Name, read.DataDir))
-            throw new ConfigException(
-                fallback.Name != read.Name ? TrustSettings.NodeNameKey : ConfigLayers.DataDirKey,
-                "has changed. Restart the node"
-            );
-        var given = new Settings(
-            read.RawSettings.All.Where(setting => !IsInUse(setting.Path))
-                .Concat(fallback.RawSettings.All.Where(setting => IsInUse(setting.Path)))
-        );
+        const string changed = "has changed. Restart the node";
+        if (fallback.Name != read.Name)
+            throw new ConfigException(TrustSettings.NodeNameKey, changed);
+        if (fallback.DataDir != read.DataDir)
+            throw new ConfigException(ConfigLayers.DataDirKey, changed);
+        var applied = read.RawSettings.All.Where(setting => !IsInUse(setting.Path));
+        var given = new Settings(applied.Concat(fallback.RawSettings.All.Where(setting => IsInUse(setting.Path))));
         return read with { RawSettings = given, Crontabs = fallback.Crontabs, Telemetry = null };
 
         static bool IsInUse(string path) =>

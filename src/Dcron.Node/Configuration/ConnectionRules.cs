@@ -42,11 +42,9 @@ internal static class ConnectionRules
 
     public static void Validate(SettingsReader keys)
     {
-        if (keys.ReadString(ConnectionSettingKey) == "link" && GetReasonLinkIsNotAllowed(keys.Settings) is { } why)
-            keys.ReportProblem(
-                ConnectionSettingKey,
-                $"is set to link, but this node must be a cluster member: {why}",
-                "auto"
-            );
+        if (keys.ReadString(ConnectionSettingKey) != "link" || GetReasonLinkIsNotAllowed(keys.Settings) is not { } why)
+            return;
+        var message = $"is set to link, but this node must be a cluster member: {why}";
+        keys.ReportProblem(ConnectionSettingKey, message, "auto");
     }
 }

@@ -15,15 +15,10 @@ internal static class CrontabKeys
     public static CrontabSettings Read(SettingsReader keys, ImmutableArray<string> roles, List<string> warnings)
     {
         var flavor = keys.ReadString(FlavorKey).Length == 0 ? null : ReadFlavor(keys);
+        var systemPaths = keys.ReadValidatedList(SystemCrontabsKey, Expected.FilePath);
         var read = new CrontabSettings
         {
-            SystemPaths =
-            [
-                .. keys.ReadValidatedList(SystemCrontabsKey, Expected.FilePath)
-                    .Select(FullPath)
-                    .OfType<string>()
-                    .Distinct(),
-            ],
+            SystemPaths = [.. systemPaths.Select(FullPath).OfType<string>().Distinct()],
             SpoolDirectory = PathAt(SpoolDirectoryKey),
             StandaloneCrontabPath = PathAt(FileKey),
             // Defaulting to auto-detection would run files that an existing node has always ignored.
@@ -57,11 +52,8 @@ internal static class CrontabKeys
                 $"{spool} is invalid: expected a directory that holds only users' crontabs",
                 "/var/spool/cron/crontabs"
             );
-        foreach (
-            var path in read
-                .SystemPaths.Append(read.SpoolDirectory)
-                .Where(path => path is not null && !Path.Exists(path))
-        )
+        var watched = read.SystemPaths.Append(read.SpoolDirectory);
+        foreach (var path in watched.Where(path => path is not null && !Path.Exists(path)))
             warnings.Add($"{path} ({Section}) does not exist. It is read as soon as it is created");
         return read;
 
@@ -82,10 +74,8 @@ internal static class CrontabKeys
 
         const int writeAndSearch = 2 | 1; // W_OK | X_OK
         var usual = ConfigLayers.ResolveDataDir(given);
-        if (
-            LibC.access(Path.Exists(usual) ? usual : Path.GetDirectoryName(usual)!, writeAndSearch) == 0
-            || File.Exists(NodeFile.GetPath(usual))
-        )
+        var isWritable = LibC.access(Path.Exists(usual) ? usual : Path.GetDirectoryName(usual)!, writeAndSearch) == 0;
+        if (isWritable || File.Exists(NodeFile.GetPath(usual)))
             return given;
 
         // The name is fixed, so that a restarted node finds its state. A container with a read-only root still has
@@ -100,11 +90,8 @@ internal static class CrontabKeys
 
     private static CronFlavor ReadFlavor(SettingsReader keys)
     {
-        var name = keys.ReadValidated(
-            FlavorKey,
-            Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]),
-            CronFlavor.Debian.Name
-        );
+        var expected = Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]);
+        var name = keys.ReadValidated(FlavorKey, expected, CronFlavor.Debian.Name);
         return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? SystemCron.Detect().Flavor;
     }
 

@@ -88,51 +88,37 @@ internal static class ExecutorKeys
     {
         if (setting.Path == SecretsSection || HoconPath.IsUnder(setting.Path, SecretsSection))
         {
-            return setting.List is not null && HoconPath.Split(setting.Path).Count == 4
-                ? ValidateListEntries(setting, ExpectedLabel)
-                :
-                [
-                    setting.CreateInvalidValueProblem(
-                        "a secret name and the labels of the jobs that may use it; the secret's value belongs in a file",
-                        $"{SecretsSection} {{ \"db.password\" = [\"team=db\"] }}"
-                    ),
-                ];
+            if (setting.List is not null && HoconPath.Split(setting.Path).Count == 4)
+                return ValidateListEntries(setting, ExpectedLabel);
+            const string secret =
+                "a secret name and the labels of the jobs that may use it; the secret's value belongs in a file";
+            return
+            [
+                setting.CreateInvalidValueProblem(secret, $"{SecretsSection} {{ \"db.password\" = [\"team=db\"] }}"),
+            ];
         }
 
         if (setting.Path != AllowByLabelSection && !HoconPath.IsUnder(setting.Path, AllowByLabelSection))
             return ValidateWithRulesForPath(setting.Path, setting);
         if (setting is { Path: AllowByLabelSection, IsEmptySection: true })
             return [];
-        return
-            HoconPath.Split(setting.Path) is [_, _, _, var label, var list]
-            && ExpectedLabel.Accepts(label)
-            && !label.StartsWith('!')
-            && AllowListNames.Contains(list)
-            && setting.List is not null
-            ? ValidateWithRulesForPath(AllowKeyPrefix + list, setting)
-            :
-            [
-                setting.CreateInvalidValueProblem(
-                    $"a label as name=value, containing lists named {string.Join(", ", AllowListNames)}",
-                    $"{AllowByLabelSection} {{ \"team=db\" {{ users = [postgres] }} }}"
-                ),
-            ];
+        if (setting.List is not null && HoconPath.Split(setting.Path) is [_, _, _, var label, var list])
+            if (ExpectedLabel.Accepts(label) && !label.StartsWith('!') && AllowListNames.Contains(list))
+                return ValidateWithRulesForPath(AllowKeyPrefix + list, setting);
+        const string example = $"{AllowByLabelSection} {{ \"team=db\" {{ users = [postgres] }} }}";
+        var expected = $"a label as name=value, containing lists named {string.Join(", ", AllowListNames)}";
+        return [setting.CreateInvalidValueProblem(expected, example)];
     }
 
     private static IEnumerable<Problem> ValidateWithRulesForPath(string path, Setting setting)
     {
-        if (
-            path == "dcron.executor.orphans"
-            && OperatingSystem.IsWindows()
-            && setting.FormatValue().Equals("adopt", StringComparison.OrdinalIgnoreCase)
-        )
-            return
-            [
-                setting.CreateInvalidValueProblem(
-                    "kill or wait, because on Windows a command cannot be handed to the node's next process",
-                    "kill"
-                ),
-            ];
+        var isWindowsOrphanPolicy = path == "dcron.executor.orphans" && OperatingSystem.IsWindows();
+        if (isWindowsOrphanPolicy && setting.FormatValue().Equals("adopt", StringComparison.OrdinalIgnoreCase))
+        {
+            const string expected =
+                "kill or wait, because on Windows a command cannot be handed to the node's next process";
+            return [setting.CreateInvalidValueProblem(expected, "kill")];
+        }
         if (path == AllowKeyPrefix + "commands" && setting.List is { Length: > 1 } commands && commands.Contains("*"))
             return [setting.CreateInvalidValueProblem("complete commands, or * alone", "[\"df -h\"]")];
         if (ListEntryRulesByKey.TryGetValue(path, out var entry))
@@ -149,15 +135,13 @@ internal static class ExecutorKeys
             return [setting.CreateInvalidValueProblem("at least one allow entry as well", "[\"*\", \"!NAME\"]")];
         return (setting.List ?? [])
             .Index()
-            .Where(entry =>
-                entry.Item != "*" && !expected.Accepts(entry.Item.StartsWith('!') ? entry.Item[1..] : entry.Item)
-            )
-            .Select(entry =>
-                setting.CreateInvalidValueProblem(
-                    $"{expected.Description} in entry {entry.Index + 1}",
-                    $"[{expected.Example}]"
-                )
-            );
+            .Where(entry => !IsValid(entry.Item))
+            .Select(entry => CreateProblem(entry.Index));
+
+        bool IsValid(string entry) => entry == "*" || expected.Accepts(entry.StartsWith('!') ? entry[1..] : entry);
+
+        Problem CreateProblem(int index) =>
+            setting.CreateInvalidValueProblem($"{expected.Description} in entry {index + 1}", $"[{expected.Example}]");
     }
 
     private static bool IsSupportedUrlScheme(string scheme) =>

@@ -16,12 +16,8 @@ internal static class Exposure
 
         // Without a certificate, the cluster port accepts every local user too.
         var runsOthersLines = config.Crontabs is { SpoolDirectory: not null } or { SystemPaths.IsEmpty: false };
-        if (
-            isRoot
-            && runsOthersLines
-            && !config.IsFallback
-            && (config.Trust is null || !config.Access.IsAuthenticationRequired)
-        )
+        var isAuthenticated = config.Trust is not null && config.Access.IsAuthenticationRequired;
+        if (isRoot && runsOthersLines && !config.IsFallback && !isAuthenticated)
         {
             var remedy = config.Trust is null
                 ? "Stop the node and run 'dcrond init'"

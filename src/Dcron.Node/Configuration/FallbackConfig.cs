@@ -85,18 +85,10 @@ internal sealed class FallbackConfig
         invalidKeys = isSyntaxValid
             ? [.. error.Problems.Select(problem => problem.Field).Except(KeysReferencingFiles)]
             : [];
-        currentSettings =
-        [
-            .. current ?? [.. savedSettingsFile?.Settings ?? [], .. overlays],
-            CreateSetting(ConfigLayers.DataDirKey, dataDir),
-        ];
-        lastValidSettings =
-        [
-            .. savedSettingsFile?.Settings ?? [],
-            .. (savedSettingsFile is null ? currentSettings : overlays).Where(setting =>
-                !invalidKeys.Contains(setting.Path)
-            ),
-        ];
+        var saved = savedSettingsFile?.Settings ?? [];
+        currentSettings = [.. current ?? [.. saved, .. overlays], CreateSetting(ConfigLayers.DataDirKey, dataDir)];
+        var unsaved = savedSettingsFile is null ? currentSettings : overlays;
+        lastValidSettings = [.. saved, .. unsaved.Where(setting => !invalidKeys.Contains(setting.Path))];
 
         bool MatchesFingerprint(string folder) =>
             LastValidSettings.Read(folder)?.Fingerprint == LastValidSettings.ComputeFingerprint(files, folder);
@@ -125,10 +117,8 @@ internal sealed class FallbackConfig
             all.Find(TrustSettings.NodeNameKey)?.Text is { Length: > 0 } known && !HasErrorIn("node")
                 ? known
                 : savedSettingsFile?.NodeName;
-        if (
-            ReadWithSectionFallback(name, host) is not { Crontabs.WatchesAnyCrontab: true } config
-            || !Directory.Exists(config.CrontabFolder)
-        )
+        var config = ReadWithSectionFallback(name, host);
+        if (config is not { Crontabs.WatchesAnyCrontab: true } || !Directory.Exists(config.CrontabFolder))
             return null;
 
         // The operator may have intended more protection than the last valid settings have, so the port then stays on
@@ -179,21 +169,13 @@ internal sealed class FallbackConfig
             try
             {
                 var chosen = steps.SelectMany(step => FilterBySection(sources[step.Value], step.Key));
-                return NodeConfig.FromSettings(
-                    [
-                        .. SectionsWithoutFallback.SelectMany(section => FilterBySection(currentSettings, section)),
-                        .. chosen,
-                        .. unused,
-                    ],
-                    isDraft: false,
-                    host
-                );
+                var current = SectionsWithoutFallback.SelectMany(section => FilterBySection(currentSettings, section));
+                return NodeConfig.FromSettings([.. current, .. chosen, .. unused], isDraft: false, host);
             }
             catch (ConfigException e)
             {
-                var section = Array.Find(SectionsWithFallback, one =>
-                    ConfigReload.IsInSection(e.Problems[0].Field, one)
-                );
+                var field = e.Problems[0].Field;
+                var section = Array.Find(SectionsWithFallback, one => ConfigReload.IsInSection(field, one));
                 if (section is null || ++steps[section] == sources.Length)
                     return null;
             }
@@ -214,10 +196,8 @@ internal sealed class FallbackConfig
             return (trust, null);
 
         // If another trust file is damaged, the node's certificate is still enough for HTTPS.
-        var own = Path.Combine(
-            TrustFiles.GetTrustDirectory(ConfigLayers.ResolveDataDir(all.All)),
-            TrustFolder.NodeCertificateFile
-        );
+        var folder = TrustFiles.GetTrustDirectory(ConfigLayers.ResolveDataDir(all.All));
+        var own = Path.Combine(folder, TrustFolder.NodeCertificateFile);
         try
         {
             var files = new CertificateFiles(own, own);

@@ -52,10 +52,7 @@ internal sealed class KnownKeys
     private KnownKeys(IEnumerable<Setting> reference)
     {
         referenceSettings = new Settings(reference);
-        freeFormSections =
-        [
-            .. referenceSettings.All.Where(setting => setting.IsEmptySection).Select(setting => setting.Path),
-        ];
+        freeFormSections = [.. referenceSettings.All.Where(one => one.IsEmptySection).Select(one => one.Path)];
     }
 
     public static KnownKeys ForDcron(IEnumerable<Setting> references) => new(references);
@@ -68,11 +65,7 @@ internal sealed class KnownKeys
 
     public Expected? FindConstraint(string path) =>
         Constraints.GetValueOrDefault(path)
-        ?? (
-            referenceSettings.Find(path) is { IsEmptySection: false } setting
-                ? Expected.InferFromDefault(setting)
-                : null
-        );
+        ?? (referenceSettings.Find(path) is { IsEmptySection: false } known ? Expected.InferFromDefault(known) : null);
 
     public Problem? FindProblem(Setting setting)
     {
@@ -92,10 +85,7 @@ internal sealed class KnownKeys
         // Try an omitted section first: by edit distance, an unrelated sibling key would win.
         var typed = HoconPath.Split(path);
         var paths = referenceSettings.All.Select(s => s.Path);
-        var longer = paths
-            .Where(known => HasOneMoreSection(HoconPath.Split(known)))
-            .Order(StringComparer.Ordinal)
-            .ToList();
+        var longer = paths.Where(key => HasOneMoreSection(HoconPath.Split(key))).Order(StringComparer.Ordinal).ToList();
         return longer.Count > 0 ? string.Join(" or ", longer) : NearestWord.Find(path, paths);
 
         bool HasOneMoreSection(List<string> known) =>

@@ -87,11 +87,8 @@ internal sealed record LastValidSettings(string NodeName, string Fingerprint, Im
         var depth = 0;
         try
         {
-            foreach (
-                var line in File.ReadLines(path)
-                    .Select(line => line.Trim())
-                    .Where(line => line is not ([] or ['#', ..] or ['/', '/', ..]))
-            )
+            var trimmed = File.ReadLines(path).Select(line => line.Trim());
+            foreach (var line in trimmed.Where(line => line is not ([] or ['#', ..] or ['/', '/', ..])))
             {
                 if (depth == 0 && !FingerprintedKeywords.Any(word => line.Contains(word, StringComparison.Ordinal)))
                     continue;

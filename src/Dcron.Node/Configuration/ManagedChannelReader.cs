@@ -41,47 +41,35 @@ internal sealed class ManagedChannelReader(Settings nodeSettings, SmtpSettings? 
         {
             // A later release may have stored a field that this one does not know.
             if (ChannelField.Find(member) is not { } field)
+            {
                 problems.Add(new Problem(member, "is not known to this release"));
-            else if (!field.AppliesTo(type))
-                found.Add(
-                    new Problem(
-                        $"{section}.{field.ConfigurationKey}",
-                        $"applies only to the types {string.Join(", ", field.ChannelTypes!)}"
-                    )
-                );
+                continue;
+            }
+
+            var key = $"{section}.{field.ConfigurationKey}";
+            if (!field.AppliesTo(type))
+                found.Add(new Problem(key, $"applies only to the types {string.Join(", ", field.ChannelTypes!)}"));
             else if (field.Kind == ChannelFieldKind.List)
-                settings.Set(
-                    new Setting(
-                        $"{section}.{field.ConfigurationKey}",
-                        null,
-                        ChannelField.SplitItems(value),
-                        ManagedChannelOrigin
-                    )
-                );
+                settings.Set(new Setting(key, null, ChannelField.SplitItems(value), ManagedChannelOrigin));
             else
-                settings.Set($"{section}.{field.ConfigurationKey}", value, ManagedChannelOrigin);
+                settings.Set(key, value, ManagedChannelOrigin);
         }
 
         var read = new AlertSettingsReader(new SettingsReader(settings, found)) { DefaultSmtp = defaultSmtp }.Read();
         // Without a valid type, every other field would be reported too.
         if (read.Policy.Channels.IsEmpty)
             found.RemoveAll(problem => problem.Field != $"{section}.type");
-        problems.AddRange(
-            found.Select(problem =>
-                problem with
-                {
-                    Field = ToFieldName(problem.Field, section),
-                    Message = problem.Message.Replace($" ({ManagedChannelOrigin})", ""),
-                }
-            )
-        );
+        foreach (var problem in found)
+        {
+            var message = problem.Message.Replace($" ({ManagedChannelOrigin})", "");
+            problems.Add(problem with { Field = ToFieldName(problem.Field, section), Message = message });
+        }
         if (found.Count > 0)
             return read;
 
-        problems.AddRange(
-            FindStrictValidationProblems(read.Policy.Channels[0], read.HttpTargetsByChannel.GetValueOrDefault(name))
-        );
-        if (read.HttpTargetsByChannel.GetValueOrDefault(name) is { } target)
+        var target = read.HttpTargetsByChannel.GetValueOrDefault(name);
+        problems.AddRange(FindStrictValidationProblems(read.Policy.Channels[0], target));
+        if (target is not null)
             CheckUrlAllowed("url", target.Url, problems);
         if (values.ContainsKey("smtp.host") && read.MailServers[name] is var smtp)
             CheckUrlAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
@@ -92,25 +80,20 @@ internal sealed class ManagedChannelReader(Settings nodeSettings, SmtpSettings? 
     // accept them.
     private static IEnumerable<Problem> FindStrictValidationProblems(AlertChannel channel, HttpTarget? target)
     {
+        const string commas = "must have one label per entry; give each label separately, without commas";
+        const string conflict = "has two values of one label, which no job can match; add a channel for each value";
+        const string invalidJson =
+            "does not give valid JSON; put text values in double quotes, or set another Content-Type header";
         foreach (var (field, labels) in new[] { ("labels", channel.Labels), ("exceptLabels", channel.ExcludedLabels) })
         {
             if (labels.Any(label => label.Value.Split(',').Skip(1).Any(rest => rest.Contains('='))))
-                yield return new Problem(
-                    field,
-                    "must have one label per entry; give each label separately, without commas"
-                );
+                yield return new Problem(field, commas);
         }
 
         if (channel.Labels.Distinct().CountBy(label => label.Name).Any(same => same.Value > 1))
-            yield return new Problem(
-                "labels",
-                "has two values of one label, which no job can match; add a channel for each value"
-            );
+            yield return new Problem("labels", conflict);
         if (target is not null && TemplatePayload.ProducesInvalidJson(target))
-            yield return new Problem(
-                "body",
-                "does not give valid JSON; put text values in double quotes, or set another Content-Type header"
-            );
+            yield return new Problem("body", invalidJson);
     }
 
     // A problem of the default mail server is shown at the field that would replace it.
@@ -123,16 +106,11 @@ internal sealed class ManagedChannelReader(Settings nodeSettings, SmtpSettings? 
     // An API user must not reach more hosts through a channel than through an HTTP job.
     private void CheckUrlAllowed(string field, Uri url, List<Problem> problems)
     {
-        var policy = new ExecutionPolicy(
-            new RunnerOptions
-            {
-                AllowListsByName = new Dictionary<string, string[]> { ["urls"] = [.. allowedUrlPatterns] },
-            },
-            []
-        );
+        var allowLists = new Dictionary<string, string[]> { ["urls"] = [.. allowedUrlPatterns] };
+        var policy = new ExecutionPolicy(new RunnerOptions { AllowListsByName = allowLists }, []);
         if (!policy.AllowsUrl(url))
             problems.Add(
-                new Problem(field, $"is not allowed by {AllowedUrlsKey}; add it there on all scheduler and API nodes")
+                new(field, $"is not allowed by {AllowedUrlsKey}; add it there on all scheduler and API nodes")
             );
     }
 }

@@ -16,17 +16,14 @@ internal static class ManagedEtcdReader
             return null;
         foreach (var key in (string[])["endpoints", "username", "tls.ca-file", "tls.certificate-file"])
         {
-            if (settings.Find($"{EtcdStore.Section}.{key}") is { } own)
-                keys.ReportProblem(
-                    own.Path,
-                    $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two"
-                );
+            if (settings.Find($"{EtcdStore.Section}.{key}") is not { } own)
+                continue;
+            var message = $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two";
+            keys.ReportProblem(own.Path, message);
         }
 
-        if (
-            keys.ReadString("akka.persistence.journal.sql.provider-name")
-                .StartsWith(SqlStore.PostgreSqlProviderPrefix, StringComparison.Ordinal)
-        )
+        var provider = keys.ReadString("akka.persistence.journal.sql.provider-name");
+        if (provider.StartsWith(SqlStore.PostgreSqlProviderPrefix, StringComparison.Ordinal))
             keys.ReportProblem(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two");
         if (keys.ReadString(ClientPortKey) == keys.ReadString(PeerPortKey))
             keys.ReportProblem(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380");

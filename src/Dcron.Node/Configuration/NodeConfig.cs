@@ -48,8 +48,7 @@ internal sealed record NodeConfig
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeProfile.ReloadProblem"/>
     public string? ReloadProblem { get; init; }
 
-    /// <summary>Whether this is a <see cref="FallbackConfig"/>, with which the node must not join its
-    /// cluster.</summary>
+    /// <summary>Whether this is a <see cref="FallbackConfig"/>, which must not join the cluster.</summary>
     public bool IsFallback { get; init; }
 
     /// <summary>Fallback only: TLS is configured without a usable certificate, so HTTP stays closed.</summary>
@@ -100,8 +99,7 @@ internal sealed record NodeConfig
 
     public required AlertSettings Alerts { get; init; }
 
-    /// <summary>Whether non-loopback addresses are allowed, both for binding and as the host of HTTP
-    /// requests.</summary>
+    /// <summary>Whether non-loopback addresses are allowed, for binding and as the host of HTTP requests.</summary>
     public required bool AllowInsecure { get; init; }
 
     /// <summary>The node's certificate and trusted CAs. Null in a cluster without certificates.</summary>
@@ -208,11 +206,8 @@ internal sealed record NodeConfig
         var overlays = ReadOverlays(options, environment);
         var given = UserSettings.Load(files, overlays, warnings);
         var config = FromSettings(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
-        var telemetry = TelemetrySettings.Read(
-            new SettingsReader(config.RawSettings).ForSection("dcron.telemetry"),
-            environment,
-            warnings
-        );
+        var telemetryKeys = new SettingsReader(config.RawSettings).ForSection("dcron.telemetry");
+        var telemetry = TelemetrySettings.Read(telemetryKeys, environment, warnings);
         return config with
         {
             Telemetry = telemetry,

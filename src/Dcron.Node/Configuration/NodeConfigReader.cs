@@ -89,10 +89,8 @@ internal sealed partial class NodeConfigReader(
         var webhooks = new DkronWebhooks(ReadWebhook("dcron.dkron.pre-webhook-"), ReadWebhook("dcron.dkron.webhook-"));
         var alerts = new AlertSettingsReader(RootReader).Read();
         var access = AccessSettingsReader.Read(RootReader, secured, warnings);
-        var signIn = new SignInSettingsReader(RootReader).Read(
-            access.IsAuthenticationRequired,
-            https: secured || httpsFiles is not null
-        );
+        var https = secured || httpsFiles is not null;
+        var signIn = new SignInSettingsReader(RootReader).Read(access.IsAuthenticationRequired, https);
         if (!secured)
             RejectInsecureBindAddresses(http, httpIsGuarded: httpsFiles is not null && access.IsAuthenticationRequired);
         CheckFirstStartCrontabExists(crontab);
@@ -158,12 +156,10 @@ internal sealed partial class NodeConfigReader(
             else if (root == "akka")
                 CheckAkkaSetting(setting);
             else if (root != "dcron")
-                problems.Add(
-                    setting.CreateUnknownKeyProblem("; setting names start with dcron. or akka.") with
-                    {
-                        Example = knownDcronKeys.SuggestSimilarKey("dcron." + setting.Path),
-                    }
-                );
+            {
+                var unknown = setting.CreateUnknownKeyProblem("; setting names start with dcron. or akka.");
+                problems.Add(unknown with { Example = knownDcronKeys.SuggestSimilarKey("dcron." + setting.Path) });
+            }
             if (HoconPath.IsTooLong(setting.Path))
                 throw new ConfigException(setting.Origin, HoconPath.TooLongMessage);
             if (setting.FormatValue().Contains('\0'))
@@ -171,12 +167,9 @@ internal sealed partial class NodeConfigReader(
             // Limit the number of problems, because each suggestion compares a key with all known keys.
             if (problems.Count + warnings.Count <= MaxReportedProblems)
                 continue;
-            problems.Add(
-                new Problem(
-                    "",
-                    $"more than {MaxReportedProblems} settings are unknown or invalid, so the rest was not checked"
-                )
-            );
+            var message =
+                $"more than {MaxReportedProblems} settings are unknown or invalid, so the rest was not checked";
+            problems.Add(new Problem("", message));
             ThrowIfProblems();
         }
     }
@@ -184,12 +177,8 @@ internal sealed partial class NodeConfigReader(
     // A huge duration means "never". Dates and timers cannot represent it, so cap it.
     private void CapDurations()
     {
-        foreach (
-            var setting in settings
-                .GetDescendants("dcron")
-                .Where(setting => knownDcronKeys.FindConstraint(setting.Path) == Expected.Duration)
-                .ToList()
-        )
+        var all = settings.GetDescendants("dcron");
+        foreach (var setting in all.Where(one => knownDcronKeys.FindConstraint(one.Path) == Expected.Duration).ToList())
         {
             var days = setting.Path.EndsWith("timeout", StringComparison.Ordinal) ? MaxTimerDays : MaxDurationDays;
             if (Quantity.ParseDuration(setting.FormatValue()) > TimeSpan.FromDays(days))
@@ -201,23 +190,18 @@ internal sealed partial class NodeConfigReader(
     // value is an error.
     private void CheckAkkaSetting(Setting setting)
     {
-        if (
-            setting.Path is RolesKey or NodeAddress.SeedsKey or SeedTimeoutKey or RemotingPortKey
-            && knownAkkaKeys.FindProblem(setting) is { } problem
-        )
+        var isChecked = setting.Path is RolesKey or NodeAddress.SeedsKey or SeedTimeoutKey or RemotingPortKey;
+        if (isChecked && knownAkkaKeys.FindProblem(setting) is { } problem)
             problems.Add(problem);
         if (knownAkkaKeys.IsKnown(setting.Path) || AkkaSections.AcceptsAnyKey(setting.Path))
             return;
         var known = knownAkkaKeys.SuggestSimilarKey(setting.Path);
-        if (
-            known is not null
-            && Secrets.MaskSecrets(setting with { Path = known }).FormatValue() != setting.FormatValue()
-        )
+        var value = setting.FormatValue();
+        if (known is not null && Secrets.MaskSecrets(setting with { Path = known }).FormatValue() != value)
             misspelledSecretKeys.Add(setting.Path);
         var nearest = known is null ? "" : $"; did you mean {known}?";
-        warnings.Add(
-            $"{HoconPath.TruncateForErrorMessage(setting.Path)} ({setting.Origin}) is not a known Akka setting{nearest}"
-        );
+        var path = HoconPath.TruncateForErrorMessage(setting.Path);
+        warnings.Add($"{path} ({setting.Origin}) is not a known Akka setting{nearest}");
     }
 
     private string ReadName(int remotingPort, string dataDir)
@@ -234,26 +218,20 @@ internal sealed partial class NodeConfigReader(
             };
         }
 
+        const string expected = "up to 64 letters, digits, '.', '_' and '-', starting with a letter or digit";
         if (!NameRegex().IsMatch(name))
-            RootReader.ReportInvalid(
-                "dcron.node.name",
-                "up to 64 letters, digits, '.', '_' and '-', starting with a letter or digit",
-                "node-1"
-            );
+            RootReader.ReportInvalid("dcron.node.name", expected, "node-1");
         return name;
     }
 
     private ImmutableSortedDictionary<string, string> ReadTags()
     {
+        const string expectedName = "a tag name of up to 64 letters, digits, '.', '_' and '-'";
         var tags = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (key, setting) in RootReader.ReadEntries("dcron.node.tags"))
         {
             if (!NameRegex().IsMatch(key))
-                RootReader.ReportInvalid(
-                    setting.Path,
-                    "a tag name of up to 64 letters, digits, '.', '_' and '-'",
-                    "dcron.node.tags { dc = eu }"
-                );
+                RootReader.ReportInvalid(setting.Path, expectedName, "dcron.node.tags { dc = eu }");
             else if (setting.Text is not { Length: > 0 and <= 128 } value || value.Any(char.IsControl))
                 RootReader.ReportInvalid(setting.Path, "a string of 1 to 128 characters", "eu");
             else
@@ -265,14 +243,11 @@ internal sealed partial class NodeConfigReader(
 
     private void CheckLabelConcurrencyLimits()
     {
+        const string example = "dcron.limits.labels { \"pool=db\" = 4 }";
         foreach (var (label, setting) in RootReader.ReadEntries("dcron.limits.labels"))
         {
             if (!JobLabel.TryParse(label, out _))
-                RootReader.ReportInvalid(
-                    setting.Path,
-                    "a label as name=value, in quotes",
-                    "dcron.limits.labels { \"pool=db\" = 4 }"
-                );
+                RootReader.ReportInvalid(setting.Path, "a label as name=value, in quotes", example);
             else
                 RootReader.ReadValidated(setting.Path, Expected.Between(1, 1_000_000), "");
         }
@@ -280,12 +255,9 @@ internal sealed partial class NodeConfigReader(
 
     private ImmutableArray<string> ReadRoles()
     {
+        const string expected = "at least one of scheduler, executor, api";
         if (RootReader.ReadList(RolesKey).IsEmpty)
-            RootReader.ReportInvalid(
-                RolesKey,
-                "at least one of scheduler, executor, api",
-                "[scheduler, executor, api]"
-            );
+            RootReader.ReportInvalid(RolesKey, expected, "[scheduler, executor, api]");
         RootReader.ReadValidatedList(RolesKey, ExpectedRole);
         return [.. RootReader.ReadList(RolesKey).Distinct()];
     }
@@ -327,11 +299,8 @@ internal sealed partial class NodeConfigReader(
             return new IPEndPoint(IPAddress.Loopback, port);
         if (IPAddress.TryParse(host, out var address))
             return new IPEndPoint(address, port);
-        RootReader.ReportInvalid(
-            "dcron.http.host",
-            "an IP address (0.0.0.0 or :: for all interfaces) or localhost",
-            "127.0.0.1"
-        );
+        const string expected = "an IP address (0.0.0.0 or :: for all interfaces) or localhost";
+        RootReader.ReportInvalid("dcron.http.host", expected, "127.0.0.1");
         return new IPEndPoint(IPAddress.Loopback, port);
     }
 
@@ -340,17 +309,11 @@ internal sealed partial class NodeConfigReader(
         const string key = "dcron.http.public-url";
         if (RootReader.ReadString(key) is not { Length: > 0 } text)
             return null;
-        if (
-            Uri.TryCreate(text, UriKind.Absolute, out var url)
-            && url.Scheme is "http" or "https"
-            && url is { Query: "", Fragment: "", UserInfo: "" }
-        )
+        var isUrl = Uri.TryCreate(text, UriKind.Absolute, out var url);
+        if (isUrl && url is { Scheme: "http" or "https", Query: "", Fragment: "", UserInfo: "" })
             return url;
-        RootReader.ReportInvalid(
-            key,
-            "the URL that browsers use: http or https, a host, and an optional port and path",
-            "https://example.org/cron"
-        );
+        const string expected = "the URL that browsers use: http or https, a host, and an optional port and path";
+        RootReader.ReportInvalid(key, expected, "https://example.org/cron");
         return null;
     }
 
@@ -365,13 +328,11 @@ internal sealed partial class NodeConfigReader(
         if (!RootReader.IsSet(prefix + "url"))
             return null;
         var url = RootReader.ReadUrl(prefix + "url");
-        if (!RootReader.IsSet(prefix + "payload"))
-            RootReader.ReportInvalid(prefix + "payload", "a template for the request body", example);
-        var payload = RootReader.ParseOrReport(
-            prefix + "payload",
-            () => DkronTemplate.Parse(RootReader.ReadString(prefix + "payload")),
-            example
-        );
+        var payloadKey = prefix + "payload";
+        if (!RootReader.IsSet(payloadKey))
+            RootReader.ReportInvalid(payloadKey, "a template for the request body", example);
+        var template = RootReader.ReadString(payloadKey);
+        var payload = RootReader.ParseOrReport(payloadKey, () => DkronTemplate.Parse(template), example);
         var headers = RootReader.ParseOrReport(
             prefix + "headers",
             () => RootReader.ReadList(prefix + "headers").Select(DkronWebhook.ParseHeader).ToImmutableArray(),
@@ -390,12 +351,10 @@ internal sealed partial class NodeConfigReader(
             "so the node may listen only on loopback. Issue it a certificate with 'dcrond init' or 'dcrond join', "
             + "bind 127.0.0.1, or accept the risk with dcron.security.allow-insecure = on";
         if (!httpIsGuarded && !IPAddress.IsLoopback(http.Address))
-            problems.Add(
-                new Problem("dcron.http.host", $"is not allowed: HTTP lacks encryption or authentication, {remedy}")
-            );
+            problems.Add(new("dcron.http.host", $"is not allowed: HTTP lacks encryption or authentication, {remedy}"));
         if (!IsLoopback(RootReader.ReadString(RemotingHostKey)))
             problems.Add(
-                new Problem(RemotingHostKey, $"is not allowed: remoting has no encryption or authentication, {remedy}")
+                new(RemotingHostKey, $"is not allowed: remoting has no encryption or authentication, {remedy}")
             );
     }
 
@@ -446,18 +405,16 @@ internal sealed partial class NodeConfigReader(
     // Semantic checks, which run after every value's type has been validated.
     private void CheckValueRanges()
     {
-        if (RootReader.ReadDuration("dcron.executor.warrant") < TimeSpan.FromSeconds(1))
+        const string leaseKey = "dcron.executor.warrant";
+        const string outputKey = "dcron.executor.output-limit";
+        if (RootReader.ReadDuration(leaseKey) < TimeSpan.FromSeconds(1))
             RootReader.ReportInvalid(
-                "dcron.executor.warrant",
+                leaseKey,
                 "at least 1s, because the execution lease is renewed every second",
                 "3s"
             );
-        if (RootReader.ReadByteSize("dcron.executor.output-limit") > MaxOutputLimitBytes)
-            RootReader.ReportInvalid(
-                "dcron.executor.output-limit",
-                "at most 2MiB, because output is sent in a single message",
-                "256KiB"
-            );
+        if (RootReader.ReadByteSize(outputKey) > MaxOutputLimitBytes)
+            RootReader.ReportInvalid(outputKey, "at most 2MiB, because output is sent in a single message", "256KiB");
         RootReader.ReadDuration("dcron.scheduler.stall-after", TimeSpan.FromSeconds(1), TimeSpan.FromDays(30));
         if (RootReader.ReadDuration("dcron.scheduler.arm-ahead") < MaxFailoverTime)
             warnings.Add(

@@ -43,12 +43,13 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
 
     /// <summary>The values in a section whose keys the user chooses. A name may contain dots, with or without
     /// quotes.</summary>
-    public IEnumerable<(string Name, Setting Value)> ReadEntries(string key) =>
-        settings
-            .GetDescendants(GetFullKeyPath(key))
-            .Select(setting =>
-                (string.Join('.', HoconPath.Split(setting.Path[(GetFullKeyPath(key).Length + 1)..])), setting)
-            );
+    public IEnumerable<(string Name, Setting Value)> ReadEntries(string key)
+    {
+        var path = GetFullKeyPath(key);
+        return settings
+            .GetDescendants(path)
+            .Select(one => (string.Join('.', HoconPath.Split(one.Path[(path.Length + 1)..])), one));
+    }
 
     public bool IsSet(string key) => ReadString(key).Length > 0;
 
@@ -75,20 +76,15 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
 
     public ImmutableArray<string> ReadValidatedList(string key, Expected expected)
     {
-        var wrong = ReadList(key)
-            .Index()
+        var list = ReadList(key);
+        var wrong = list.Index()
             .Where(entry => !expected.Accepts(entry.Item))
             .Select(entry => entry.Index + 1)
             .ToList();
         if (wrong.Count == 0)
-            return ReadList(key);
-        ReportInvalid(
-            key,
-            ReadList(key).Length > 1
-                ? $"{expected.Description}; see entry {string.Join(", ", wrong.Take(10))}"
-                : expected.Description,
-            expected.Example
-        );
+            return list;
+        var hint = list.Length > 1 ? $"; see entry {string.Join(", ", wrong.Take(10))}" : "";
+        ReportInvalid(key, expected.Description + hint, expected.Example);
         return [];
     }
 

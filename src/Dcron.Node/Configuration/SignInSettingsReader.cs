@@ -24,17 +24,14 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
     /// <param name="https">Whether this node serves HTTPS itself.</param>
     public SignInSettings Read(bool authRequired, bool https)
     {
+        const string needsAuthentication =
+            "is set, but authentication is disabled on this node; set dcron.auth.mode = required, or remove this setting";
+        const string needsHttps = "requires HTTPS on this node; run 'dcrond init', or set dcron.http.tls.certificate";
         // An operator who sets these keys expects the node to require authentication.
         foreach (var key in new[] { IssuerKey, AuthorityKey }.Where(key => !authRequired && reader.IsSet(key)))
-            reader.ReportProblem(
-                key,
-                "is set, but authentication is disabled on this node; set dcron.auth.mode = required, or remove this setting"
-            );
+            reader.ReportProblem(key, needsAuthentication);
         if (reader.IsSet(AuthorityKey) && !https)
-            reader.ReportProblem(
-                AuthorityKey,
-                "requires HTTPS on this node; run 'dcrond init', or set dcron.http.tls.certificate"
-            );
+            reader.ReportProblem(AuthorityKey, needsHttps);
         return new SignInSettings(ReadIssuer(), ReadUserSignIn(), ReadMachineSignIn(), ReadClientCertificates());
     }
 
@@ -43,12 +40,10 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
         var used = reader.IsSet(ClientIdKey) || reader.IsSet(AudienceKey);
         if (!used && !reader.IsSet(IssuerKey))
             return null;
+        const string missing =
+            $"is missing: an issuer requires it for user sign-in, or {AudienceKey} for machine clients";
         if (!used)
-            reader.ReportProblem(
-                ClientIdKey,
-                $"is missing: an issuer requires it for user sign-in, or {AudienceKey} for machine clients",
-                "dcron"
-            );
+            reader.ReportProblem(ClientIdKey, missing, "dcron");
         if (
             Uri.TryCreate(reader.ReadString(IssuerKey), UriKind.Absolute, out var issuer)
             && issuer
@@ -57,11 +52,8 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
             && !issuer.AbsolutePath.Contains("/.well-known/", StringComparison.Ordinal)
         )
             return issuer;
-        reader.ReportProblem(
-            IssuerKey,
-            "must be the provider's https URL, without the /.well-known/... suffix",
-            IssuerExample
-        );
+        const string invalid = "must be the provider's https URL, without the /.well-known/... suffix";
+        reader.ReportProblem(IssuerKey, invalid, IssuerExample);
         return null;
     }
 
@@ -69,11 +61,9 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
     {
         if (ReadRoles(OidcKeyPrefix + "roles", ClientIdKey) is not { } roles)
             return null;
-        var title =
-            reader.IsSet(OidcKeyPrefix + "title")
-            || !Uri.TryCreate(reader.ReadString(IssuerKey), UriKind.Absolute, out var issuer)
-                ? reader.ReadString(OidcKeyPrefix + "title")
-                : issuer.Host;
+        var title = reader.ReadString(OidcKeyPrefix + "title");
+        if (title.Length == 0 && Uri.TryCreate(reader.ReadString(IssuerKey), UriKind.Absolute, out var issuer))
+            title = issuer.Host;
         return new OidcSettings(
             title,
             reader.ReadString(ClientIdKey),
@@ -89,39 +79,28 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
     {
         if (ReadRoles(MachinesKeyPrefix + "roles", AudienceKey) is not { } roles)
             return null;
-        if (reader.ReadString(AudienceKey) == reader.ReadString(ClientIdKey))
-            reader.ReportProblem(
-                AudienceKey,
-                $"must differ from {ClientIdKey}; otherwise a user's ID token would be accepted as a machine token",
-                "dcron-api"
-            );
-        return new JwtSettings(
-            reader.ReadString(AudienceKey),
-            reader.ReadDuration(MachinesKeyPrefix + "max-lifetime"),
-            reader.ReadString(MachinesKeyPrefix + "role-claim"),
-            roles
-        );
+        const string sameAsClient =
+            $"must differ from {ClientIdKey}; otherwise a user's ID token would be accepted as a machine token";
+        var audience = reader.ReadString(AudienceKey);
+        if (audience == reader.ReadString(ClientIdKey))
+            reader.ReportProblem(AudienceKey, sameAsClient, "dcron-api");
+        var maxLifetime = reader.ReadDuration(MachinesKeyPrefix + "max-lifetime");
+        return new JwtSettings(audience, maxLifetime, reader.ReadString(MachinesKeyPrefix + "role-claim"), roles);
     }
 
     private ClientCertificateSettings? ReadClientCertificates()
     {
         if (ReadRoles(CertificatesKeyPrefix + "roles", AuthorityKey) is not { } roles)
             return null;
+        const string example = "\"OU=ops\" = operator";
         foreach (var grant in roles.Grants.Where(grant => grant.Group.Split('=', 2) is not ["CN" or "OU" or "O", _]))
-            reader.ReportProblem(
-                roles.ConfigKey,
-                $"'{grant.Group}' must begin with CN=, OU= or O=",
-                "\"OU=ops\" = operator"
-            );
+            reader.ReportProblem(roles.ConfigKey, $"'{grant.Group}' must begin with CN=, OU= or O=", example);
         var revoked = reader
             .ReadValidatedList(CertificatesKeyPrefix + "revoked", ExpectedSerialNumbers)
             .Select(ClientCertificateSettings.NormalizeSerial)
             .ToImmutableHashSet();
-        return new ClientCertificateSettings(
-            reader.ReadFilePath(AuthorityKey) is { } path ? LoadAuthorities(path) : [],
-            revoked,
-            roles
-        );
+        var authorities = reader.ReadFilePath(AuthorityKey) is { } path ? LoadAuthorities(path) : [];
+        return new ClientCertificateSettings(authorities, revoked, roles);
     }
 
     private ImmutableArray<X509Certificate2> LoadAuthorities(string path)
@@ -152,12 +131,9 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
             return null;
         }
 
+        const string example = "{ \"GROUP\" = viewer }";
         if (lines.Count == 0)
-            reader.ReportProblem(
-                key,
-                "grants no roles, so nobody could sign in with this method",
-                "{ \"GROUP\" = viewer }"
-            );
+            reader.ReportProblem(key, "grants no roles, so nobody could sign in with this method", example);
         return new RoleMap(key, [.. lines.Select(line => ParseGrant(line.Name, line.Value)).OfType<Grant>()]);
     }
 
@@ -169,11 +145,8 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
             .Select(word => JobLabel.TryParse(word, out var label) ? label : (JobLabel?)null)
             .OfType<JobLabel>()
             .ToImmutableArray();
-        if (
-            words is [var first, ..]
-            && RoleNames.Parse(first) is { } role
-            && labels.DistinctBy(label => label.Name).Count() == words.Length - 1
-        )
+        var hasValidLabels = labels.DistinctBy(label => label.Name).Count() == words.Length - 1;
+        if (words is [var first, ..] && RoleNames.Parse(first) is { } role && hasValidLabels)
             return new Grant(group, role, labels);
         var expected = $"one of {string.Join(", ", RoleNames.All)}, optionally followed by labels with distinct names";
         reader.ReportInvalid(line.Path, expected, "\"editor team=web\"");

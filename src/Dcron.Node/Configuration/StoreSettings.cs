@@ -43,12 +43,9 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
     {
         if (opensStores)
             managedEtcd = ManagedEtcdReader.Read(reader, dataDir);
+        const string mixed = "journal and snapshots are in different stores: expected both in SQL or both in etcd";
         if (IsJournalInEtcd != AreSnapshotsInEtcd)
-            reader.ReportProblem(
-                "akka.persistence.snapshot-store.plugin",
-                "journal and snapshots are in different stores: expected both in SQL or both in etcd",
-                GetEtcdPluginId("snapshot-store")
-            );
+            reader.ReportProblem("akka.persistence.snapshot-store.plugin", mixed, GetEtcdPluginId("snapshot-store"));
         if (IsJournalInEtcd)
             return null;
         var store = ResolveSqlStore(JournalSection, "journal.db", "");
@@ -63,23 +60,14 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
         if (IsHistoryInEtcd)
             return null;
         var given = reader.ReadString($"{HistorySection}.connection-string");
-        var store = ResolveSqlStore(
-            HistorySection,
-            HistoryFile,
-            reader.ReadString($"{JournalSection}.provider-name"),
-            "provider"
-        );
+        var journalProvider = reader.ReadString($"{JournalSection}.provider-name");
+        var store = ResolveSqlStore(HistorySection, HistoryFile, journalProvider, "provider");
+        const string unused =
+            $"has no effect: SQLite history is always stored in {HistoryFile} in dcron.data-dir. Leave it empty";
         if (store.IsSqlite && given.Length > 0)
-            reader.ReportProblem(
-                $"{HistorySection}.connection-string",
-                "has no effect: "
-                    + $"SQLite history is always stored in {HistoryFile} in dcron.data-dir. Leave it empty"
-            );
-        return store with
-        {
-            HistoryMaxBytes = Quantity.ParseByteSize(reader.ReadValidated(SqlMaxSizeKey, ExpectedSqlMaxSize, "0B"))
-                ?? 0,
-        };
+            reader.ReportProblem($"{HistorySection}.connection-string", unused);
+        var maxSize = reader.ReadValidated(SqlMaxSizeKey, ExpectedSqlMaxSize, "0B");
+        return store with { HistoryMaxBytes = Quantity.ParseByteSize(maxSize) ?? 0 };
     }
 
     /// <summary>Returns null if no store is in etcd.</summary>
@@ -98,15 +86,8 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
             if (maxBytes < MinHistoryBytes)
                 reader.ReportInvalid(EtcdMaxSizeKey, "at least 1MiB", "256MiB");
             var client = EtcdStore.ReadSettings(ConfigurationFactory.ParseString(reader.Settings.ToHocon()));
-            return new EtcdStore(
-                managedEtcd?.ConfigureClient(client) ?? client,
-                IsJournalInEtcd,
-                IsHistoryInEtcd,
-                maxBytes
-            )
-            {
-                ManagedSettings = managedEtcd,
-            };
+            client = managedEtcd?.ConfigureClient(client) ?? client;
+            return new EtcdStore(client, IsJournalInEtcd, IsHistoryInEtcd, maxBytes) { ManagedSettings = managedEtcd };
         }
         catch (ConfigurationException e)
         {
@@ -124,17 +105,14 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
         string providerKey = "provider-name"
     )
     {
-        var provider = reader.ReadString($"{section}.{providerKey}") is { Length: > 0 } own ? own : defaultProvider;
+        var key = $"{section}.{providerKey}";
+        var provider = reader.ReadString(key, defaultProvider);
         var store = new SqlStore(provider, "");
         if (!store.IsSqlite && !store.IsPostgreSql)
         {
             // Report only the key that sets the provider, not the keys that inherit it.
             if (provider != defaultProvider)
-                reader.ReportInvalid(
-                    $"{section}.{providerKey}",
-                    "SQLite.MS, or PostgreSQL with its version",
-                    "PostgreSQL.13"
-                );
+                reader.ReportInvalid(key, "SQLite.MS, or PostgreSQL with its version", "PostgreSQL.13");
             return store;
         }
 
@@ -142,7 +120,7 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
             reader.ReadString($"{section}.connection-string") is { Length: > 0 } given ? given
             : store.IsSqlite ? $"Data Source={Path.Combine(dataDir, file)}"
             : ReadPostgreSqlConnectionString();
-        reader.Settings.Set($"{section}.{providerKey}", provider, "derived");
+        reader.Settings.Set(key, provider, "derived");
         reader.Settings.Set($"{section}.connection-string", connection, "derived");
         return store with { ConnectionString = connection };
     }
@@ -150,13 +128,10 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
     private string ReadPostgreSqlConnectionString()
     {
         const string key = "dcron.postgresql.connection-string";
+        const string example = "Host=db;Database=dcron;Username=dcron;Password=...";
         var text = reader.ReadString(key);
         if (text.Length == 0 && opensStores)
-            reader.ReportInvalid(
-                key,
-                "the connection string of the PostgreSQL database",
-                "Host=db;Database=dcron;Username=dcron;Password=..."
-            );
+            reader.ReportInvalid(key, "the connection string of the PostgreSQL database", example);
         return text;
     }
 }

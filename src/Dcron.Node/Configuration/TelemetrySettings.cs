@@ -92,14 +92,9 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
                 url.Path = $"{url.Path.TrimEnd('/')}/v1/{signal}";
             string[] passed = ["HEADERS", "TIMEOUT", "COMPRESSION", "CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"];
             var options = passed.ToDictionary(option => OtlpVariablePrefix + option, Option);
-            return new OtlpTarget(
-                url.Uri,
-                isGrpc,
-                variables
-                    .ToImmutableDictionary()
-                    .SetItems(options)
-                    .RemoveRange([OtlpVariablePrefix + "ENDPOINT", OtlpVariablePrefix + "PROTOCOL"])
-            );
+            string[] omitted = [OtlpVariablePrefix + "ENDPOINT", OtlpVariablePrefix + "PROTOCOL"];
+            var effective = variables.ToImmutableDictionary().SetItems(options).RemoveRange(omitted);
+            return new OtlpTarget(url.Uri, isGrpc, effective);
 
             string VariableOf(string option) =>
                 variables.ContainsKey(own + option) ? own + option : OtlpVariablePrefix + option;
@@ -121,9 +116,8 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             {
                 if (expected.Accepts(Option(option) ?? ""))
                     return true;
-                warnings.Add(
-                    $"Not exporting {signal}: {VariableOf(option)} is invalid; expected {expected.Description}"
-                );
+                var variable = VariableOf(option);
+                warnings.Add($"Not exporting {signal}: {variable} is invalid; expected {expected.Description}");
                 return false;
             }
         }

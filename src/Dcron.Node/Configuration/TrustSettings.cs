@@ -35,12 +35,9 @@ internal sealed class TrustSettings(SettingsReader reader)
         var own = ReadCertificateFiles("dcron.trust");
         var issued = reader.IsSet(ClusterIdKey);
         var lifetime = reader.ReadDuration(CertificateLifetimeKey, TimeSpan.FromMinutes(1), TimeSpan.FromDays(825));
+        const string unprotected = $"is not set, so {AuthoritiesKey} and {NodeRolesByNameKey} provide no protection";
         if (own is null && (reader.IsSet(AuthoritiesKey) || reader.ReadEntries(NodeRolesByNameKey).Any()))
-            reader.ReportProblem(
-                CertificateKey,
-                $"is not set, so {AuthoritiesKey} and {NodeRolesByNameKey} provide no protection",
-                "/etc/dcron/node.pem"
-            );
+            reader.ReportProblem(CertificateKey, unprotected, "/etc/dcron/node.pem");
         if (own is not null && issued)
             reader.ReportProblem(
                 CertificateKey,
@@ -101,12 +98,8 @@ internal sealed class TrustSettings(SettingsReader reader)
 
         if (authorities is null || reader.ProblemCount > before)
             return null;
-        var source = new ExternalCertificates.Source(
-            files,
-            authorities,
-            roles.ToImmutable(),
-            NodeAddress.GetAdvertisedHost(reader.Settings)
-        );
+        var host = NodeAddress.GetAdvertisedHost(reader.Settings);
+        var source = new ExternalCertificates.Source(files, authorities, roles.ToImmutable(), host);
         return new ExternalCertificates(folder, source, TimeProvider.System);
     }
 
@@ -124,13 +117,8 @@ internal sealed class TrustSettings(SettingsReader reader)
                 NodeNameKey,
                 $"differs from the node's certificate, which was issued to {identity.Name}. A different name requires a new certificate"
             );
-        if (
-            identity.GetSharedNamePrefix() is not null
-            && (
-                identity.Roles is not [NodeRoles.Executor]
-                || reader.ReadString(ConnectionRules.ConnectionSettingKey) != "link"
-            )
-        )
+        var isShared = identity.GetSharedNamePrefix() is not null;
+        if (isShared && (identity.Roles is not [NodeRoles.Executor] || !IsLinked))
         {
             reader.ReportProblem(
                 CertificateKey,
@@ -148,15 +136,13 @@ internal sealed class TrustSettings(SettingsReader reader)
             );
         // The scheduler nodes that existed when this node joined may all have been replaced.
         if (cluster.HasBuiltInAuthority() && !identity.HasRole(NodeRoles.Scheduler))
-            reader.Settings.Set(
-                new Setting(
-                    NodeAddress.SeedsKey,
-                    null,
-                    [.. GetSeedAddresses(cluster).Union(reader.ReadList(NodeAddress.SeedsKey))],
-                    "derived"
-                )
-            );
+        {
+            var seeds = GetSeedAddresses(cluster).Union(reader.ReadList(NodeAddress.SeedsKey));
+            reader.Settings.Set(new Setting(NodeAddress.SeedsKey, null, [.. seeds], "derived"));
+        }
     }
+
+    private bool IsLinked => reader.ReadString(ConnectionRules.ConnectionSettingKey) == "link";
 
     private static string DeriveNodeName(NodeIdentity identity)
     {
@@ -177,14 +163,11 @@ internal sealed class TrustSettings(SettingsReader reader)
     private CertificateFiles? ReadCertificateFiles(string section)
     {
         var key = reader.ReadFilePath($"{section}.key");
-        if (reader.ReadFilePath($"{section}.certificate") is { } certificate)
+        var certificateKey = $"{section}.certificate";
+        if (reader.ReadFilePath(certificateKey) is { } certificate)
             return new CertificateFiles(certificate, key ?? certificate);
         if (key is not null)
-            reader.ReportProblem(
-                $"{section}.certificate",
-                $"is not set, but {section}.key is",
-                "/etc/dcron/fullchain.pem"
-            );
+            reader.ReportProblem(certificateKey, $"is not set, but {section}.key is", "/etc/dcron/fullchain.pem");
         return null;
     }
 }

@@ -25,12 +25,8 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
     {
         var account = HoconFile.ExpandToAbsolutePath(Text("service-account"));
         var podNamespace = Text("namespace");
-        if (
-            Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name =>
-                Environment.GetEnvironmentVariable(name) is null or ""
-            ) is
-            { } unset
-        )
+        string[] required = ["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"];
+        if (Array.Find(required, name => Environment.GetEnvironmentVariable(name) is null or "") is { } unset)
             throw CreateConfigurationError(
                 $"{unset} is not, so this is not a Kubernetes pod. List the scheduler nodes in {NodeAddress.SeedsKey} instead."
             );
@@ -54,11 +50,8 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
             ActorSystem.Create("discovery", config.WithFallback(KubernetesDiscovery.DefaultConfiguration()));
         try
         {
-            return new KubernetesPods(
-                system,
-                new KubernetesApiServiceDiscovery(system),
-                new Lookup(Text("selector"), Text("port-name"))
-            );
+            var api = new KubernetesApiServiceDiscovery(system);
+            return new KubernetesPods(system, api, new Lookup(Text("selector"), Text("port-name")));
         }
         catch (Exception e)
         {
@@ -83,10 +76,8 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
         }
         catch (Exception e)
         {
-            throw new IOException(
-                $"Cannot list pods through the Kubernetes API: {e.Message.TrimEnd('.')}. {e.InnerException?.GetBaseException().Message}",
-                e
-            );
+            var reason = $"{e.Message.TrimEnd('.')}. {e.InnerException?.GetBaseException().Message}";
+            throw new IOException($"Cannot list pods through the Kubernetes API: {reason}", e);
         }
 
         throw new IOException(

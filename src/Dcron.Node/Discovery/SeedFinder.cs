@@ -85,10 +85,8 @@ internal sealed class SeedFinder(
             var own = await Task.WhenAll(
                 pods.Select(pod => AdvertisedAddressResolver.ResolveAsync(pod, trust, clock, CancellationToken.None))
             );
-            ImmutableArray<string> now =
-            [
-                .. pods.Zip(own, (pod, address) => address ?? pod).Distinct().Order(StringComparer.Ordinal),
-            ];
+            var addresses = pods.Zip(own, (pod, address) => address ?? pod);
+            ImmutableArray<string> now = [.. addresses.Distinct().Order(StringComparer.Ordinal)];
             if (!now.SequenceEqual(discoveredSeeds))
                 log.Information("Discovered scheduler nodes through Kubernetes: {Seeds:l}", string.Join(", ", now));
             lock (gate)

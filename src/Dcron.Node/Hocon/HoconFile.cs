@@ -32,20 +32,14 @@ internal sealed class HoconFile
 
     /// <exception cref="ConfigException">The text is invalid.</exception>
     public static IReadOnlyList<Setting> ParseText(string text, string origin) =>
-        new HoconFile().ParseAndResolve(
-            FileText.NormalizeLineEndings(text),
-            origin,
-            Environment.CurrentDirectory,
-            below: null
-        );
+        new HoconFile().ParseAndResolve(FileText.NormalizeLineEndings(text), origin, Environment.CurrentDirectory);
 
     // No shell expands '~' in a configuration file. Unexpanded, it would create a directory named '~'.
     public static string ExpandToAbsolutePath(string path)
     {
         var inHome = path == "~" || path.StartsWith("~/", StringComparison.Ordinal);
-        return Path.GetFullPath(
-            inHome ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..] : path
-        );
+        var expanded = inHome ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..] : path;
+        return Path.GetFullPath(expanded);
     }
 
     public static IReadOnlyList<Setting> ReadResource(System.Reflection.Assembly assembly, string name)
@@ -59,11 +53,9 @@ internal sealed class HoconFile
     private static string? FindFile(string file, string folder) =>
         file.Contains('\0')
             ? null
-            : new[] { Path.GetFullPath(file, folder), Path.GetFullPath(file, BundledConfigDirectory) }.FirstOrDefault(
-                File.Exists
-            );
+            : Array.Find([Path.GetFullPath(file, folder), Path.GetFullPath(file, BundledConfigDirectory)], File.Exists);
 
-    private IReadOnlyList<Setting> ParseAndResolve(string text, string origin, string folder, Settings? below)
+    private IReadOnlyList<Setting> ParseAndResolve(string text, string origin, string folder, Settings? below = null)
     {
         ParseWithIncludes(text, origin, folder, section: "", depth: 0);
         return new HoconResolver(assignments, below ?? new Settings()).Resolve();

@@ -83,14 +83,13 @@ internal sealed class HoconParser(
             );
 
         scanner.KeyForErrors = path;
-        if (!appends)
-            ParseValue(path, origin);
+        if (appends)
+        {
+            var earlier = new ValuePart.Substitution(path, "", IsOptional: true);
+            AddAssignment(path, [earlier, new ValuePart.List([ParseListEntry()])], origin);
+        }
         else
-            AddAssignment(
-                path,
-                [new ValuePart.Substitution(path, "", IsOptional: true), new ValuePart.List([ParseListEntry()])],
-                origin
-            );
+            ParseValue(path, origin);
     }
 
     private string ParsePath(string parent)

@@ -95,34 +95,22 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     private List<Setting> ResolveSubstitution(int index, ValuePart.Substitution substitution)
     {
         var own = CreateEmptySetting(index);
-        foreach (
-            var target in new[]
-            {
-                HoconPath.Join(substitution.Section, substitution.Path),
-                substitution.Path,
-            }.Distinct()
-        )
+        string[] targets = [HoconPath.Join(substitution.Section, substitution.Path), substitution.Path];
+        foreach (var target in targets.Distinct())
         {
-            if (ResolveValuesAtPath(target, index) is not { Count: > 0 } found)
-                continue;
-            return
-            [
-                .. found.Select(setting =>
-                    setting with
+            if (ResolveValuesAtPath(target, index) is { Count: > 0 } found)
+                return found.ConvertAll(one =>
+                    one with
                     {
-                        Path = own.Path + setting.Path[target.Length..],
+                        Path = own.Path + one.Path[target.Length..],
                         Origin = own.Origin,
                     }
-                ),
-            ];
+                );
         }
 
-        return substitution.IsOptional
-            ? []
-            : throw CreateError(
-                index,
-                "a substitution names a setting that has no value. Put literal text in double quotes"
-            );
+        if (substitution.IsOptional)
+            return [];
+        throw CreateError(index, "a substitution names a setting that has no value. Put literal text in double quotes");
     }
 
     private List<Setting> ResolveValuesAtPath(string target, int index)

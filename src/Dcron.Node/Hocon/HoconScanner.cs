@@ -93,8 +93,8 @@ internal sealed class HoconScanner(string text, string file)
 
     private char ReadEscape()
     {
-        var from = line;
-        var column = offset - lineStartOffset + 1;
+        const NumberStyles hex = NumberStyles.AllowHexSpecifier;
+        var start = Position;
         return ReadChars(2) switch
         {
             [_, var same and ('"' or '\\' or '/')] => same,
@@ -103,17 +103,8 @@ internal sealed class HoconScanner(string text, string file)
             @"\n" => '\n',
             @"\r" => '\r',
             @"\t" => '\t',
-            @"\u"
-                when ushort.TryParse(
-                    ReadChars(4),
-                    NumberStyles.AllowHexSpecifier,
-                    CultureInfo.InvariantCulture,
-                    out var code
-                ) => (char)code,
-            _ => throw CreateError(
-                @"invalid escape sequence; write a backslash as \\",
-                $"{file}, line {from}, column {column}"
-            ),
+            @"\u" when ushort.TryParse(ReadChars(4), hex, CultureInfo.InvariantCulture, out var code) => (char)code,
+            _ => throw CreateError(@"invalid escape sequence; write a backslash as \\", start),
         };
     }
 

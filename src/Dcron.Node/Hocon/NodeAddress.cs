@@ -9,11 +9,9 @@ internal static class NodeAddress
     public const string PublicHostnameKey = $"{RemotingSection}.public-hostname";
 
     public static string GetAdvertisedHost(Settings settings) =>
-        (
-            settings.Find(PublicHostnameKey)?.Text is { Length: > 0 } advertised
-                ? advertised
-                : settings.Find(BindHostnameKey)?.Text ?? ""
-        ).Trim('[', ']');
+        settings.Find(PublicHostnameKey)?.Text is { Length: > 0 } advertised
+            ? advertised.Trim('[', ']')
+            : settings.Find(BindHostnameKey)?.Text?.Trim('[', ']') ?? "";
 
     public static string Format(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
 

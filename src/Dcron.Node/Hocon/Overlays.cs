@@ -12,33 +12,25 @@ internal static class Overlays
     public static IEnumerable<Setting> FromEnvironment(IDictionary variables, Func<string, Expected?> expects)
     {
         var names = variables.Keys.Cast<string>().Where(IsSettingVariable).Order(StringComparer.Ordinal);
-        return names
-            .Select(name =>
-                ParseSetting(
-                    ToSettingPath(name),
-                    (string?)variables[name] ?? "",
-                    $"environment variable {name}",
-                    expects
-                )
-            )
-            .ToList();
+        return names.Select(Parse).ToList();
+
+        Setting Parse(string name) =>
+            ParseSetting(ToSettingPath(name), (string?)variables[name] ?? "", $"environment variable {name}", expects);
     }
 
     /// <exception cref="ConfigException">An argument is not of the form <c>path=value</c>.</exception>
     public static IEnumerable<Setting> FromOptions(IEnumerable<string> arguments, Func<string, Expected?> expects) =>
-        arguments
-            .Select(
-                (argument, index) =>
-                {
-                    var equals = IndexOfSeparator(argument);
-                    if (equals <= 0)
-                        throw new ConfigException([
-                            new Problem($"--set number {index + 1}", "expected path=value", "dcron.http.port=8081"),
-                        ]);
-                    return ParseSetting(argument[..equals].Trim(), argument[(equals + 1)..].Trim(), "--set", expects);
-                }
-            )
-            .ToList();
+        arguments.Select((argument, index) => ParseOption(argument, index + 1, expects)).ToList();
+
+    private static Setting ParseOption(string argument, int number, Func<string, Expected?> expects)
+    {
+        var equals = IndexOfSeparator(argument);
+        if (equals <= 0)
+            throw new ConfigException([
+                new Problem($"--set number {number}", "expected path=value", "dcron.http.port=8081"),
+            ]);
+        return ParseSetting(argument[..equals].Trim(), argument[(equals + 1)..].Trim(), "--set", expects);
+    }
 
     // A quoted key may contain '=': dcron.limits.labels."pool=db"=4
     private static int IndexOfSeparator(string argument)
@@ -68,22 +60,16 @@ internal static class Overlays
             throw new ConfigException(origin, HoconPath.TooLongMessage);
         var shown = HoconPath.TruncateForErrorMessage(path);
         if (text.StartsWith('{') && expects(path) != Expected.AnyString)
-            throw new ConfigException([
-                new Problem(
-                    shown,
-                    $"a section cannot be set as a whole ({origin}); set its keys individually, or put it in a file",
-                    $"--set {shown}.KEY=VALUE"
-                ),
-            ]);
+        {
+            var message =
+                $"a section cannot be set as a whole ({origin}); set its keys individually, or put it in a file";
+            throw new ConfigException([new Problem(shown, message, $"--set {shown}.KEY=VALUE")]);
+        }
         if (IsQuoted(text) || (text.StartsWith('[') && text.Contains('"', StringComparison.Ordinal)))
         {
-            return HoconFile.ParseText($"value = {text}", $"{origin} {shown}") is [var value]
-                ? value with
-                {
-                    Path = path,
-                    Origin = origin,
-                }
-                : throw new ConfigException(shown, $"is invalid ({origin}): expected a single string or list");
+            if (HoconFile.ParseText($"value = {text}", $"{origin} {shown}") is not [var value])
+                throw new ConfigException(shown, $"is invalid ({origin}): expected a single string or list");
+            return value with { Path = path, Origin = origin };
         }
 
         if (text.StartsWith('[') && text.EndsWith(']'))

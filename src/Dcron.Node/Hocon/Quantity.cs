@@ -1,7 +1,6 @@
 namespace Dcron.Node.Hocon;
 
-/// <summary>Parses durations and sizes in settings. Returns null if the text is invalid or the value
-/// overflows.</summary>
+/// <summary>Parses durations and sizes in settings. Returns null for invalid text or an overflow.</summary>
 internal static class Quantity
 {
     public static TimeSpan? ParseDuration(string text)
@@ -23,20 +22,18 @@ internal static class Quantity
     public static long? ParseByteSize(string text)
     {
         var (number, unit) = SplitNumberAndUnit(text, NumberStyles.None);
-        return MultiplyOrNull(
-            number,
-            unit switch
-            {
-                "B" => 1,
-                "kB" => 1000,
-                "MB" => 1_000_000,
-                "GB" => 1_000_000_000,
-                "KiB" => 1 << 10,
-                "MiB" => 1 << 20,
-                "GiB" => 1 << 30,
-                _ => null,
-            }
-        );
+        long? bytes = unit switch
+        {
+            "B" => 1,
+            "kB" => 1000,
+            "MB" => 1_000_000,
+            "GB" => 1_000_000_000,
+            "KiB" => 1 << 10,
+            "MiB" => 1 << 20,
+            "GiB" => 1 << 30,
+            _ => null,
+        };
+        return MultiplyOrNull(number, bytes);
     }
 
     private static (decimal? Number, string Unit) SplitNumberAndUnit(string text, NumberStyles style)

@@ -3,8 +3,7 @@ namespace Dcron.Node.Hocon;
 /// <summary>One value of the configuration and where it was written.</summary>
 /// <param name="Text">The value; null for a list, for an empty section and for the word <c>null</c>.</param>
 /// <param name="List">The elements, if the value is a list.</param>
-/// <param name="Origin">The file with line and column, the environment variable or the option that it came
-/// from.</param>
+/// <param name="Origin">The file with line and column, the environment variable or the option.</param>
 internal sealed record Setting(string Path, string? Text, ImmutableArray<string>? List, string Origin)
 {
     /// <summary>An empty section such as <c>tags { }</c>. It creates the section but does not clear an existing
@@ -93,12 +92,8 @@ internal sealed class Settings
                 Line(depth, "}");
             for (var depth = shared; depth < section.Count; depth++)
                 Line(depth, HoconPath.QuoteSegmentIfNeeded(section[depth]) + " {");
-            Line(
-                section.Count,
-                setting.IsEmptySection
-                    ? HoconPath.QuoteSegmentIfNeeded(path[^1]) + " { }"
-                    : HoconPath.QuoteSegmentIfNeeded(path[^1]) + " = " + setting.ToHocon()
-            );
+            var key = HoconPath.QuoteSegmentIfNeeded(path[^1]);
+            Line(section.Count, setting.IsEmptySection ? $"{key} {{ }}" : $"{key} = {setting.ToHocon()}");
             open = section;
         }
 

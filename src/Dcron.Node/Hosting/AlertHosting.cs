@@ -115,10 +115,8 @@ internal static class AlertHosting
         var known = config.Hocon.GetString("akka.remote.dot-netty.tcp.public-hostname") is { Length: > 0 } name
             ? name
             : config.RemotingHost;
-        var host =
-            config.HttpEndpoint.Address.Equals(IPAddress.Any) || config.HttpEndpoint.Address.Equals(IPAddress.IPv6Any)
-                ? known
-                : config.HttpEndpoint.Address.ToString();
+        var bound = config.HttpEndpoint.Address;
+        var host = bound.Equals(IPAddress.Any) || bound.Equals(IPAddress.IPv6Any) ? known : bound.ToString();
         return new UriBuilder(config.ServesHttps ? "https" : "http", host, config.HttpEndpoint.Port).Uri;
     }
 }

@@ -46,10 +46,8 @@ internal sealed class CrontabHost : IAsyncDisposable
 
         var builder = Host.CreateEmptyApplicationBuilder(null);
         var clock = TimeProvider.System;
-        var crontabs = new NodeCrontabs(new SerilogLoggerFactory(log).CreateLogger("Crontab"))
-        {
-            Settings = config.Crontabs,
-        };
+        var crontabLog = new SerilogLoggerFactory(log).CreateLogger("Crontab");
+        var crontabs = new NodeCrontabs(crontabLog) { Settings = config.Crontabs };
         builder
             .Services.Configure<HostOptions>(options =>
                 options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin
@@ -59,13 +57,7 @@ internal sealed class CrontabHost : IAsyncDisposable
                 akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
                     .WithNodeLog(log, services)
                     .WithConfigReloads(config, services)
-                    .WithLocalJobs(
-                        config.ActorSettings,
-                        crontabs,
-                        folder,
-                        () => new CrontabWatcher(config.Crontabs, config.Name, folder, clock),
-                        clock
-                    )
+                    .WithLocalJobs(config.ActorSettings, crontabs, folder, CreateWatcher, clock)
             );
         var host = builder.Build();
         await host.StartAsync();
@@ -78,6 +70,8 @@ internal sealed class CrontabHost : IAsyncDisposable
         // Report readiness without waiting for the cluster, which may only become reachable through an @reboot line.
         new SystemdNotifier().Notify(ServiceState.Ready);
         return started;
+
+        CrontabWatcher CreateWatcher() => new(config.Crontabs, config.Name, folder, clock);
     }
 
     /// <summary>Drains after the cluster host has stopped. Both share one drain timeout, so crontabs do not prolong a

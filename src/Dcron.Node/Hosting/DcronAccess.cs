@@ -40,15 +40,8 @@ internal static class DcronAccess
     public static void ConfigureOfflineTokenCache(NodeConfig config, IServiceProvider services)
     {
         var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);
-        if (
-            config
-                is {
-                    Crontabs.WatchesAnyCrontab: true,
-                    Access.IsAuthenticationRequired: true,
-                    ActorSettings.IsOnlyScheduler: true
-                }
-            && config.HasRole(NodeRoles.Api)
-        )
+        var isGuarded = config is { Crontabs.WatchesAnyCrontab: true, Access.IsAuthenticationRequired: true };
+        if (isGuarded && config.ActorSettings.IsOnlyScheduler && config.HasRole(NodeRoles.Api))
             tokens.SaveOnChange(services.GetRequiredService<TokenCopy>());
         else
             tokens.Save(TokenState.Empty);
@@ -60,9 +53,7 @@ internal static class DcronAccess
         var copy = services.GetRequiredService<TokenCopy>();
         var authRequired = services.GetRequiredService<AccessSettings>().IsAuthenticationRequired;
         var scheduler = registry.Get<SchedulerProxy>();
-        system.ActorOf(
-            Props.Create(() => new TokenSubscriber(copy, scheduler, authRequired, TimeProvider.System)),
-            TokenSubscriber.Name
-        );
+        var props = Props.Create(() => new TokenSubscriber(copy, scheduler, authRequired, TimeProvider.System));
+        system.ActorOf(props, TokenSubscriber.Name);
     }
 }

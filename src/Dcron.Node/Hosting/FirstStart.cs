@@ -73,12 +73,8 @@ internal sealed class FirstStart(
         var text = FileText.Decode(await File.ReadAllBytesAsync(file, cancel));
         var existing = new HashSet<JobId>();
         // Release 0.2.0 may have started this import with different job names.
-        foreach (
-            var name in CrontabReader
-                .Read(text, new CrontabOptions())
-                .Jobs.Select(job => job.FormerName)
-                .OfType<JobId>()
-        )
+        var jobs = CrontabReader.Read(text, new CrontabOptions()).Jobs;
+        foreach (var name in jobs.Select(job => job.FormerName).OfType<JobId>())
             if (await RetryUntilAvailableAsync(() => client.FindJobAsync(name, cancel), cancel) is not null)
                 existing.Add(name);
         var crontab = CrontabReader.Read(text, new CrontabOptions { JobExists = existing.Contains });
@@ -89,24 +85,19 @@ internal sealed class FirstStart(
             log.LogWarning("{File}, {Note}", file, note.ToString());
         foreach (var job in crontab.Jobs)
         {
-            var reply = await RetryUntilAvailableAsync(
-                () => client.SendAsync(new JobCommand.Put(job.Definition) { Expected = JobVersion.Absent }, cancel),
-                cancel
-            );
+            var put = new JobCommand.Put(job.Definition) { Expected = JobVersion.Absent };
+            var reply = await RetryUntilAvailableAsync(() => client.SendAsync(put, cancel), cancel);
             if (reply is JobReply.Refused refused)
                 log.LogWarning("{File}, line {Line}: {Reason}", file, job.Line, refused.Reason);
         }
 
         File.Delete(progressMarkerPath);
-        var zones = crontab
-            .Jobs.Select(job => job.Definition.Schedule.TimeZone ?? "UTC")
-            .Distinct()
-            .DefaultIfEmpty("UTC");
+        var zones = crontab.Jobs.Select(job => job.Definition.Schedule.TimeZone ?? "UTC").Distinct();
         log.LogInformation(
             "Loaded {Count} jobs from {File} because the cluster had no jobs. Time zone: {Zone}. To follow edits and the node's TZ, use 'dcrond --crontab'",
             crontab.Jobs.Length,
             file,
-            string.Join(", ", zones)
+            string.Join(", ", zones.DefaultIfEmpty("UTC"))
         );
     }
 

@@ -18,23 +18,16 @@ internal static class LinkedHost
     public static async Task<bool> ShouldLinkAsync(NodeConfig config, ILogger log, CancellationToken stop)
     {
         var mode = config.Hocon.GetString(ConnectionRules.ConnectionSettingKey);
-        if (
-            mode == "member"
-            || config is { Seeds.IsEmpty: true, DiscoversSeeds: false }
-            || ConnectionRules.GetReasonLinkIsNotAllowed(config.RawSettings) is not null
-        )
+        if (mode == "member" || config is { Seeds.IsEmpty: true, DiscoversSeeds: false })
+            return false;
+        if (ConnectionRules.GetReasonLinkIsNotAllowed(config.RawSettings) is not null)
             return false;
         // With this setting the operator wants the node to give up after a failed join, as a member does.
-        if (
-            mode == "auto"
-            && config.RawSettings.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes")
-                is { Text: not "off" }
-        )
+        var joinTimeout = config.RawSettings.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes");
+        if (mode == "auto" && joinTimeout is { Text: not "off" })
             return false;
-        log.Information(
-            "Connecting to the cluster through {Seeds:l}",
-            string.Join(", ", CreateClusterContact(config).FindSeeds())
-        );
+        var seeds = CreateClusterContact(config).FindSeeds();
+        log.Information("Connecting to the cluster through {Seeds:l}", string.Join(", ", seeds));
         if (mode == "link")
             return true;
         var why = await LinkHosting.FindLinkRefusalReasonAsync(
@@ -72,19 +65,7 @@ internal static class LinkedHost
                 akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
                     .WithNodeLog(log, services)
                     .WithConfigReloads(config, services)
-                    .WithLink(
-                        settings,
-                        new LinkedExecutor(
-                            CreateClusterContact(config),
-                            config.Traces,
-                            config.Tags,
-                            port,
-                            ReportReady,
-                            ApplyTrust,
-                            crontabs
-                        ),
-                        TimeProvider.System
-                    )
+                    .WithLink(settings, CreateExecutor(), TimeProvider.System)
             )
             .AddDcronTrust(config);
         var host = builder.Build();
@@ -94,6 +75,9 @@ internal static class LinkedHost
             host.Services.GetRequiredService<IHostApplicationLifetime>()
                 .ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
         return host;
+
+        LinkedExecutor CreateExecutor() =>
+            new(CreateClusterContact(config), config.Traces, config.Tags, port, ReportReady, ApplyTrust, crontabs);
 
         void ReportReady()
         {

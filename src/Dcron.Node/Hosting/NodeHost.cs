@@ -193,39 +193,38 @@ internal static class NodeHost
             .WithConfigReloads(config, services)
             .WithChannelSubscriber(services)
             .WithRoleActors(config, services)
-            .AddStartup(
-                (system, registry) =>
-                {
-                    var settings = services.GetRequiredService<DcronSettings>();
-                    // Run etcd compaction and member health checks on standby nodes too, which do not use the journal.
-                    if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler))
-                        EtcdPersistence.Get(system);
-                    var cluster = Cluster.Get(system);
-                    DcronAccess.ConfigureOfflineTokenCache(config, services);
-                    if (config.HasRole(NodeRoles.Api))
-                    {
-                        system.ActorOf(
-                            Props.Create(() => new UpdateListener(services.GetRequiredService<UpdateRing>())),
-                            UpdateListener.Name
-                        );
-                        DcronHosting.StartProjection(
-                            system,
-                            registry,
-                            services.GetRequiredService<JobProjection>(),
-                            TimeProvider.System
-                        );
-                        DcronAccess.SubscribeToTokens(system, registry, services);
-                    }
+            .AddStartup((system, registry) => StartServices(config, services, system, registry));
 
-                    if (config.HasRole(NodeRoles.Scheduler))
-                        AuditHosting.StartAuditStore(system, config);
-                    if (settings.HasNotifier)
-                        StartNotifier(config, services, system, registry, settings);
-                    if (config is { IsStandalone: true, UsesMembershipTable: false })
-                        cluster.Join(cluster.SelfAddress);
-                    _ = config.SeedFinder?.JoinAsync(cluster);
-                }
-            );
+    private static void StartServices(
+        NodeConfig config,
+        IServiceProvider services,
+        ActorSystem system,
+        IActorRegistry registry
+    )
+    {
+        var settings = services.GetRequiredService<DcronSettings>();
+        // Run etcd compaction and member health checks on standby nodes too, which do not use the journal.
+        if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler))
+            EtcdPersistence.Get(system);
+        var cluster = Cluster.Get(system);
+        DcronAccess.ConfigureOfflineTokenCache(config, services);
+        if (config.HasRole(NodeRoles.Api))
+        {
+            var listener = Props.Create(() => new UpdateListener(services.GetRequiredService<UpdateRing>()));
+            system.ActorOf(listener, UpdateListener.Name);
+            var projection = services.GetRequiredService<JobProjection>();
+            DcronHosting.StartProjection(system, registry, projection, TimeProvider.System);
+            DcronAccess.SubscribeToTokens(system, registry, services);
+        }
+
+        if (config.HasRole(NodeRoles.Scheduler))
+            AuditHosting.StartAuditStore(system, config);
+        if (settings.HasNotifier)
+            StartNotifier(config, services, system, registry, settings);
+        if (config is { IsStandalone: true, UsesMembershipTable: false })
+            cluster.Join(cluster.SelfAddress);
+        _ = config.SeedFinder?.JoinAsync(cluster);
+    }
 
     // Actors start in this order.
     private static AkkaConfigurationBuilder WithRoleActors(
@@ -274,11 +273,8 @@ internal static class NodeHost
     )
     {
         var client = DcronHosting.CreateClient(system, registry, settings, TimeProvider.System);
-        var sender = new WebhookSender(
-            WebhookSender.CreateHttpClient(),
-            TimeProvider.System,
-            services.GetRequiredService<ILogger<WebhookSender>>()
-        );
+        var log = services.GetRequiredService<ILogger<WebhookSender>>();
+        var sender = new WebhookSender(WebhookSender.CreateHttpClient(), TimeProvider.System, log);
         var notifier = new DkronWebhookNotifier(config.Webhooks, config.Name, client, sender, TimeProvider.System);
         system.ActorOf(Props.Create(() => new NotifierActor(notifier)), ClusterPeers.NotifierName);
     }

@@ -8,8 +8,7 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Reports readiness to the log and systemd once HTTP is listening and the node is Up in its
-/// cluster.</summary>
+/// <summary>Reports readiness to the log and systemd once HTTP is listening and the node is Up.</summary>
 internal sealed class ReadyNotice(
     NodeConfig config,
     ActorSystem system,
@@ -65,12 +64,9 @@ internal sealed class ReadyNotice(
     {
         try
         {
-            var count = (
-                await services
-                    .GetRequiredKeyedService<IJobProjection>(Unguarded.ServiceKey)
-                    .GetWithLocalChangesAsync(cancel)
-            ).Count;
-            return DisplayText.Pluralize(count, "job");
+            var projection = services.GetRequiredKeyedService<IJobProjection>(Unguarded.ServiceKey);
+            var jobs = await projection.GetWithLocalChangesAsync(cancel);
+            return DisplayText.Pluralize(jobs.Count, "job");
         }
         catch (SchedulerUnavailableException)
         {

@@ -43,20 +43,16 @@ internal static class ReloadHosting
             actors.Limits.Set(DcronSettings.FromConfig(next.Hocon).ConcurrencyLimits);
         var agreed = ConfigReload.GetAgreedSettings(next);
         var published = actors.Profile.Value;
-        var exposure = Exposure.FindSecurityProblems(next, Environment.IsPrivilegedProcess).ToList()
-            is { Count: > 0 } found
-            ? NodeProblems.Join(found)
-            : null;
+        var problems = Exposure.FindSecurityProblems(next, Environment.IsPrivilegedProcess).ToList();
+        var exposure = problems.Count > 0 ? NodeProblems.Join(problems) : null;
         var isSame =
             next.Tags.SequenceEqual(before.Tags) && agreed.SequenceEqual(ConfigReload.GetAgreedSettings(before));
-        if (!isSame || (next.ReloadProblem, exposure) != (published?.ReloadProblem, published?.Exposure))
-            actors.Profile.Set(
-                new NodeProfile((published?.Revision ?? 0) + 1, next.Tags, agreed)
-                {
-                    ReloadProblem = next.ReloadProblem,
-                    Exposure = exposure,
-                }
-            );
+        if (isSame && (next.ReloadProblem, exposure) == (published?.ReloadProblem, published?.Exposure))
+            return;
+        var revision = (published?.Revision ?? 0) + 1;
+        actors.Profile.Set(
+            new(revision, next.Tags, agreed) { ReloadProblem = next.ReloadProblem, Exposure = exposure }
+        );
 
         bool HasChanged(string section) => changed.Exists(path => ConfigReload.IsInSection(path, section));
     }

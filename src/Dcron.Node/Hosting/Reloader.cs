@@ -28,16 +28,9 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
     {
         lock (gate)
         {
-            var host = build(
-                (
-                    lastReloadedConfig is null
-                        ? config
-                        : ConfigReload.MergeReloadableSettings(config, lastReloadedConfig)
-                ) with
-                {
-                    ReloadProblem = reloadProblem,
-                }
-            );
+            if (lastReloadedConfig is not null)
+                config = ConfigReload.MergeReloadableSettings(config, lastReloadedConfig);
+            var host = build(config with { ReloadProblem = reloadProblem });
             hostConfig = host.Services.GetRequiredService<Reloadable<NodeConfig>>();
             return host;
         }
@@ -68,10 +61,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
             }
             catch (ConfigException e)
             {
-                throw new StartException(
-                    NodeExitCode.ConfigurationError,
-                    $"Invalid configuration: {FormatProblems(e)}"
-                );
+                var message = $"Invalid configuration: {FormatProblems(e)}";
+                throw new StartException(NodeExitCode.ConfigurationError, message);
             }
         }
     }
@@ -113,13 +104,12 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
             // Other errors may be transient, so they do not block the restart.
             if (e is not ConfigException invalid)
                 return true;
+            var causes = FormatProblems(invalid);
             log.Error(
                 "Restart refused, because the node would not start again. Invalid configuration: {Problems:l}",
-                FormatProblems(invalid)
+                causes
             );
-            PublishProblem(
-                $"A restart was refused. Fix these errors, then restart or reload: {FormatProblems(invalid)}"
-            );
+            PublishProblem($"A restart was refused. Fix these errors, then restart or reload: {causes}");
             return false;
         }
     }
@@ -146,9 +136,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
         catch (Exception e)
         {
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
-            PublishProblem(
-                $"The reload failed. Restart the node to apply its configuration. Cause: {Redaction.RedactText(e.Message)}"
-            );
+            var cause = Redaction.RedactText(e.Message);
+            PublishProblem($"The reload failed. Restart the node to apply its configuration. Cause: {cause}");
         }
 
         Interlocked.Exchange(ref nextReload, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
@@ -187,12 +176,11 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
         var next = ConfigReload.MergeReloadableSettings(before, read);
         var pending = ConfigReload.GetChangedKeys(next, read);
         var needsRestart = FormatRestartRequiredMessage(pending);
-        hostConfig?.Set(
-            ConfigReload.MergeReloadableSettings(hostConfig.Value, read) with
-            {
-                ReloadProblem = needsRestart,
-            }
-        );
+        if (hostConfig is not null)
+        {
+            var merged = ConfigReload.MergeReloadableSettings(hostConfig.Value, read);
+            hostConfig.Set(merged with { ReloadProblem = needsRestart });
+        }
         ProcessConfig.Set(next);
         lastReloadedConfig = next;
         reloadProblem = needsRestart;

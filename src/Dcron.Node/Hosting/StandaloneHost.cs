@@ -72,9 +72,7 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
     // Listening may fail, because the port or its certificate may be the cause of the reported failure.
     private static async Task<WebApplication?> TryListenAsync(NodeConfig config, StandaloneStatus status)
     {
-        var builder = WebApplication.CreateEmptyBuilder(
-            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory }
-        );
+        var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
         builder
             .WebHost.UseKestrelCore()
             .ConfigureKestrel(kestrel =>

@@ -27,7 +27,10 @@ internal sealed class JsonLines : ITextFormatter
         messageFormatter.Format(logEvent, message);
         JsonValueFormatter.WriteQuotedJsonString(message.ToString(), output);
         if (logEvent.Exception is { } exception)
-            WriteStringProperty("@x", exception.ToString(), output);
+        {
+            output.Write(",\"@x\":");
+            JsonValueFormatter.WriteQuotedJsonString(exception.ToString(), output);
+        }
         foreach (var (name, value) in logEvent.Properties)
         {
             if (OmittedProperties.Contains(name))
@@ -39,11 +42,5 @@ internal sealed class JsonLines : ITextFormatter
         }
 
         output.WriteLine('}');
-    }
-
-    private static void WriteStringProperty(string name, string text, TextWriter output)
-    {
-        output.Write($",\"{name}\":");
-        JsonValueFormatter.WriteQuotedJsonString(text, output);
     }
 }

@@ -31,16 +31,12 @@ internal static class NodeLog
             log.WriteTo.Sink(export);
         if (ofService)
             return WriteToFiles(log, config).CreateLogger();
-        if (
-            config.LogFormat == "auto"
-            && SystemdJournalFormatter.IsConnectedToJournal(SystemdJournalFormatter.StdoutDescriptor)
-        )
+        const int stdout = SystemdJournalFormatter.StdoutDescriptor;
+        if (config.LogFormat == "auto" && SystemdJournalFormatter.IsConnectedToJournal(stdout))
             return log.WriteTo.Console(new SystemdJournalFormatter()).CreateLogger();
-        return (
-            UsesTextFormat(config.LogFormat)
-                ? log.WriteTo.Console(outputTemplate: TextTemplate)
-                : log.WriteTo.Console(new JsonLines())
-        ).CreateLogger();
+        if (UsesTextFormat(config.LogFormat))
+            return log.WriteTo.Console(outputTemplate: TextTemplate).CreateLogger();
+        return log.WriteTo.Console(new JsonLines()).CreateLogger();
     }
 
     public static LoggerConfiguration CreateBaseConfiguration(NodeConfig config, LogRing ring, LogLevels levels) =>

@@ -23,9 +23,8 @@ internal static class AdminTokenVerb
         }
 
         PrivateFile.CreateFolder(config.DataDir);
-        await call.Out.WriteLineAsync(
-            AdminTokenFile.CreateTokenAndWriteHash(config.DataDir, config.Trust?.Fingerprint)
-        );
+        var token = AdminTokenFile.CreateTokenAndWriteHash(config.DataDir, config.Trust?.Fingerprint);
+        await call.Out.WriteLineAsync(token);
         await notes.WriteLineAsync(
             $"This token is shown only once. It becomes valid when first used on {config.Name}, or when that node next starts."
         );

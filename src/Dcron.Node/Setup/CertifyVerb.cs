@@ -33,27 +33,16 @@ internal static class CertifyVerb
             Description = "Extra host name or IP address for all these nodes; may be repeated",
             HelpName = "HOST",
         };
-        var command = new Command(
-            "certify",
-            "Issue certificates in advance for nodes in containers; run it again to renew them"
-        )
-        {
-            folder,
-            nodes,
-            more,
-        };
+        const string description = "Issue certificates in advance for nodes in containers; run it again to renew them";
+        var command = new Command("certify", description) { folder, nodes, more };
         command.SetAction(parsed =>
         {
             var console = parsed.InvocationConfiguration;
             try
             {
-                Run(
-                    parsed.GetRequiredValue(folder),
-                    parsed.GetRequiredValue(nodes),
-                    parsed.GetValue(more) ?? [],
-                    clock.GetUtcNow(),
-                    console.Output
-                );
+                var directory = parsed.GetRequiredValue(folder);
+                var hosts = parsed.GetRequiredValue(nodes);
+                Run(directory, hosts, parsed.GetValue(more) ?? [], clock.GetUtcNow(), console.Output);
                 return (int)NodeExitCode.Ok;
             }
             catch (Exception e)
@@ -102,13 +91,8 @@ internal static class CertifyVerb
                 ? TrustException.ReadFile(file, Pem.ReadPrivateKey)
                 : CertificateAuthority.NewKey();
             var identity = new NodeIdentity(ExternalCertificates.ClusterId, node.Split('.')[0], []);
-            using var certificate = authority.Issue(
-                new PublicKey(key),
-                identity,
-                [node, .. more],
-                now,
-                CertificateLifetime
-            );
+            var publicKey = new PublicKey(key);
+            using var certificate = authority.Issue(publicKey, identity, [node, .. more], now, CertificateLifetime);
             return Pem.ExportWithKey(certificate, key);
         }
     }
@@ -146,11 +130,8 @@ internal static class CertifyVerb
     private static void WriteContainerReadableFile(string folder, string file, string text)
     {
         PrivateFile.Write(file, text);
-        if (
-            !OperatingSystem.IsWindows()
-            && (File.GetUnixFileMode(folder) & (UnixFileMode.GroupExecute | UnixFileMode.OtherExecute))
-                == UnixFileMode.None
-        )
+        const UnixFileMode searchable = UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+        if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(folder) & searchable) == UnixFileMode.None)
             File.SetUnixFileMode(file, WorldReadableMode);
     }
 }

@@ -15,11 +15,10 @@ internal static class InitVerb
         var draft = new NodeDraft(call);
         if (draft.FindExistingCredentials() is { } there)
         {
+            var name = CertificateChains.GetSubjectName(there.Certificate);
             await call.Out.WriteLineAsync(
                 $"""
-                {draft.DataDir} already belongs to node {CertificateChains.GetSubjectName(
-                    there.Certificate
-                )} of the cluster {there.Cluster.Id}; nothing was changed.
+                {draft.DataDir} already belongs to node {name} of the cluster {there.Cluster.Id}; nothing was changed.
                   Start it:                 {draft.StartCommand}
                   New administrator token:  dcrond admin-token --data-dir {NodeDraft.QuoteIfNeeded(draft.DataDir)}
                 """
@@ -50,30 +49,14 @@ internal static class InitVerb
         var now = call.Clock.GetUtcNow();
         var authority = CertificateAuthority.Create(TrustFolder.AuthorityName, now);
         using var key = CertificateAuthority.NewKey();
-        var identity = new NodeIdentity(
-            RandomNumberGenerator.GetHexString(12, lowercase: true).Insert(0, "c"),
-            config.Name,
-            config.Roles
-        );
-        var cluster = new ClusterTrust(
-            identity.Cluster,
-            1,
-            Pem.Export([authority.Certificate]),
-            [NodeDraft.ToTrustedNode(config, key)]
-        );
-        using var certificate = authority.Issue(
-            new PublicKey(key),
-            identity,
-            draft.CertificateHosts,
-            now,
-            config.Hocon.GetTimeSpan(TrustSettings.CertificateLifetimeKey)
-        );
-        var storeMessage = draft.Commit(
-            config,
-            new IssuedCertificate(Pem.Export([certificate]), cluster, [authority.ToPem()]),
-            key,
-            grant
-        );
+        var clusterId = "c" + RandomNumberGenerator.GetHexString(12, lowercase: true);
+        var identity = new NodeIdentity(clusterId, config.Name, config.Roles);
+        var node = NodeDraft.ToTrustedNode(config, key);
+        var cluster = new ClusterTrust(clusterId, 1, Pem.Export([authority.Certificate]), [node]);
+        var lifetime = config.Hocon.GetTimeSpan(TrustSettings.CertificateLifetimeKey);
+        using var certificate = authority.Issue(new PublicKey(key), identity, draft.CertificateHosts, now, lifetime);
+        var issued = new IssuedCertificate(Pem.Export([certificate]), cluster, [authority.ToPem()]);
+        var storeMessage = draft.Commit(config, issued, key, grant);
         var token = AdminTokenFile.CreateTokenAndWriteHash(draft.DataDir, authority.Fingerprint);
 
         call.Out.WriteLine(
@@ -81,12 +64,13 @@ internal static class InitVerb
         );
         if (storeMessage is not null)
             call.Out.WriteLine(storeMessage);
-        if (config.JournalSqlStore is { IsSqlite: true } && !call.CallerStartsNode)
+        var isSqlite = config.JournalSqlStore is { IsSqlite: true };
+        if (isSqlite && !call.CallerStartsNode)
             call.Out.WriteLine(
                 "The store is SQLite: other nodes can run jobs and serve HTTP, but only this one can be a scheduler. Use --store etcd for failover."
             );
         else if (
-            config.JournalSqlStore is not { IsSqlite: true }
+            !isSqlite
             && storeMessage is null
             && new SqliteFolder(draft.DataDir).UnmigratedJournalWarning is { } left
         )
@@ -177,11 +161,8 @@ internal static class InitVerb
         }
         catch (SocketException e)
         {
-            throw new StartException(
-                NodeExitCode.PortUnavailable,
-                $"{host} is not an address of this machine: the name cannot be resolved. {remedy}",
-                e
-            );
+            var message = $"{host} is not an address of this machine: the name cannot be resolved. {remedy}";
+            throw new StartException(NodeExitCode.PortUnavailable, message, e);
         }
     }
 }

@@ -30,41 +30,27 @@ internal static class JoinVerb
         }
 
         // Ignore the validity dates, so that a wrong clock is reported as clock skew.
+        string[] roles = [NodeRoles.Scheduler, NodeRoles.Api];
         using var signer = new SignerClient(
             ParseAddress(address),
-            shown =>
-                CertificateChains.ValidateByFingerprint(
-                    shown,
-                    fingerprint,
-                    [NodeRoles.Scheduler, NodeRoles.Api],
-                    now: null
-                ),
+            shown => CertificateChains.ValidateByFingerprint(shown, fingerprint, roles, now: null),
             RequestTimeout
         );
         var keyFile = Path.Combine(draft.DataDir, KeyFile);
         using var key = File.Exists(keyFile)
             ? TrustException.ReadFile(keyFile, Pem.ReadPrivateKey)
             : CertificateAuthority.NewKey();
-        var offer = await signer.PostAsync<Offer>(
-            JoinProtocol.OfferPath,
-            new OfferRequest(token, NodeKeys.ExportPublicKey(key)),
-            cancel
-        );
+        var offerRequest = new OfferRequest(token, NodeKeys.ExportPublicKey(key));
+        var offer = await signer.PostAsync<Offer>(JoinProtocol.OfferPath, offerRequest, cancel);
         CheckClockSkew(call.Clock.GetUtcNow(), offer.Clock);
         draft.SetAddresses(signer.LocalAddress!.ToString());
         var config = await BuildConfigFromOfferAsync(draft, offer);
 
-        using var callBack = new ReachabilityCheck(
-            new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort)
-        );
-        var request = new JoinRequest(
-            token,
-            NodeDraft.ToTrustedNode(config, key),
-            draft.CertificateHosts,
-            replace,
-            callBack.Nonce,
-            NodeKeys.Sign(key, token)
-        );
+        var bound = new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort);
+        using var callBack = new ReachabilityCheck(bound);
+        var node = NodeDraft.ToTrustedNode(config, key);
+        var signature = NodeKeys.Sign(key, token);
+        var request = new JoinRequest(token, node, draft.CertificateHosts, replace, callBack.Nonce, signature);
         var answer = await SaveKeyAndRequestAsync(key, keyFile, () =>
             signer.PostAsync<JoinAnswer>(JoinProtocol.JoinPath, request, cancel)
         );
@@ -80,10 +66,8 @@ internal static class JoinVerb
     private static async Task<NodeConfig> BuildConfigFromOfferAsync(NodeDraft draft, Offer offer)
     {
         var roles = draft.Roles ?? offer.Roles;
-        if (
-            roles.Contains(NodeRoles.Scheduler)
-            && offer.LocalKeys.FirstOrDefault(key => !draft.HasSetting(key)) is { } local
-        )
+        var isScheduler = roles.Contains(NodeRoles.Scheduler);
+        if (isScheduler && offer.LocalKeys.FirstOrDefault(key => !draft.HasSetting(key)) is { } local)
         {
             throw new StartException(
                 NodeExitCode.ConfigurationError,
@@ -95,7 +79,7 @@ internal static class JoinVerb
         draft.Set(TrustSettings.RolesKey, roles);
         if (draft.HasSetting("dcron.cluster.alone"))
             draft.Set("dcron.cluster.alone", "off");
-        var runsEtcd = offer.RunsEtcd && roles.Contains(NodeRoles.Scheduler);
+        var runsEtcd = offer.RunsEtcd && isScheduler;
         if (runsEtcd)
             draft.Set(ManagedEtcdKeys.RunKey, "on");
         var config = draft.BuildConfig();
@@ -128,11 +112,8 @@ internal static class JoinVerb
         }
         catch (StartException e)
         {
-            throw new StartException(
-                e.Code,
-                $"{e.Message} Run the same command again: the invitation remains valid for this data directory.",
-                e
-            );
+            const string remedy = "Run the same command again: the invitation remains valid for this data directory.";
+            throw new StartException(e.Code, $"{e.Message} {remedy}", e);
         }
     }
 
@@ -150,15 +131,15 @@ internal static class JoinVerb
 
     private static string ParseAddress(string text)
     {
-        var bare = (text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text).TrimEnd(
-            '/'
+        var bare = text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text;
+        bare = bare.TrimEnd('/');
+        if (NodeAddress.Parse(bare) is not null)
+            return bare;
+        var problem = $"'{text}' is not a valid node address, such as host1:8080.";
+        throw new StartException(
+            NodeExitCode.UsageError,
+            $"{problem} Use the command that 'dcron node invite' prints."
         );
-        return NodeAddress.Parse(bare) is not null
-            ? bare
-            : throw new StartException(
-                NodeExitCode.UsageError,
-                $"'{text}' is not a valid node address, such as host1:8080. Use the command that 'dcron node invite' prints."
-            );
     }
 
     private static void CheckClockSkew(DateTimeOffset own, DateTimeOffset theirs)

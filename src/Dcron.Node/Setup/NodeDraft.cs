@@ -41,12 +41,8 @@ internal sealed class NodeDraft
         setupArguments = call;
         var ofFiles = new Settings(ConfigLayers.Load(call.ConfigFilePaths));
         overlays = NodeConfig.ReadOverlays(call.SettingOverrides, call.Environment);
-        Merge(
-            ConfigLayers
-                .GetNonDefaultSettings(ofFiles)
-                .Where(setting => setting.Path != AllowInsecureKey)
-                .Concat(ofFiles.All.Where(setting => KeysOverriddenForNewNodes.Contains(setting.Path)))
-        );
+        var changed = ConfigLayers.GetNonDefaultSettings(ofFiles).Where(setting => setting.Path != AllowInsecureKey);
+        Merge(changed.Concat(ofFiles.All.Where(setting => KeysOverriddenForNewNodes.Contains(setting.Path))));
         DataDir = ConfigLayers.ResolveDataDir(settings.All);
     }
 
@@ -112,22 +108,11 @@ internal sealed class NodeDraft
     /// <param name="fallbackHost">The address to use if neither the arguments nor the settings specify one.</param>
     public void SetAddresses(string fallbackHost)
     {
-        string[] named =
-            setupArguments.Addresses.Length > 0
-                ? setupArguments.Addresses
-                :
-                [
-                    NodeAddress.GetAdvertisedHost(settings) is var set && NodeAddress.IsValidHost(set)
-                        ? set
-                        : fallbackHost,
-                ];
-        CertificateHosts =
-        [
-            .. named
-                .Concat(settings.Find(TrustSettings.AddressesKey)?.List ?? [])
-                .Select(host => host.Trim('[', ']').ToLowerInvariant())
-                .Distinct(),
-        ];
+        var advertised = NodeAddress.GetAdvertisedHost(settings);
+        var defaultHost = NodeAddress.IsValidHost(advertised) ? advertised : fallbackHost;
+        string[] named = setupArguments.Addresses.Length > 0 ? setupArguments.Addresses : [defaultHost];
+        var hosts = named.Concat(settings.Find(TrustSettings.AddressesKey)?.List ?? []);
+        CertificateHosts = [.. hosts.Select(host => host.Trim('[', ']').ToLowerInvariant()).Distinct()];
         if (CertificateHosts.FirstOrDefault(host => !NodeAddress.IsValidHost(host)) is { } wrong)
         {
             throw new StartException(
@@ -161,10 +146,8 @@ internal sealed class NodeDraft
     /// <exception cref="ConfigException">The settings are invalid.</exception>
     public NodeConfig BuildConfig()
     {
-        var config = NodeConfig.FromSettings(
-            [.. settings.All, new Setting("dcron.cluster.alone", "on", null, SetupOrigin)],
-            isDraft: true
-        );
+        var alone = new Setting("dcron.cluster.alone", "on", null, SetupOrigin);
+        var config = NodeConfig.FromSettings([.. settings.All, alone], isDraft: true);
         return config.RemotingPort != 0 && !config.HttpsAddress.EndsWith(":0", StringComparison.Ordinal)
             ? config
             : throw new StartException(
@@ -186,12 +169,8 @@ internal sealed class NodeDraft
         var aside = $".before-{setupArguments.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
         if (!HasSetting(InheritedVariables.SettingKey) && !HasRunBefore())
             Set(InheritedVariables.SettingKey, InheritedVariables.MinimalPatterns);
-        if (
-            !HasSetting(CrontabKeys.FlavorKey)
-            && !HasRunBefore()
-            && SystemCron.Detect().Flavor is var cron
-            && cron != CronFlavor.Debian
-        )
+        var needsFlavor = !HasSetting(CrontabKeys.FlavorKey) && !HasRunBefore();
+        if (needsFlavor && SystemCron.Detect().Flavor is var cron && cron != CronFlavor.Debian)
             Set(CrontabKeys.FlavorKey, cron.Name);
         if (!HasSetting(OrphansKey) && config.HasRole(NodeRoles.Executor) && !OperatingSystem.IsWindows())
             Set(OrphansKey, "adopt");
@@ -230,11 +209,8 @@ internal sealed class NodeDraft
     /// <summary>Warns if jobs that run as the current user could read the cluster's keys.</summary>
     public void WarnAboutKeyAccess(NodeConfig config)
     {
-        if (
-            !config.HasRole(NodeRoles.Scheduler)
-            || !config.HasRole(NodeRoles.Executor)
-            || HasSetting("dcron.executor.allow.users")
-        )
+        var schedulesAndExecutes = config.HasRole(NodeRoles.Scheduler) && config.HasRole(NodeRoles.Executor);
+        if (!schedulesAndExecutes || HasSetting("dcron.executor.allow.users"))
             return;
         setupArguments.Out.WriteLine(
             $"Jobs that run here as {Environment.UserName} can read the cluster's keys; use dcron.executor.allow.users to forbid such jobs."

@@ -18,7 +18,8 @@ internal static class NodeFileRestore
     {
         var draft = new NodeDraft(call);
         var trust = TrustFiles.GetTrustDirectory(draft.DataDir);
-        var hasFile = File.Exists(NodeFile.GetPath(draft.DataDir));
+        var file = NodeFile.GetPath(draft.DataDir);
+        var hasFile = File.Exists(file);
         if (call.Addresses.Length == 0 && (hasFile || draft.HasSetting(ManagedEtcdKeys.RunKey)))
             return;
         if (!Directory.Exists(trust))
@@ -31,17 +32,15 @@ internal static class NodeFileRestore
         }
 
         var own = TrustFolder.Read(trust);
-        if (
-            own.Cluster.FindByKey(NodeKeys.ExportPublicKey(own.Certificate)) is not { RevokedAt: null } node
-            || !node.Roles.Contains(NodeRoles.Scheduler)
-        )
+        var node = own.Cluster.FindByKey(NodeKeys.ExportPublicKey(own.Certificate));
+        if (node is not { RevokedAt: null } || !node.Roles.Contains(NodeRoles.Scheduler))
             throw new StartException(
                 NodeExitCode.ConfigurationError,
                 $"{trust} does not belong to a current scheduler node. Use the backup of another node."
             );
         var previous = NodeAddress.Parse(node.Remoting)!;
         if (hasFile)
-            draft.Merge(RemoveAddressSettings(ConfigLayers.Load([NodeFile.GetPath(draft.DataDir)])));
+            draft.Merge(RemoveAddressSettings(ConfigLayers.Load([file])));
         else
             draft.Merge(DeriveSettings(node).Where(setting => !draft.HasSetting(setting.Path)).ToList());
 
@@ -53,15 +52,12 @@ internal static class NodeFileRestore
         // Throws before anything is written if the node does not use the managed etcd.
         ManagedEtcdSettings.From(config.Storage);
         if (hasFile)
-            File.Copy(
-                NodeFile.GetPath(draft.DataDir),
-                $"{NodeFile.GetPath(draft.DataDir)}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}"
-            );
+            File.Copy(file, $"{file}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
         draft.WriteSettings(config, own.Cluster.Id);
         await call.Out.WriteLineAsync(
             hasFile
-                ? $"Changed the address in {NodeFile.GetPath(draft.DataDir)} to {draft.CertificateHosts[0]}."
-                : $"Rebuilt {NodeFile.GetPath(draft.DataDir)} from {trust}. Add any other settings that {node.Name} had, such as tags, limits and alerts."
+                ? $"Changed the address in {file} to {draft.CertificateHosts[0]}."
+                : $"Rebuilt {file} from {trust}. Add any other settings that {node.Name} had, such as tags, limits and alerts."
         );
     }
 
@@ -81,12 +77,8 @@ internal static class NodeFileRestore
         yield return new Setting(TrustSettings.NodeNameKey, node.Name, null, origin);
         yield return new Setting(TrustSettings.RolesKey, null, node.Roles, origin);
         yield return new Setting(ManagedEtcdKeys.RunKey, "on", null, origin);
-        yield return new Setting(
-            $"{NodeAddress.RemotingSection}.port",
-            $"{NodeAddress.Parse(node.Remoting)!.Port}",
-            null,
-            origin
-        );
+        var remoting = NodeAddress.Parse(node.Remoting)!;
+        yield return new Setting($"{NodeAddress.RemotingSection}.port", $"{remoting.Port}", null, origin);
         if (NodeAddress.Parse(node.Https) is { } https)
             yield return new Setting("dcron.http.port", $"{https.Port}", null, origin);
     }

@@ -67,17 +67,15 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
                     else if (OperatingSystem.IsLinux() && (verb is "install" or "uninstall"))
                         await RunOnLinuxAsync(verb, parsed, cancel);
                     else
-                        throw new StartException(
-                            NodeExitCode.UsageError,
+                        throw UsageError(
                             "This command is available only on Windows. Use systemctl or launchctl instead."
                         );
                     return (int)NodeExitCode.Ok;
                 }
                 catch (Exception e) when (ToStartException(e, parsed.GetRequiredValue(serviceNameOption)) is { } known)
                 {
-                    await parsed.InvocationConfiguration.Error.WriteLineAsync(
-                        $"dcrond service {verb}: {known.Message}"
-                    );
+                    var errors = parsed.InvocationConfiguration.Error;
+                    await errors.WriteLineAsync($"dcrond service {verb}: {known.Message}");
                     return (int)known.Code;
                 }
             }
@@ -89,41 +87,29 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     private async Task RunOnLinuxAsync(string verb, ParseResult parsed, CancellationToken cancel)
     {
         if (!Directory.Exists("/run/systemd/system"))
-            throw new StartException(
-                NodeExitCode.UsageError,
+            throw UsageError(
                 "This machine does not run systemd. Run 'dcrond init', and start dcrond with your service manager."
             );
         if (!Environment.IsPrivilegedProcess)
             throw new StartException(NodeExitCode.Refused, "Only root can change services. Run the command with sudo.");
-        if (
-            parsed.GetValue(serviceNameOption) != Supervision.DefaultServiceName
-            || parsed.GetValue(options.DataDirOption) is not (null or ServiceUnit.DataDir)
-        )
-            throw new StartException(
-                NodeExitCode.UsageError,
+        var isRenamed = parsed.GetValue(serviceNameOption) != Supervision.DefaultServiceName;
+        if (isRenamed || parsed.GetValue(options.DataDirOption) is not (null or ServiceUnit.DataDir))
+            throw UsageError(
                 $"On Linux, the service is always named dcrond, and its data is in {ServiceUnit.DataDir}."
             );
 
         var output = parsed.InvocationConfiguration.Output;
         var machine = new SystemdMachine(clock);
         var service = new SystemdService(machine);
+        var replacesCron = parsed.GetValue(replaceCronOption);
         var plan =
             verb == "install"
-                ? await service.PlanInstallAsync(
-                    AppContext.BaseDirectory,
-                    parsed.GetValue(replaceCronOption),
-                    PlanNodeSetup(parsed, machine)
-                )
+                ? await service.PlanInstallAsync(AppContext.BaseDirectory, replacesCron, PlanNodeSetup(parsed, machine))
                 : service.PlanUninstall();
         await plan.ShowAsync(output);
-        if (
-            !parsed.GetValue(skipConfirmationOption)
-            && (Console.IsInputRedirected || Terminal.AskYesNo("Continue? (y/n) ") != true)
-        )
-            throw new StartException(
-                NodeExitCode.UsageError,
-                "Nothing was changed. To make these changes without a question, add --yes."
-            );
+        var mustConfirm = !parsed.GetValue(skipConfirmationOption);
+        if (mustConfirm && (Console.IsInputRedirected || Terminal.AskYesNo("Continue? (y/n) ") != true))
+            throw UsageError("Nothing was changed. To make these changes without a question, add --yes.");
         await plan.ApplyAsync(output, cancel);
     }
 
@@ -135,28 +121,17 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             shared = "/etc/dcron/node.conf";
         if (NodeFile.ExistsIn(dataDir))
         {
-            return options.GetConfigFiles(parsed) is [] && (parsed.GetValue(options.SetOption) is null or [])
-                ? null
-                : throw new StartException(
-                    NodeExitCode.UsageError,
-                    $"A node is already set up, so --config and --set would have no effect. Put the settings into {NodeFile.GetPath(dataDir)}."
-                );
+            if (options.GetConfigFiles(parsed) is [] && parsed.GetValue(options.SetOption) is null or [])
+                return null;
+            var remedy = $"Put the settings into {NodeFile.GetPath(dataDir)}.";
+            throw UsageError($"A node is already set up, so --config and --set would have no effect. {remedy}");
         }
 
         string[] files = [.. File.Exists(shared) ? [shared] : Array.Empty<string>(), .. options.GetConfigFiles(parsed)];
-        string[] settings =
-        [
-            .. options.GetSettings(parsed),
-            .. NodeOptions.ToSetArguments(ConfigLayers.DataDirKey, dataDir),
-        ];
-        var call = new SetupArguments(
-            files,
-            settings,
-            ["127.0.0.1"],
-            machine.RootUserEnvironment,
-            parsed.InvocationConfiguration.Output,
-            clock
-        )
+        var dataDirSetting = NodeOptions.ToSetArguments(ConfigLayers.DataDirKey, dataDir);
+        string[] settings = [.. options.GetSettings(parsed), .. dataDirSetting];
+        var output = parsed.InvocationConfiguration.Output;
+        var call = new SetupArguments(files, settings, ["127.0.0.1"], machine.RootUserEnvironment, output, clock)
         {
             CallerStartsNode = true,
         };
@@ -170,28 +145,14 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     private async Task<string> RunOnWindowsAsync(string verb, ParseResult parsed, CancellationToken cancel)
     {
         if (parsed.GetValue(replaceCronOption))
-            throw new StartException(
-                NodeExitCode.UsageError,
-                "--replace-cron needs Linux. Use 'dcron crontab import' instead."
-            );
-        var serviceName = parsed.GetRequiredValue(serviceNameOption);
-        if (
-            serviceName.Length is 0 or > 80
-            || !serviceName.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
-        )
-            throw new StartException(
-                NodeExitCode.UsageError,
-                $"'{serviceName}' is not a valid service name. Use up to 80 letters, digits, '-', '_' and '.'."
-            );
-        using var service = new ServiceControl(serviceName, clock);
+            throw UsageError("--replace-cron needs Linux. Use 'dcron crontab import' instead.");
+        var name = parsed.GetRequiredValue(serviceNameOption);
+        if (name.Length is 0 or > 80 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
+            throw UsageError($"'{name}' is not a valid service name. Use up to 80 letters, digits, '-', '_' and '.'.");
+        using var service = new ServiceControl(name, clock);
         return verb switch
         {
-            "install" => await InstallAsync(
-                service,
-                serviceName,
-                options.GetConfigFiles(parsed),
-                options.GetSettings(parsed)
-            ),
+            "install" => await InstallAsync(service, name, options.GetConfigFiles(parsed), options.GetSettings(parsed)),
             "start" => await service.StartAsync(cancel),
             "stop" => await service.StopAsync(cancel),
             "uninstall" => await service.UninstallAsync(cancel),
@@ -233,6 +194,8 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             )}
             """;
     }
+
+    private static StartException UsageError(string message) => new(NodeExitCode.UsageError, message);
 
     private static StartException? ToStartException(Exception e, string service) =>
         e switch

@@ -48,17 +48,8 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         {
             Description = "Reuse the name of a permanently lost node, and revoke that node",
         };
-        var command = new Command(
-            "join",
-            "Join this machine to a cluster, using the command that 'dcron node invite' prints"
-        )
-        {
-            address,
-            token,
-            addressOption,
-            nodeNameOption,
-            replace,
-        };
+        const string description = "Join this machine to a cluster, using the command that 'dcron node invite' prints";
+        var command = new Command("join", description) { address, token, addressOption, nodeNameOption, replace };
         return WithAction(command, (call, parsed, cancel) =>
             JoinVerb.RunAsync(
                 call,
@@ -86,22 +77,14 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         command.SetAction(
             async (parsed, cancel) =>
             {
-                string[] settings =
-                [
-                    .. options.GetSettings(parsed),
-                    .. NodeOptions.ToSetArguments(TrustSettings.NodeNameKey, parsed.GetValue(nodeNameOption)),
-                ];
+                var name = NodeOptions.ToSetArguments(TrustSettings.NodeNameKey, parsed.GetValue(nodeNameOption));
+                string[] settings = [.. options.GetSettings(parsed), .. name];
                 var console = parsed.InvocationConfiguration;
                 try
                 {
-                    var call = new SetupArguments(
-                        options.GetConfigFiles(parsed),
-                        settings,
-                        parsed.GetValue(addressOption) ?? [],
-                        environment,
-                        console.Output,
-                        clock
-                    );
+                    var files = options.GetConfigFiles(parsed);
+                    var addresses = parsed.GetValue(addressOption) ?? [];
+                    var call = new SetupArguments(files, settings, addresses, environment, console.Output, clock);
                     await act(call, parsed, cancel);
                     return (int)NodeExitCode.Ok;
                 }

@@ -98,11 +98,9 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 {
                     if (prepare is not null)
                         await prepare(parsed, cancel);
-                    await act(
-                        NodeConfig.Load(options.GetConfigFiles(parsed), options.GetSettings(parsed), environment),
-                        parsed,
-                        cancel
-                    );
+                    var settings = options.GetSettings(parsed);
+                    var config = NodeConfig.Load(options.GetConfigFiles(parsed), settings, environment);
+                    await act(config, parsed, cancel);
                     return (int)NodeExitCode.Ok;
                 }
                 catch (Exception e) when (ToStartException(e) is { } failure)
@@ -142,38 +140,31 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
     private RestoreOptions GetRestoreOptions(ParseResult parsed) =>
         new(parsed.GetValue(catchUpOption), parsed.GetValue(pausedOption));
 
-    private Task RestoreNodeFileAsync(ParseResult parsed, CancellationToken cancel) =>
-        parsed.GetValue(snapshotOption) is null && parsed.GetValue(addressOption) is null or []
-            ? Task.CompletedTask
-            : NodeFileRestore.RunAsync(
-                new SetupArguments(
-                    options.GetConfigFiles(parsed),
-                    options.GetSettings(parsed),
-                    parsed.GetValue(addressOption) ?? [],
-                    environment,
-                    GetOutputWriter(parsed),
-                    clock
-                ),
-                cancel
-            );
+    private Task RestoreNodeFileAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var addresses = parsed.GetValue(addressOption) ?? [];
+        if (parsed.GetValue(snapshotOption) is null && addresses is [])
+            return Task.CompletedTask;
+        var files = options.GetConfigFiles(parsed);
+        var settings = options.GetSettings(parsed);
+        var call = new SetupArguments(files, settings, addresses, environment, GetOutputWriter(parsed), clock);
+        return NodeFileRestore.RunAsync(call, cancel);
+    }
 
     private Task MarkRestoredAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
     {
         var restore = GetRestoreOptions(parsed);
         restore.WriteRollbackNotice(config.Storage, clock.GetUtcNow());
-        return GetOutputWriter(parsed)
-            .WriteLineAsync(
-                $"{restore.Description}\nStart {config.Name} before the other scheduler nodes.".AsMemory(),
-                cancel
-            );
+        var message = $"{restore.Description}\nStart {config.Name} before the other scheduler nodes.";
+        return GetOutputWriter(parsed).WriteLineAsync(message.AsMemory(), cancel);
     }
 
-    private Task ResetHistoryAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel) =>
-        GetOutputWriter(parsed)
-            .WriteLineAsync(
-                $"Moved the history to {SqliteFolder.ArchiveHistoryFile(config.Storage, clock.GetUtcNow())}. Start the node to begin an empty one.".AsMemory(),
-                cancel
-            );
+    private Task ResetHistoryAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
+    {
+        var archive = SqliteFolder.ArchiveHistoryFile(config.Storage, clock.GetUtcNow());
+        var message = $"Moved the history to {archive}. Start the node to begin an empty one.";
+        return GetOutputWriter(parsed).WriteLineAsync(message.AsMemory(), cancel);
+    }
 
     private bool Confirm(ParseResult parsed, string question)
     {
@@ -201,17 +192,12 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
             output.WriteLine(
                 $"  {m.Name, -20} {(m.IsVoter ? "voter" : "learner"), -8} {(m.IsHealthy ? $"etcd {m.Version}" : "no answer"), -12} {m.ClientUrl}"
             );
-        output.WriteLine(
-            $"Latest local snapshot: {EtcdMaintenance.ListSnapshots(settings.Folder).LastOrDefault() ?? "none"}"
-        );
-        if (members is null)
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
-                StoreReport
-                    .NoQuorum(settings.KnownEtcdMembers.LastSavedMembership)
-                    .WithWarning(admin.CertificateError)
-                    .Text
-            );
+        var snapshot = EtcdMaintenance.ListSnapshots(settings.Folder).LastOrDefault() ?? "none";
+        output.WriteLine($"Latest local snapshot: {snapshot}");
+        if (members is not null)
+            return;
+        var report = StoreReport.NoQuorum(settings.KnownEtcdMembers.LastSavedMembership);
+        throw new StartException(NodeExitCode.StoreUnavailable, report.WithWarning(admin.CertificateError).Text);
     }
 
     private async Task ReplaceAuthorityAsync(StoreFolder folder, ParseResult parsed)
@@ -224,9 +210,8 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
             );
         await EtcdProcess.StopOrphanAsync(folder);
         StoreFolder.WriteFileAtomically(folder.CaFile, StoreCertificates.CreateCaPem(clock.GetUtcNow()));
-        GetOutputWriter(parsed)
-            .WriteLine(
-                $"Stop the other scheduler nodes, copy {folder.CaFile} over theirs (it is secret), then start all nodes."
-            );
+        var next =
+            $"Stop the other scheduler nodes, copy {folder.CaFile} over theirs (it is secret), then start all nodes.";
+        GetOutputWriter(parsed).WriteLine(next);
     }
 }

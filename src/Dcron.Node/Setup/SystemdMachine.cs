@@ -25,10 +25,8 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
     /// <summary>Succeeds even if the unit does not exist.</summary>
     public async Task<ILookup<string, string>> GetUnitPropertiesAsync(string unit)
     {
-        var shown = await RunCommandAsync(
-            ["systemctl", "show", "--property=Id,LoadState,ActiveState,FragmentPath", unit],
-            CancellationToken.None
-        );
+        string[] command = ["systemctl", "show", "--property=Id,LoadState,ActiveState,FragmentPath", unit];
+        var shown = await RunCommandAsync(command, CancellationToken.None);
         return shown.Split('\n').Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
     }
 

@@ -22,11 +22,8 @@ internal sealed class SystemdService(SystemdMachine machine)
     public async Task<ServicePlan> PlanInstallAsync(string archive, bool replacesCron, ServiceChange? setup)
     {
         var installed = ServiceUnit.Read(machine.ResolvePath(UnitFile));
-        if (
-            installed is null
-            && (await machine.GetUnitPropertiesAsync(UnitName))["FragmentPath"].FirstOrDefault()
-                is { Length: > 0 } other
-        )
+        var defined = installed is null ? await machine.GetUnitPropertiesAsync(UnitName) : null;
+        if (defined?["FragmentPath"].FirstOrDefault() is { Length: > 0 } other)
             throw CreateConfigurationError(
                 $"{other} already defines the service, from a package or a manual installation. Remove that first."
             );
@@ -35,51 +32,30 @@ internal sealed class SystemdService(SystemdMachine machine)
         if (replacesCron)
             unit = await AddCronUnitsToMaskAsync(unit);
         var links = GetSymlinkTargets(unit);
-        if (
-            links.Keys.FirstOrDefault(link => Path.Exists(machine.ResolvePath(link)) && !IsDcronSymlink(link)) is
-            { } taken
-        )
+        var taken = links.Keys.FirstOrDefault(link => Path.Exists(machine.ResolvePath(link)) && !IsDcronSymlink(link));
+        if (taken is not null)
             throw CreateConfigurationError($"{taken} already exists. Move it away first.");
 
         var cron = SystemCron.Detect(machine.FileSystemRoot);
         var version = $"{CurrentVersionLink}-{Release.Version}";
         List<ServiceChange> changes = setup is null ? [] : [setup];
-        changes.Add(
-            ServiceChange.FromAction($"Write {UnitFile}", () =>
-                File.WriteAllLines(machine.ResolvePath(UnitFile), unit.Render(shipped, cron))
-            )
+        AddChange($"Write {UnitFile}", () =>
+            File.WriteAllLines(machine.ResolvePath(UnitFile), unit.Render(shipped, cron))
         );
-        changes.Add(
-            ServiceChange.FromAction(
-                $"Copy the programs to {version}, and create the links {string.Join(", ", links.Keys)}",
-                () =>
-                {
-                    CopyArchiveIfMissing(archive, machine.ResolvePath(version));
-                    foreach (var (link, target) in links)
-                        ReplaceLink(link, target);
-                }
-            )
-        );
-        if (unit.ReplacesCron && !Directory.Exists(machine.ResolvePath(cron.SpoolDirectory)))
-            changes.Add(
-                ServiceChange.FromAction($"Create {cron.SpoolDirectory}", () =>
-                    PrivateFile.CreateFolder(machine.ResolvePath(cron.SpoolDirectory))
-                )
-            );
+        AddChange($"Copy the programs to {version}, and create the links {string.Join(", ", links.Keys)}", () =>
+        {
+            CopyArchiveIfMissing(archive, machine.ResolvePath(version));
+            foreach (var (link, target) in links)
+                ReplaceLink(link, target);
+        });
+        var spool = machine.ResolvePath(cron.SpoolDirectory);
+        if (unit.ReplacesCron && !Directory.Exists(spool))
+            AddChange($"Create {cron.SpoolDirectory}", () => PrivateFile.CreateFolder(spool));
 
         var work = unit.ReplacesCron
             ? $", which runs /etc/crontab, /etc/cron.d and {cron.SpoolDirectory} as {cron.Flavor.Title} does"
             : "";
-        changes.Add(
-            new ServiceChange(
-                $"Enable and {(installed is null ? "start" : "restart")} {UnitName}{work}",
-                async cancel =>
-                {
-                    await RunSystemctlAsync(cancel, ["daemon-reload"], ["enable", UnitName], ["restart", UnitName]);
-                    await machine.WaitForApiAsync($"{CurrentVersionLink}/dcron", cancel);
-                }
-            )
-        );
+        changes.Add(new($"Enable and {(installed is null ? "start" : "restart")} {UnitName}{work}", StartAsync));
         // Last, so that cron keeps running if the node fails. Until then, cron's lock keeps the node from running the
         // same lines.
         changes.AddRange(
@@ -95,11 +71,16 @@ internal sealed class SystemdService(SystemdMachine machine)
         );
 
         var result = unit.ReplacesCron ? "Dcron now runs this machine's crontabs" : "The Dcron node is running";
-        return new ServicePlan(
-            changes,
-            "'dcrond service uninstall' undoes this.",
-            $"{result}. To see its jobs, run as root: dcron job list"
-        );
+        var success = $"{result}. To see its jobs, run as root: dcron job list";
+        return new ServicePlan(changes, "'dcrond service uninstall' undoes this.", success);
+
+        void AddChange(string description, Action make) => changes.Add(ServiceChange.FromAction(description, make));
+
+        async Task StartAsync(CancellationToken cancel)
+        {
+            await RunSystemctlAsync(cancel, ["daemon-reload"], ["enable", UnitName], ["restart", UnitName]);
+            await machine.WaitForApiAsync($"{CurrentVersionLink}/dcron", cancel);
+        }
     }
 
     /// <exception cref="StartException"><c>service install</c> did not install the service.</exception>
@@ -217,26 +198,17 @@ internal sealed class SystemdService(SystemdMachine machine)
         {
             var shown = await machine.GetUnitPropertiesAsync(name);
             // The name may be an alias, so use the unit's ID.
-            if (
-                shown["Id"].FirstOrDefault() is not { } id
-                || !shown["LoadState"].Contains("loaded")
-                || unit.MaskedCronUnits.Contains(id)
-            )
+            var id = shown["Id"].FirstOrDefault();
+            if (id is null || !shown["LoadState"].Contains("loaded") || unit.MaskedCronUnits.Contains(id))
                 continue;
-            if (
-                shown["FragmentPath"].FirstOrDefault(path => path.StartsWith("/etc/", StringComparison.Ordinal)) is
-                { } own
-            )
+            var own = shown["FragmentPath"].FirstOrDefault(path => path.StartsWith("/etc/", StringComparison.Ordinal));
+            if (own is not null)
                 throw CreateConfigurationError(
                     $"systemd cannot mask {id}, because {own} exists. Move that file away, and run 'systemctl daemon-reload'."
                 );
-            unit = unit with
-            {
-                MaskedCronUnits = [.. unit.MaskedCronUnits, id],
-                StoppedCronUnits = shown["ActiveState"].Contains("active")
-                    ? [.. unit.StoppedCronUnits, id]
-                    : unit.StoppedCronUnits,
-            };
+            unit = unit with { MaskedCronUnits = [.. unit.MaskedCronUnits, id] };
+            if (shown["ActiveState"].Contains("active"))
+                unit = unit with { StoppedCronUnits = [.. unit.StoppedCronUnits, id] };
         }
 
         return unit with

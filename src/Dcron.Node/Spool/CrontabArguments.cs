@@ -70,12 +70,8 @@ internal sealed record CrontabArguments
             {
                 'i' => parsed with { AsksBeforeRemoving = true },
                 'n' => parsed with { IsDryRun = true },
-                'e' or 'l' or 'r' or 'h' => parsed.Operation is null
-                    ? parsed with
-                    {
-                        Operation = letters[i],
-                    }
-                    : throw CreateUsageError("only one operation permitted"),
+                'e' or 'l' or 'r' or 'h' when parsed.Operation is null => parsed with { Operation = letters[i] },
+                'e' or 'l' or 'r' or 'h' => throw CreateUsageError("only one operation permitted"),
                 'u' => throw CreateUsageError("unrecognized option", "crontab: option requires an argument -- 'u'\n"),
                 var other => throw CreateUsageError("unrecognized option", $"crontab: invalid option -- '{other}'\n"),
             };

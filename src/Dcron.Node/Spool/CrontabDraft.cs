@@ -30,9 +30,8 @@ internal sealed class CrontabDraft
             ?? GetEnvironmentValue("EDITOR")
             ?? DefaultEditors.FirstOrDefault(File.Exists)
             ?? "vi";
-        var status = CommandCalls.RunInForeground(
-            $"cd /tmp; {editor} '{Path.Replace("'", @"'\''", StringComparison.Ordinal)}'"
-        );
+        var escapedPath = Path.Replace("'", @"'\''", StringComparison.Ordinal);
+        var status = CommandCalls.RunInForeground($"cd /tmp; {editor} '{escapedPath}'");
         if (status == 0)
             return null;
         if (status < 0)

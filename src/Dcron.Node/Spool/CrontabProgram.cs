@@ -144,10 +144,8 @@ internal sealed class CrontabProgram(
             Terminal.WriteErrorLine("crontab: installing new crontab");
             if (CrontabContent.WhyInvalid(edited, draft.Path, owner, Terminal.WriteErrorLine) is not { } problem)
             {
-                if (
-                    await InstallAsync(edited) is { Code: not SpoolCode.Ok } reply
-                    && CreateException(reply) is var failure
-                )
+                var reply = await InstallAsync(edited);
+                if (reply.Code != SpoolCode.Ok && CreateException(reply) is var failure)
                     throw new CrontabException($"{failure.Message}\n{draft.SavedEditsMessage}", failure.ExitCode);
                 draft.Delete();
                 return;

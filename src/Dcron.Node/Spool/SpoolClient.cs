@@ -20,10 +20,8 @@ internal sealed class SpoolClient(string socketPath, TimeProvider clock)
 
                 // Only reads wait for a stopped node. Many scripts treat a failed read as an empty crontab, so a write
                 // must fail rather than wait and overwrite it.
-                if (
-                    reply is null
-                    && (request.Code != SpoolCode.Read || clock.GetElapsedTime(start) >= NodeRestartTimeout)
-                )
+                var mayWait = request.Code == SpoolCode.Read && clock.GetElapsedTime(start) < NodeRestartTimeout;
+                if (reply is null && !mayWait)
                     return new(
                         SpoolCode.Unavailable,
                         $"cannot reach dcrond at {socketPath}. Your crontab is unchanged. Ask root to run: service dcrond start"
@@ -33,10 +31,9 @@ internal sealed class SpoolClient(string socketPath, TimeProvider clock)
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            return new(
-                SpoolCode.Unavailable,
-                $"dcrond did not answer at {socketPath}. Check your crontab with 'crontab -l', then try again."
-            );
+            var message =
+                $"dcrond did not answer at {socketPath}. Check your crontab with 'crontab -l', then try again.";
+            return new(SpoolCode.Unavailable, message);
         }
     }
 

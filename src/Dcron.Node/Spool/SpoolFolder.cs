@@ -37,10 +37,8 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return new(
-                request.Code is SpoolCode.Check or SpoolCode.Read ? SpoolCode.Unavailable : SpoolCode.Failed,
-                e.Message
-            );
+            var isQuery = request.Code is SpoolCode.Check or SpoolCode.Read;
+            return new(isQuery ? SpoolCode.Unavailable : SpoolCode.Failed, e.Message);
         }
     }
 
@@ -98,14 +96,8 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
             };
             using var file = new FileStream(temporary, options);
             File.SetUnixFileMode(file.SafeFileHandle, OwnerOnlyFileMode);
-            if (
-                Account.NodeIsRoot
-                && LibC.fchown(
-                    (int)file.SafeFileHandle.DangerousGetHandle(),
-                    owner.Uid,
-                    CommandCalls.FindGroupId("crontab") ?? 0
-                ) != 0
-            )
+            var handle = (int)file.SafeFileHandle.DangerousGetHandle();
+            if (Account.NodeIsRoot && LibC.fchown(handle, owner.Uid, CommandCalls.FindGroupId("crontab") ?? 0) != 0)
                 throw new IOException(
                     $"cannot make {owner.Name} the owner of a file in {folder}. Check the user's disk quota."
                 );

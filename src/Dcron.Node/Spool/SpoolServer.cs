@@ -65,10 +65,8 @@ internal sealed class SpoolServer : IAsyncDisposable
             File.Delete(path);
             listener = NewSocket();
             listener.Bind(new UnixDomainSocketEndPoint(path));
-            File.SetUnixFileMode(
-                path,
-                SpoolFolder.OwnerOnlyFileMode | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite
-            );
+            var mode = SpoolFolder.OwnerOnlyFileMode | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
+            File.SetUnixFileMode(path, mode);
             listener.Listen();
             log.Information("Listening for the crontab command on {Socket}", path);
             return new SpoolServer(listener, spool.HandleRequest, log, clock);
@@ -164,10 +162,8 @@ internal sealed class SpoolServer : IAsyncDisposable
     {
         lock (connectedUserIds)
         {
-            if (
-                connectedUserIds.Count >= MaxConnections
-                || connectedUserIds.Count(other => other == uid) >= MaxConnectionsPerUser
-            )
+            var userConnections = connectedUserIds.Count(other => other == uid);
+            if (connectedUserIds.Count >= MaxConnections || userConnections >= MaxConnectionsPerUser)
                 return null;
             connectedUserIds.Add(uid);
             return uid;
@@ -185,12 +181,9 @@ internal sealed class SpoolServer : IAsyncDisposable
 
         var request = await SpoolMessage.ReadAsync(stream, cancel);
         var reply = await RunOnDedicatedThreadAsync(() => handleRequest(caller, request));
+        var change = request.Code == SpoolCode.Replace ? "replaced" : "removed";
         if (reply.Code == SpoolCode.Ok && request.Code is SpoolCode.Replace or SpoolCode.Remove)
-            log.Information(
-                "User {User} {Change} their crontab",
-                caller.Name,
-                request.Code == SpoolCode.Replace ? "replaced" : "removed"
-            );
+            log.Information("User {User} {Change} their crontab", caller.Name, change);
         return reply;
     }
 

@@ -31,9 +31,8 @@ internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventLis
             lastWarningAt = clock.GetTimestamp();
         }
 
-        var reason = Redaction.RedactText(
-            string.Format(CultureInfo.InvariantCulture, message, values.ToArray()).Split('\n')[0]
-        );
+        var text = string.Format(CultureInfo.InvariantCulture, message, values.ToArray());
+        var reason = Redaction.RedactText(text.Split('\n')[0]);
         log.Warning(
             "Telemetry is being dropped unless a retry succeeds; jobs are not affected. Check the collector. {Reason:l}",
             reason[..Math.Min(reason.Length, MaxReasonLength)]

@@ -92,21 +92,15 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         try
         {
             var started = signalProviders[^1].GetRequiredService<T>();
-            log.Information(
-                "Exporting {Signal:l} to {Endpoint:l} over OTLP",
-                signal,
-                target.Endpoint.GetLeftPart(UriPartial.Path)
-            );
+            var endpoint = target.Endpoint.GetLeftPart(UriPartial.Path);
+            log.Information("Exporting {Signal:l} to {Endpoint:l} over OTLP", signal, endpoint);
             return started;
         }
         catch (Exception e)
         {
             // No telemetry error may prevent jobs from running.
-            log.Warning(
-                "Not exporting {Signal:l}; check the OTEL_ variables. {Reason:l}",
-                signal,
-                e.GetBaseException().Message
-            );
+            var reason = e.GetBaseException().Message;
+            log.Warning("Not exporting {Signal:l}; check the OTEL_ variables. {Reason:l}", signal, reason);
             return null;
         }
     }

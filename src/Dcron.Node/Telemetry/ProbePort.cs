@@ -20,9 +20,7 @@ internal sealed class ProbePort : IAsyncDisposable
     private ProbePort(NodeConfig config, IPEndPoint endpoint)
     {
         var hasMetrics = config.Hocon.GetBoolean("dcron.probes.metrics");
-        var builder = WebApplication.CreateEmptyBuilder(
-            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory }
-        );
+        var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
         builder
             .WebHost.UseKestrelCore()
             .ConfigureKestrel(kestrel =>
@@ -42,10 +40,8 @@ internal sealed class ProbePort : IAsyncDisposable
     /// <exception cref="StartException">The port cannot be opened.</exception>
     public static async Task<ProbePort> OpenAsync(NodeConfig config)
     {
-        var endpoint = new IPEndPoint(
-            IPAddress.Parse(config.Hocon.GetString(NodePorts.ProbeHostKey)),
-            config.Hocon.GetInt(NodePorts.ProbePortKey)
-        );
+        var address = IPAddress.Parse(config.Hocon.GetString(NodePorts.ProbeHostKey));
+        var endpoint = new IPEndPoint(address, config.Hocon.GetInt(NodePorts.ProbePortKey));
         PortCheck.EnsureBindable(endpoint, "probe", NodePorts.ProbePortKey, NodePorts.ProbeHostKey);
         var port = new ProbePort(config, endpoint);
         await port.app.StartAsync();

@@ -33,36 +33,25 @@ internal sealed class HttpsListener(
             // Untrusted clients can reach this port. Body sizes are limited where the bodies are read.
             kestrel.Limits.RequestHeadersTimeout = ClientTimeout;
             kestrel.Limits.MaxRequestHeadersTotalSize = 32 * 1024;
-            kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(
-                bytesPerSecond: 240,
-                gracePeriod: TimeSpan.FromSeconds(5)
-            );
+            kestrel.Limits.MinRequestBodyDataRate = new(bytesPerSecond: 240, gracePeriod: TimeSpan.FromSeconds(5));
             // HTTP/1.1 only, as without TLS, so that the same limits apply.
             listen.Protocols = HttpProtocols.Http1;
 
             var services = kestrel.ApplicationServices;
-            var listener = new HttpsListener(
-                config.Trust,
-                config.HttpsCertificateFiles,
-                TimeProvider.System,
-                services.GetRequiredService<ILogger<HttpsListener>>()
-            );
+            var logger = services.GetRequiredService<ILogger<HttpsListener>>();
+            var listener = new HttpsListener(config.Trust, config.HttpsCertificateFiles, TimeProvider.System, logger);
             listener.SelectCertificate(serverName: "");
             var optionsFactory = services.GetRequiredService<IOptionsFactory<SslServerAuthenticationOptions>>();
             listen.UseHttps(
-                new TlsHandshakeCallbackOptions
-                {
-                    HandshakeTimeout = ClientTimeout,
-                    OnConnection = connection =>
-                    {
-                        var options = optionsFactory.Create(Options.DefaultName);
-                        options.ServerCertificateContext = listener.SelectCertificate(
-                            connection.ClientHelloInfo.ServerName
-                        );
-                        return ValueTask.FromResult(options);
-                    },
-                }
+                new TlsHandshakeCallbackOptions { HandshakeTimeout = ClientTimeout, OnConnection = SelectOptions }
             );
+
+            ValueTask<SslServerAuthenticationOptions> SelectOptions(TlsHandshakeCallbackContext connection)
+            {
+                var options = optionsFactory.Create(Options.DefaultName);
+                options.ServerCertificateContext = listener.SelectCertificate(connection.ClientHelloInfo.ServerName);
+                return ValueTask.FromResult(options);
+            }
         });
 
     public SslStreamCertificateContext SelectCertificate(string serverName)

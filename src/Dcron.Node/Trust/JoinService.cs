@@ -68,27 +68,12 @@ internal sealed class JoinService(
     private static ApiProblem? ToApiProblem(Exception e) =>
         e switch
         {
-            RefusalException refused => new ApiProblem(refused.Kind, e.Message),
-            SchedulerUnavailableException => new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message),
-            TrustException => new ApiProblem(ProblemKind.Internal, e.Message + "."),
-            JsonException => new ApiProblem(
-                ProblemKind.InvalidJson,
-                "This release of dcrond does not recognize the request."
-            ),
-            BadHttpRequestException bad => new ApiProblem(
-                ProblemKind.BadRequest with
-                {
-                    Status = bad.StatusCode,
-                },
-                e.Message
-            ),
-            OperationCanceledException => new ApiProblem(
-                ProblemKind.BadRequest with
-                {
-                    Status = 408,
-                },
-                "The request timed out."
-            ),
+            RefusalException refused => new(refused.Kind, e.Message),
+            SchedulerUnavailableException => new(ProblemKind.SchedulerUnavailable, e.Message),
+            TrustException => new(ProblemKind.Internal, e.Message + "."),
+            JsonException => new(ProblemKind.InvalidJson, "This release of dcrond does not recognize the request."),
+            BadHttpRequestException bad => new(ProblemKind.BadRequest with { Status = bad.StatusCode }, e.Message),
+            OperationCanceledException => new(ProblemKind.BadRequest with { Status = 408 }, "The request timed out."),
             _ => null,
         };
 
@@ -109,15 +94,10 @@ internal sealed class JoinService(
         var cancel = http.RequestAborted;
         var invitation = await ValidateInvitationAsync(http, request.Token, node.Key);
         CheckHosts(request.Hosts);
-        if (
-            !IsWellFormed(request)
-            || NodeAddress.Parse(node.Remoting) is not { } remoting
-            || !request.Hosts.Contains(remoting.Host)
-        )
-            throw new RefusalException(
-                ProblemKind.InvalidDocument,
-                "The name, roles, addresses or key of the node are malformed."
-            );
+        const string malformed = "The name, roles, addresses or key of the node are malformed.";
+        var remoting = IsWellFormed(request) ? NodeAddress.Parse(node.Remoting) : null;
+        if (remoting is null || !request.Hosts.Contains(remoting.Host))
+            throw new RefusalException(ProblemKind.InvalidDocument, malformed);
         if (await ReachabilityCheck.ProbeAsync(remoting, request.Nonce, clock) is { } unreached)
         {
             throw new RefusalException(
@@ -128,11 +108,8 @@ internal sealed class JoinService(
         }
 
         // Consume the invitation before signing anything.
-        var admit = () =>
-            trustClient.SendCommandAsync(
-                new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace),
-                cancel
-            );
+        var command = new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace);
+        var admit = () => trustClient.SendCommandAsync(command, cancel);
         var entry = CreateAuditEntry(http, invitation.Id, $"node/{node.Name}") with
         {
             Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}",
@@ -168,11 +145,9 @@ internal sealed class JoinService(
 
     private async Task<Invitation> ValidateInvitationAsync(HttpContext http, string text, string key)
     {
+        const string blocked = "Too many invalid tokens from this address. Try again in a minute.";
         if (failedAttempts.IsBlocked(http))
-            throw new RefusalException(
-                ProblemKind.TooManyRequests,
-                "Too many invalid tokens from this address. Try again in a minute."
-            );
+            throw new RefusalException(ProblemKind.TooManyRequests, blocked);
         if (Token.TryParse(text, out var token, out var problem))
         {
             var book = (await trustClient.SendCommandAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
@@ -186,27 +161,18 @@ internal sealed class JoinService(
         throw new RefusalException(ProblemKind.Forbidden, problem);
     }
 
-    private static AuditEntry CreateAuditEntry(HttpContext http, string invitation, string resource) =>
-        new(
-            new AuditCaller(
-                "invitation",
-                invitation,
-                invitation,
-                RequestAuthentication.GetClientAddress(http).ToString(),
-                "join"
-            ),
-            "node.join",
-            resource
-        );
+    private static AuditEntry CreateAuditEntry(HttpContext http, string invitation, string resource)
+    {
+        var address = RequestAuthentication.GetClientAddress(http).ToString();
+        return new(new AuditCaller("invitation", invitation, invitation, address, "join"), "node.join", resource);
+    }
 
     private static bool IsWellFormed(JoinRequest request)
     {
         if (request.Node is not { RevokedAt: null, Roles.IsEmpty: false, Name: { Length: > 0 and <= 64 } name } node)
             return false;
-        if (
-            !char.IsAsciiLetterOrDigit(name[0])
-            || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
-        )
+        var hasValidCharacters = name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+        if (!hasValidCharacters || !char.IsAsciiLetterOrDigit(name[0]))
             return false;
         if (node.Roles.Intersect(NodeRoles.All).Count() != node.Roles.Length)
             return false;

@@ -36,12 +36,11 @@ internal static class SharedSettings
     {
         var schedules = node.Roles.Contains(NodeRoles.Scheduler);
         string[] sections = schedules ? [.. SectionsForAllNodes, .. SectionsForSchedulers] : SectionsForAllNodes;
-        var shared = new Settings();
-        shared.Set(
-            ConfigLayers
-                .GetNonDefaultSettings(own.RawSettings)
-                .ExceptBy(FindLocalStoreKeys(own), s => s.Path)
-                .Where(s => sections.Any(section => s.Path == section || HoconPath.IsUnder(s.Path, section)))
+        var portable = ConfigLayers
+            .GetNonDefaultSettings(own.RawSettings)
+            .ExceptBy(FindLocalStoreKeys(own), s => s.Path);
+        var shared = new Settings(
+            portable.Where(s => sections.Any(section => ConfigReload.IsInSection(s.Path, section)))
         );
         if (schedules && !own.UsesMembershipTable)
             shared.Set(new Setting(NodeAddress.SeedsKey, null, [.. TrustSettings.GetSeedAddresses(cluster)], own.Name));
@@ -53,12 +52,7 @@ internal static class SharedSettings
     public static string[] FindLocalStoreKeys(NodeConfig own) =>
         IsLocal(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.RawSettings), own.RemotingPort))
             ? []
-            :
-            [
-                .. own
-                    .RawSettings.All.Where(setting => GetStoreAddresses(setting).Any(IsLocal))
-                    .Select(setting => setting.Path),
-            ];
+            : [.. own.RawSettings.All.Where(one => GetStoreAddresses(one).Any(IsLocal)).Select(one => one.Path)];
 
     private static IEnumerable<string> GetStoreAddresses(Setting setting)
     {

@@ -45,14 +45,9 @@ internal sealed class TrustAgent(
         if (GetRevocationMessage(config) is { } revoked)
             throw new StartException(NodeExitCode.ConfigurationError, revoked);
         // Nodes with a shared certificate accept no incoming connections, so their host is not checked.
-        var host = trust.Identity.GetSharedNamePrefix() is null
-            ? NodeAddress.GetAdvertisedHost(config.RawSettings)
-            : null;
-        for (
-            var round = 0;
-            trust.VerifyPeerCertificate(trust.Certificate, host: host).RefusalReason is { } unfit;
-            round++
-        )
+        var isShared = trust.Identity.GetSharedNamePrefix() is not null;
+        var host = isShared ? null : NodeAddress.GetAdvertisedHost(config.RawSettings);
+        for (var round = 0; WhyRejected() is { } unfit; round++)
         {
             try
             {
@@ -70,6 +65,8 @@ internal sealed class TrustAgent(
                     log.Warning("Waiting for a new certificate because {Reason:l}. {Problem:l}", unfit, e.Message);
             }
         }
+
+        string? WhyRejected() => trust.VerifyPeerCertificate(trust.Certificate, host: host).RefusalReason;
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -31,12 +31,10 @@ public sealed class AttemptStop
     /// finished.</summary>
     /// <remarks>A result with a timestamp was already classified by a shim. It is kept, because the stop may have
     /// arrived after the command ended, while the shim was mailing the output.</remarks>
-    public RunEnd ApplyStopReason(RunEnd end) =>
-        Reason is { } stopped && end is { Outcome: Outcome.Failed, EndedAt: null }
-            ? end with
-            {
-                Outcome = stopped.Outcome,
-                Reason = stopped.Text,
-            }
-            : end;
+    public RunEnd ApplyStopReason(RunEnd end)
+    {
+        if (Reason is not { } stopped || end is not { Outcome: Outcome.Failed, EndedAt: null })
+            return end;
+        return end with { Outcome = stopped.Outcome, Reason = stopped.Text };
+    }
 }

@@ -24,17 +24,13 @@ public static class JobFileReader
         }
         catch (Exception fault) when (fault is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new CannotSendException(
-                $"{file.Description} cannot be read: '{file.Path}' does not exist on node {run.Node}",
-                fault
-            );
+            var message = $"{file.Description} cannot be read: '{file.Path}' does not exist on node {run.Node}";
+            throw new CannotSendException(message, fault);
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            throw new CannotSendException(
-                $"{file.Description} cannot be read on node {run.Node}: {fault.Message}",
-                fault
-            );
+            var message = $"{file.Description} cannot be read on node {run.Node}: {fault.Message}";
+            throw new CannotSendException(message, fault);
         }
     }
 }

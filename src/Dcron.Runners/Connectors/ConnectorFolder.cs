@@ -56,10 +56,8 @@ public sealed class ConnectorFolder : AssemblyLoadContext
             if (!File.Exists(Path.Combine(folder, DepsFileName)))
                 throw InvalidDirectory($"has no {DepsFileName}");
             var types = new ConnectorFolder(library).LoadFromAssemblyPath(library).GetExportedTypes();
-            return
-            [
-                .. types.Where(typeof(IConnector).IsAssignableFrom).Select(Activator.CreateInstance).Cast<IConnector>(),
-            ];
+            var connectors = types.Where(typeof(IConnector).IsAssignableFrom);
+            return [.. connectors.Select(Activator.CreateInstance).Cast<IConnector>()];
         }
         catch (Exception fault)
             when (fault

@@ -27,11 +27,9 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         foreach (var (name, value) in HttpRequests.GetAttemptHeaders(run))
         {
             // Job names may contain any Unicode characters, but gRPC and NATS headers must be ASCII.
+            var ascii = value.All(char.IsAscii) ? value : Uri.EscapeDataString(value);
             if (!work.Headers().Any(own => own.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
-                work = work.With(
-                    ConnectorWork.Header + name,
-                    value.All(char.IsAscii) ? value : Uri.EscapeDataString(value)
-                );
+                work = work.With(ConnectorWork.Header + name, ascii);
         }
 
         try
@@ -81,9 +79,7 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         catch (Exception fault)
         {
             // The libraries' exception types are unknown here, but the innermost one has the cause.
-            while (fault.InnerException is { } inner)
-                fault = inner;
-            return CreateFailureResult(run, $"{work.Text("url")}: {fault.Message}", null);
+            return CreateFailureResult(run, $"{work.Text("url")}: {HttpFailures.GetInnermostMessage(fault)}", null);
         }
     }
 

@@ -99,12 +99,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             .SelectMany(file => file.AddedLines)
             .Select(line => RenamedLines.GetUserAndCommand(line.Job))
             .ToHashSet();
-        foreach (
-            var file in files.Values.Where(file =>
-                file.IsRemovalPending
-                && file.Lines.Any(line => appeared.Contains(RenamedLines.GetUserAndCommand(line.Job)))
-            )
-        )
+        bool HasAppeared(WatchedLine line) => appeared.Contains(RenamedLines.GetUserAndCommand(line.Job));
+        foreach (var file in files.Values.Where(file => file.IsRemovalPending && file.Lines.Any(HasAppeared)))
             file.AcceptPendingRemoval();
         return true;
     }
@@ -227,11 +223,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         if (!(forCron || forStandalone))
             return false;
         state.AwaitedAtBoot.UnionWith(files.Keys.Where(path => IsClaimed(path, files[path].IsCronPath)));
-        state.AwaitedAtBoot.UnionWith(
-            unlisted
-                .Where(root => IsClaimed(root, watchedCronPaths.Contains(root)))
-                .Select(Path.TrimEndingDirectorySeparator)
-        );
+        var claimed = unlisted.Where(root => IsClaimed(root, watchedCronPaths.Contains(root)));
+        state.AwaitedAtBoot.UnionWith(claimed.Select(Path.TrimEndingDirectorySeparator));
         return true;
 
         bool IsClaimed(string path, bool isCronPath) =>
@@ -244,11 +237,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private HashSet<string> TakeDueRebootFiles(IReadOnlyCollection<string> unlisted)
     {
         var awaited = state.AwaitedAtBoot;
-        foreach (
-            var path in awaited
-                .Where(path => !files.ContainsKey(path) && !unlisted.Any(root => IsSameOrDirectChild(root, path)))
-                .ToList()
-        )
+        var untracked = awaited.Where(path => !files.ContainsKey(path));
+        foreach (var path in untracked.Where(path => !unlisted.Any(root => IsSameOrDirectChild(root, path))).ToList())
         {
             awaited.Remove(path);
             awaited.UnionWith(files.Keys.Where(file => IsSameOrDirectChild(path, file)));
@@ -265,12 +255,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
     private void SaveState()
     {
-        state = state with
-        {
-            Files = files
-                .Where(file => file.Value.PersistedState.WasValid)
-                .ToDictionary(file => file.Key, file => file.Value.PersistedState),
-        };
+        var valid = files.Where(file => file.Value.PersistedState.WasValid);
+        state = state with { Files = valid.ToDictionary(file => file.Key, file => file.Value.PersistedState) };
         StateFile.Save(state);
     }
 
@@ -307,10 +293,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private WatchedCrontabs BuildResult(List<string> known, HashSet<string> booted)
     {
         var problems = new List<string>();
-        var lines = WatchedQuota.SelectLinesWithinQuota(
-            files.Values.Where(MayRun).Select(file => (file.File, file.Lines)),
-            problems
-        );
+        var runnable = files.Values.Where(MayRun).Select(file => (file.File, file.Lines));
+        var lines = WatchedQuota.SelectLinesWithinQuota(runnable, problems);
         problems.AddRange(known);
         ImmutableArray<string> shown = [.. problems.Take(MaxProblems)];
         if (problems.Count > MaxProblems)
@@ -321,18 +305,14 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
                 file => file.PersistedState.Lines,
                 (file, line) => (File: file, Job: line.GetJobName(file.File))
             )
-            .ExceptBy(lines.Select(line => line.Job.Name), line => line.Job);
+            .ExceptBy(lines.Select(line => line.Job.Name), line => line.Job)
+            .Take(WatchedCrontabs.MaxLinesPerNode - lines.Length);
         var atBoot = lines.Where(line =>
             line.Job.Schedule is ClusterStartSchedule && booted.Contains(line.Job.Crontab!.File)
         );
         return new WatchedCrontabs(lines, shown)
         {
-            InactiveLines =
-            [
-                .. stopped
-                    .Take(WatchedCrontabs.MaxLinesPerNode - lines.Length)
-                    .Select(line => new InactiveLine(line.Job, WhyInactive(line.File))),
-            ],
+            InactiveLines = [.. stopped.Select(line => new InactiveLine(line.Job, WhyInactive(line.File)))],
             Hints = [.. GetFilesInPriorityOrder().SelectMany(file => file.Hints).Take(MaxProblems)],
             MisnamedFiles = [.. misnamedFiles.Take(MaxProblems)],
             RebootJobsToStart = [.. atBoot.Select(line => line.Job.Name)],

@@ -1,7 +1,6 @@
 namespace Dcron.Runners.Crontabs;
 
-/// <summary>Tracks one crontab and reads it once a change is stable. A read failure leaves its lines
-/// unchanged.</summary>
+/// <summary>Tracks one crontab and reads it once a change is stable. A read failure keeps its lines.</summary>
 internal sealed class TrackedCrontab(
     WatchedFile file,
     WatchedFileState initialState,
@@ -105,11 +104,8 @@ internal sealed class TrackedCrontab(
             pendingSince = clock.GetTimestamp();
         pendingSnapshot = now;
         var wait = now.LooksPartiallyWritten ? PartialFileDebounceDelay : DebounceDelay;
-        var age =
-            clock.GetUtcNow()
-            - DateTimeOffset.UnixEpoch.AddTicks(
-                (now.TargetStatus?.ModifiedUnixNanoseconds ?? 0) / TimeSpan.NanosecondsPerTick
-            );
+        var modifiedTicks = (now.TargetStatus?.ModifiedUnixNanoseconds ?? 0) / TimeSpan.NanosecondsPerTick;
+        var age = clock.GetUtcNow() - DateTimeOffset.UnixEpoch.AddTicks(modifiedTicks);
         if (clock.GetElapsedTime(pendingSince) < wait && !(isFirstScan && age.Duration() >= wait))
             return null;
         pendingSnapshot = null;
@@ -129,10 +125,8 @@ internal sealed class TrackedCrontab(
         if (isDirectoryMissing)
         {
             Lines = [];
-            problems =
-            [
-                $"{File.Path}: the file does not run: {Folder} does not exist; restore it, or create it empty to remove the jobs",
-            ];
+            const string remedy = "restore it, or create it empty to remove the jobs";
+            problems = [$"{File.Path}: the file does not run: {Folder} does not exist; {remedy}"];
             return;
         }
 

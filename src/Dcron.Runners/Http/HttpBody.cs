@@ -65,12 +65,9 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
             [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),
             [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),
             [0xFE, 0xFF, ..] => (Encoding.BigEndianUnicode, 2),
-            _ => (
-                content.Headers.ContentType?.CharSet?.Trim('"', '\'', ' ') is { Length: > 0 } name
-                && TextEncodings.Find(name) is { } named
-                    ? named
-                    : Encoding.UTF8,
-                0
-            ),
+            _ => (FindDeclaredEncoding() ?? Encoding.UTF8, 0),
         };
+
+    private Encoding? FindDeclaredEncoding() =>
+        content.Headers.ContentType?.CharSet?.Trim('"', '\'', ' ') is [_, ..] name ? TextEncodings.Find(name) : null;
 }

@@ -18,10 +18,7 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
     private readonly HttpMessageInvoker unpooledInvoker = CreateInvoker(createHandler(), lifetime: TimeSpan.Zero);
 
     // The lifetime lets a change in DNS take effect.
-    private readonly HttpMessageInvoker pooledInvoker = CreateInvoker(
-        createHandler(),
-        lifetime: TimeSpan.FromMinutes(1)
-    );
+    private readonly HttpMessageInvoker pooledInvoker = CreateInvoker(createHandler(), TimeSpan.FromMinutes(1));
 
     private readonly Lock gate = new();
     private Dictionary<(string Host, int Port), int> requestsInCurrentSecond = [],
@@ -34,12 +31,11 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
         HttpWork work,
         TimeProvider clock,
         CancellationToken stop
-    ) =>
-        (
-            !work.NewConnection && CountRequestAndCheckBusy(request.RequestUri!, clock)
-                ? pooledInvoker
-                : unpooledInvoker
-        ).SendAsync(request, stop);
+    )
+    {
+        var isPooled = !work.NewConnection && CountRequestAndCheckBusy(request.RequestUri!, clock);
+        return (isPooled ? pooledInvoker : unpooledInvoker).SendAsync(request, stop);
+    }
 
     private static HttpMessageInvoker CreateInvoker(SocketsHttpHandler handler, TimeSpan lifetime)
     {
@@ -57,19 +53,17 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
         {
             if (clock.GetElapsedTime(currentSecondStartedAt) is var elapsed && elapsed >= OneSecond)
             {
-                (requestsInPreviousSecond, requestsInCurrentSecond) = (
-                    requestsInCurrentSecond,
-                    requestsInPreviousSecond
-                );
+                var reused = requestsInPreviousSecond;
+                requestsInPreviousSecond = requestsInCurrentSecond;
+                requestsInCurrentSecond = reused;
                 currentSecondStartedAt = clock.GetTimestamp();
                 requestsInCurrentSecond.Clear();
                 if (elapsed >= 2 * OneSecond)
                     requestsInPreviousSecond.Clear();
             }
 
-            return ++CollectionsMarshal.GetValueRefOrAddDefault(requestsInCurrentSecond, server, out _)
-                    + requestsInPreviousSecond.GetValueOrDefault(server)
-                >= BusyRequestThreshold;
+            var current = ++CollectionsMarshal.GetValueRefOrAddDefault(requestsInCurrentSecond, server, out _);
+            return current + requestsInPreviousSecond.GetValueOrDefault(server) >= BusyRequestThreshold;
         }
     }
 }

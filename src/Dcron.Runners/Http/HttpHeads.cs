@@ -35,9 +35,8 @@ internal static class HttpHeads
 
     public static string FormatRequest(HttpRequestMessage request, HttpWork work)
     {
-        var text = new StringBuilder(
-            $"{request.Method} {request.RequestUri!.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped)}\n"
-        );
+        var url = request.RequestUri!.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped);
+        var text = new StringBuilder($"{request.Method} {url}\n");
         AppendHeaders(text, request.Headers, work);
         if (request.Content is { } content)
             AppendHeaders(text, content.Headers, work);

@@ -53,14 +53,11 @@ internal static class HttpRequests
 
     private static Uri ParseUrl(string text)
     {
-        if (
-            !Uri.TryCreate(text, UriKind.Absolute, out var url)
-            || (url.Scheme != Uri.UriSchemeHttp && url.Scheme != Uri.UriSchemeHttps)
-        )
-            throw new CannotSendException(
-                $"'{text}' is not an absolute http or https URL such as https://example.com/hook"
-            );
-        return url;
+        if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https")
+            return url;
+        throw new CannotSendException(
+            $"'{text}' is not an absolute http or https URL such as https://example.com/hook"
+        );
     }
 
     private static HttpMethod ParseMethod(string text)

@@ -58,9 +58,8 @@ public sealed class HttpRunner : IWorkRunner
         var status = (int)response.StatusCode;
         // A verbose job gets the status line and headers in every output file, even a body-only one.
         output.Files?.IsWritingHttpStatusLine = !work.Verbose;
-        output.Append(
-            $"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.FormatResponse(response, work) : "")}\n"
-        );
+        var headers = work.Verbose ? HttpHeads.FormatResponse(response, work) : "";
+        output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{headers}\n");
         output.Files?.IsWritingHttpStatusLine = false;
         var matched = work.ExpectedBody is null ? null : new OutputBuffer(2 * MatchedBytesPerBodyEnd);
         var body = new HttpBody(response.Content, matched is null ? [output] : [output, matched]);
@@ -74,19 +73,14 @@ public sealed class HttpRunner : IWorkRunner
         }
         catch (Exception fault) when (fault is HttpRequestException or IOException)
         {
-            return RunEnd.Failed(
-                $"the answer broke off after {body.BytesRead} bytes: {HttpFailures.GetInnermostMessage(fault)}",
-                status
-            );
+            var cause = HttpFailures.GetInnermostMessage(fault);
+            return RunEnd.Failed($"the answer broke off after {body.BytesRead} bytes: {cause}", status);
         }
 
-        if (!IsExpectedStatus(work, status))
-            return RunEnd.Failed(
-                DescribeUnexpectedStatus(work, status)
-                    + HttpFailures.FormatProxySuffix(FindProxyAddress(response.RequestMessage)),
-                status
-            );
-        return work.ExpectedBody is { } pattern ? MatchBody(pattern, matched!, status) : RunEnd.Succeeded(status);
+        if (IsExpectedStatus(work, status))
+            return work.ExpectedBody is { } pattern ? MatchBody(pattern, matched!, status) : RunEnd.Succeeded(status);
+        var proxy = HttpFailures.FormatProxySuffix(FindProxyAddress(response.RequestMessage));
+        return RunEnd.Failed(DescribeUnexpectedStatus(work, status) + proxy, status);
     }
 
     private static string? FindProxyAddress(HttpRequestMessage? request) =>
@@ -113,24 +107,18 @@ public sealed class HttpRunner : IWorkRunner
         {
             if (HttpWork.CompileBodyPattern(pattern).IsMatch(body.ToRawText()))
                 return RunEnd.Succeeded(status);
-            return RunEnd.Failed(
-                $"the body does not match '{pattern}'{(body.OmittedBytes > 0 ? $" in its first and last {MatchedBytesPerBodyEnd} bytes" : "")}",
-                status
-            );
+            var scope = body.OmittedBytes > 0 ? $" in its first and last {MatchedBytesPerBodyEnd} bytes" : "";
+            return RunEnd.Failed($"the body does not match '{pattern}'{scope}", status);
         }
         catch (RegexMatchTimeoutException fault)
         {
-            return RunEnd.Failed(
-                $"matching the body timed out after {fault.MatchTimeout.TotalSeconds:0} s; simplify expectedBody",
-                status
-            );
+            var seconds = fault.MatchTimeout.TotalSeconds;
+            return RunEnd.Failed($"matching the body timed out after {seconds:0} s; simplify expectedBody", status);
         }
         catch (Exception fault) when (fault is ArgumentException or NotSupportedException)
         {
-            return RunEnd.Failed(
-                $"the expected body is no regular expression that can be used here: {fault.Message}",
-                status
-            );
+            var reason = $"the expected body is no regular expression that can be used here: {fault.Message}";
+            return RunEnd.Failed(reason, status);
         }
     }
 }

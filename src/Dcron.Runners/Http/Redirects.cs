@@ -20,12 +20,10 @@ internal static class Redirects
     )
     {
         var response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
-        for (
-            var followed = 0;
-            followed < MaxRedirects && FindRedirectTarget(request.RequestUri!, response) is { } next;
-            followed++
-        )
+        for (var followed = 0; followed < MaxRedirects; followed++)
         {
+            if (FindRedirectTarget(request.RequestUri!, response) is not { } next)
+                break;
             RewriteRequestForRedirect(request, response.StatusCode, next, run.Output.Append);
             response.Dispose();
             run.Rules.Policy.CheckRequest(run.Attempt, next, HttpRequests.FindHostHeader(request));
@@ -40,10 +38,7 @@ internal static class Redirects
         if (!IsRedirect((int)response.StatusCode) || response.Headers.Location is not { } location)
             return null;
         var next = location.IsAbsoluteUri ? location : new Uri(from, location);
-        if (
-            next.Scheme != Uri.UriSchemeHttps
-            && (next.Scheme != Uri.UriSchemeHttp || from.Scheme == Uri.UriSchemeHttps)
-        )
+        if (next.Scheme != "https" && (next.Scheme != "http" || from.Scheme == "https"))
             return null;
         return next.Fragment is "" && from.Fragment is not ""
             ? new UriBuilder(next) { Fragment = from.Fragment }.Uri
@@ -82,10 +77,8 @@ internal static class Redirects
 
     private static List<string> RemoveSecretHeaders(HttpRequestMessage request)
     {
-        var left = request
-            .Headers.NonValidated.Select(h => h.Key)
-            .Where(name => !HttpHeads.IsKnownNonSecretHeader(name))
-            .ToList();
+        var names = request.Headers.NonValidated.Select(header => header.Key);
+        var left = names.Where(name => !HttpHeads.IsKnownNonSecretHeader(name)).ToList();
         foreach (var name in left)
             request.Headers.Remove(name);
         return left;

@@ -29,12 +29,9 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
             WriteIfExists("memory.oom.group", "1");
         }
 
+        var cpuQuota = limits.CpuPercent * CpuPeriodMicroseconds / 100;
         if (limits.CpuPercent > 0)
-            Cgroups.WriteControlFile(
-                folder,
-                "cpu.max",
-                $"{limits.CpuPercent * CpuPeriodMicroseconds / 100} {CpuPeriodMicroseconds}"
-            );
+            Cgroups.WriteControlFile(folder, "cpu.max", $"{cpuQuota} {CpuPeriodMicroseconds}");
         if (limits.MaxProcesses > 0)
             Cgroups.WriteControlFile(folder, "pids.max", $"{limits.MaxProcesses}");
         Cgroups.WriteControlFile(folder, "cgroup.procs", $"{pid}");

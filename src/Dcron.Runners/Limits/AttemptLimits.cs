@@ -32,14 +32,10 @@ public sealed record AttemptLimits(long MemoryBytes, int CpuPercent, TimeSpan Cp
         try
         {
             if (folder == "auto")
-                return this with
-                {
-                    Cgroups = Cgroups.Open(
-                        CgroupDelegation.EnsureDelegated(Cgroups.FindCurrentFolder()),
-                        controllers,
-                        isOfThisProcess: true
-                    ),
-                };
+            {
+                var delegated = CgroupDelegation.EnsureDelegated(Cgroups.FindCurrentFolder());
+                return this with { Cgroups = Cgroups.Open(delegated, controllers, isOfThisProcess: true) };
+            }
             if (folder != "off")
                 return this with { Cgroups = Cgroups.Open(folder, controllers) };
         }
@@ -48,15 +44,12 @@ public sealed record AttemptLimits(long MemoryBytes, int CpuPercent, TimeSpan Cp
             why = $"no cgroup can be used ({fault.Message.TrimEnd('.')}; under systemd, set Delegate=yes)";
         }
 
-        warn(
-            $"Resource limits are enforced with rlimits, because {why}."
-                + (CpuPercent > 0 ? $" {ConfigSection}.cpu-percent has no effect; use cpu-time instead." : "")
-                + (
-                    MaxProcesses > 0
-                        ? $" {ConfigSection}.processes counts all processes of a job's user and does not apply to root."
-                        : ""
-                )
-        );
+        var warning = $"Resource limits are enforced with rlimits, because {why}.";
+        if (CpuPercent > 0)
+            warning += $" {ConfigSection}.cpu-percent has no effect; use cpu-time instead.";
+        if (MaxProcesses > 0)
+            warning += $" {ConfigSection}.processes counts all processes of a job's user and does not apply to root.";
+        warn(warning);
         return this;
     }
 

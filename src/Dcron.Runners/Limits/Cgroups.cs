@@ -59,12 +59,9 @@ public sealed class Cgroups
             .ToList();
         if (!inside.TrueForAll(IsInNodeProcessTree))
             throw new IOException($"{folder} contains unrelated processes");
+        var nodeCgroup = Path.Combine(folder, NodeCgroupName);
         foreach (var pid in inside)
-            WriteControlFile(
-                Directory.CreateDirectory(Path.Combine(folder, NodeCgroupName)).FullName,
-                "cgroup.procs",
-                $"{pid}"
-            );
+            WriteControlFile(Directory.CreateDirectory(nodeCgroup).FullName, "cgroup.procs", $"{pid}");
         var cgroups = new Cgroups(folder) { IsInitialCgroupOfProcess = isOfThisProcess };
         cgroups.EnableControllers(controllers);
         return cgroups;
@@ -73,12 +70,8 @@ public sealed class Cgroups
     /// <summary>Writes the value in one call without preallocation, as the kernel requires.</summary>
     public static void WriteControlFile(string cgroup, string file, string value)
     {
-        using var handle = File.OpenHandle(
-            Path.Combine(cgroup, file),
-            FileMode.OpenOrCreate,
-            FileAccess.Write,
-            FileShare.ReadWrite
-        );
+        var path = Path.Combine(cgroup, file);
+        using var handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
         RandomAccess.Write(handle, System.Text.Encoding.ASCII.GetBytes(value), 0);
     }
 
@@ -96,10 +89,8 @@ public sealed class Cgroups
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
         {
             cgroup.Dispose();
-            throw new CannotStartException(
-                $"the limits of {AttemptLimits.ConfigSection} could not be set in {folder}: {fault.Message}",
-                fault
-            );
+            var message = $"the limits of {AttemptLimits.ConfigSection} could not be set in {folder}: {fault.Message}";
+            throw new CannotStartException(message, fault);
         }
     }
 
@@ -107,9 +98,8 @@ public sealed class Cgroups
     private void EnableControllers(IReadOnlyList<string> controllers)
     {
         const string Control = "cgroup.subtree_control";
-        var enabled = File.Exists(Path.Combine(folder, Control))
-            ? File.ReadAllText(Path.Combine(folder, Control)).Split(' ', '\n')
-            : [];
+        var path = Path.Combine(folder, Control);
+        var enabled = File.Exists(path) ? File.ReadAllText(path).Split(' ', '\n') : [];
         if (controllers.Except(enabled).Any())
             WriteControlFile(folder, Control, string.Join(' ', controllers.Select(name => "+" + name)));
     }
@@ -130,11 +120,8 @@ public sealed class Cgroups
     private void Remove(string cgroup)
     {
         pendingRemovals.Enqueue(cgroup);
-        for (
-            var left = Math.Min(pendingRemovals.Count, MaxRemovalsPerCall);
-            left > 0 && pendingRemovals.TryDequeue(out var next);
-            left--
-        )
+        var limit = Math.Min(pendingRemovals.Count, MaxRemovalsPerCall);
+        for (var tried = 0; tried < limit && pendingRemovals.TryDequeue(out var next); tried++)
         {
             try
             {

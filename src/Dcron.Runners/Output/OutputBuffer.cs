@@ -57,8 +57,7 @@ public sealed class OutputBuffer
     /// secret.</summary>
     internal void BeginMasking(SecretMask secrets) => mask = secrets;
 
-    /// <summary>Returns a separate mask for a writer that transforms its output, or null if nothing is
-    /// masked.</summary>
+    /// <summary>A separate mask for a writer that transforms its output, or null if nothing is masked.</summary>
     internal SecretMask? NewMask() => mask?.CreateForNewStream();
 
     /// <summary>Flushes the mask after the last write.</summary>
@@ -213,14 +212,10 @@ public sealed class OutputBuffer
                 var from = inHead ? offset : Math.Max(offset, isCut ? GetTailStartOffset() : bytesWritten);
                 var bytes = GetBytesAt(from, (int)Math.Min(maxBytes, (inHead ? headEnd : bytesWritten) - from));
                 var whole = ended && from + bytes.Length == bytesWritten ? bytes : Utf8Edges.TrimEnd(bytes);
-                return whole.IsEmpty
-                    ? null
-                    : new OutputPart(
-                        from,
-                        MakePrintable(Encoding.UTF8.GetString(whole)),
-                        from + whole.Length,
-                        from - offset
-                    );
+                if (whole.IsEmpty)
+                    return null;
+                var text = MakePrintable(Encoding.UTF8.GetString(whole));
+                return new OutputPart(from, text, from + whole.Length, from - offset);
             }
         }
 

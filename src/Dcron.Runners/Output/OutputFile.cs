@@ -89,10 +89,8 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
             // A job's process may have replaced the directory with a link since the check.
             if (!IsStreamAtPath(path, stream))
                 throw CreateFolderReplacedException();
-            if (
-                Owner is var (user, group)
-                && LibC.fchown((int)stream.SafeFileHandle.DangerousGetHandle(), user, group) != 0
-            )
+            var handle = (int)stream.SafeFileHandle.DangerousGetHandle();
+            if (Owner is var (user, group) && LibC.fchown(handle, user, group) != 0)
                 throw new IOException($"the owner of '{path}' cannot be changed to the user with ID {user}");
             return stream;
         }

@@ -117,11 +117,8 @@ internal sealed class OutputFileWriter
         try
         {
             await RunBlockingCallAsync(Open);
-            for (
-                var batch = await TakeNextBatchAsync(new());
-                batch.WrittenCount > 0;
-                batch = await TakeNextBatchAsync(batch)
-            )
+            var batch = new ArrayBufferWriter<byte>();
+            while ((batch = await TakeNextBatchAsync(batch)).WrittenCount > 0)
                 await RunBlockingCallAsync(() => Write(batch.WrittenSpan));
             if (!completionError.Task.IsCompleted)
                 await RunBlockingCallAsync(Close);
@@ -218,11 +215,8 @@ internal sealed class OutputFileWriter
         Open();
         for (long at = 0; at < length; )
         {
-            var read = RandomAccess.Read(
-                removed.SafeFileHandle,
-                buffer.AsSpan(0, (int)Math.Min(buffer.Length, length - at)),
-                at
-            );
+            var count = (int)Math.Min(buffer.Length, length - at);
+            var read = RandomAccess.Read(removed.SafeFileHandle, buffer.AsSpan(0, count), at);
             if (read == 0)
                 throw new IOException($"'{File.FullPath}' was truncated and removed while the attempt ran");
             File.Write(stream!, buffer.AsMemory(0, read));

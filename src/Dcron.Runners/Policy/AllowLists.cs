@@ -77,10 +77,9 @@ internal sealed class AllowLists
     {
         if (work.WorkingDirectory is not null)
             CheckPath("the working directory", workingDirectory);
-        if (
-            !RestrictsProgramsOrCommands
-            || (work.Command is not null && (work.Shell is null || StandardShellPaths.Contains(program)))
-        )
+        var usesStandardShell =
+            work.Command is not null && (work.Shell is null || StandardShellPaths.Contains(program));
+        if (!RestrictsProgramsOrCommands || usesStandardShell)
             return program;
         if (programs.AllowsAll)
             throw commands.CreateNotAllowedException($"the program '{program}', and {programs.SettingKey} lists none");
@@ -104,15 +103,11 @@ internal sealed class AllowLists
     {
         if (urls.AllowsAll)
             return;
-        if (
-            !Uri.TryCreate($"{url.Scheme}://{host}/", UriKind.Absolute, out var named)
-            || named is not { UserInfo: "", PathAndQuery: "/", Fragment: "" }
-        )
+        var isUrl = Uri.TryCreate($"{url.Scheme}://{host}/", UriKind.Absolute, out var named);
+        if (!isUrl || named is not { UserInfo: "", PathAndQuery: "/", Fragment: "" })
             throw urls.CreateNotAllowedException("a Host header that is not a host name with an optional port");
-        CheckUrl(
-            new UriBuilder(url) { Host = named.Host, Port = named.IsDefaultPort ? url.Port : named.Port }.Uri,
-            " of the Host header"
-        );
+        var port = named.IsDefaultPort ? url.Port : named.Port;
+        CheckUrl(new UriBuilder(url) { Host = named.Host, Port = port }.Uri, " of the Host header");
     }
 
     public void CheckFile(JobFile file)
@@ -174,10 +169,8 @@ internal sealed class AllowLists
             return;
         var what = $"the address '{url.Scheme}://{url.Authority}{url.AbsolutePath}'{origin}";
         urls.EnsureAllowed(what, entry => UrlPattern.Matches(entry, url, normalize: false));
-        urls.EnsureAllowed(
-            $"{what}, whose path a server may read as '{UrlPattern.NormalizePath(url.AbsolutePath)}'",
-            entry => UrlPattern.Matches(entry, url, true)
-        );
+        var normalized = $"{what}, whose path a server may read as '{UrlPattern.NormalizePath(url.AbsolutePath)}'";
+        urls.EnsureAllowed(normalized, entry => UrlPattern.Matches(entry, url, normalize: true));
     }
 
     private void CheckServers(ConnectorWork work)

@@ -12,11 +12,7 @@ internal sealed record AllowRule(string SettingKey, ImmutableArray<string> Entri
     public bool AllowsAll => Entries is [Wildcard];
 
     public static bool Matches(string pattern, string text, bool ignoreCase = false) =>
-        FileSystemName.MatchesSimpleExpression(
-            pattern.Replace(@"\", @"\\", StringComparison.Ordinal),
-            text,
-            ignoreCase
-        );
+        FileSystemName.MatchesSimpleExpression(pattern.Replace(@"\", @"\\"), text, ignoreCase);
 
     /// <summary>Compares name and value separately. As one string, <c>team=b*</c> would also match a label named
     /// <c>team=b</c>.</summary>

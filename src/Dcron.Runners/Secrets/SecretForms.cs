@@ -29,15 +29,8 @@ internal static partial class SecretForms
         var inLatin1 = values
             .Where(value => !Ascii.IsValid(value) && value.All(c => c <= 0xFF))
             .Select(Encoding.Latin1.GetBytes);
-        return
-        [
-            .. values
-                .SelectMany(GetEncodings)
-                .Where(form => form.Length >= MinMaskableLength)
-                .Distinct()
-                .Select(Encoding.UTF8.GetBytes),
-            .. inLatin1,
-        ];
+        var forms = values.SelectMany(GetEncodings).Where(form => form.Length >= MinMaskableLength).Distinct();
+        return [.. forms.Select(Encoding.UTF8.GetBytes), .. inLatin1];
     }
 
     private static IEnumerable<string> GetEncodings(string secret)

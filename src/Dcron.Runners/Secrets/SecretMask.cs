@@ -30,13 +30,8 @@ internal sealed class SecretMask
             .Select(form => (Form: form, Unquoted: Array.FindAll(form, b => !QuoteChars.Contains(b))))
             .ToList();
         exactForms = [.. stripped.Where(one => one.Unquoted.Length < one.Form.Length).Select(one => one.Form)];
-        unquotedForms =
-        [
-            .. stripped
-                .Select(one => one.Unquoted)
-                .Where(form => form.Length >= MinUnquotedLength)
-                .DistinctBy(form => Encoding.Latin1.GetString(form)),
-        ];
+        var unquoted = stripped.Select(one => one.Unquoted).Where(form => form.Length >= MinUnquotedLength);
+        unquotedForms = [.. unquoted.DistinctBy(form => Encoding.Latin1.GetString(form))];
     }
 
     private SecretMask(SecretMask other)

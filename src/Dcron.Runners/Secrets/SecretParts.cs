@@ -22,17 +22,10 @@ internal static partial class SecretParts
             .Matches(secret)
             .Where(found => !SecretNames.IsLocation(found.Groups["name"].Value))
             .SelectMany(GetCandidateValues);
-        var credential = CredentialRegex().Match(secret);
-        string[] whole =
-        [
-            credential.Groups["token"].Value,
-            .. GetPasswordsFromUserInfo(credential.Groups["info"].Value),
-        ];
-        return inUrls
-            .Concat(named)
-            .Concat(whole)
-            .SelectMany(part => new[] { part, Uri.UnescapeDataString(part) })
-            .Distinct();
+        var groups = CredentialRegex().Match(secret).Groups;
+        string[] whole = [groups["token"].Value, .. GetPasswordsFromUserInfo(groups["info"].Value)];
+        var parts = inUrls.Concat(named).Concat(whole);
+        return parts.SelectMany(part => new[] { part, Uri.UnescapeDataString(part) }).Distinct();
     }
 
     // The password may contain @, so the user information may end at the first or the last one.
@@ -49,12 +42,8 @@ internal static partial class SecretParts
         var quoted = found.Groups["quoted"].Value;
         var inner = quoted[1..^1];
         var closing = quoted[^1..];
-        return
-        [
-            inner,
-            inner.Replace(closing + closing, closing, StringComparison.Ordinal),
-            closing == "\"" ? ParseJsonString(quoted) ?? inner : inner,
-        ];
+        var undoubled = inner.Replace(closing + closing, closing, StringComparison.Ordinal);
+        return [inner, undoubled, closing == "\"" ? ParseJsonString(quoted) ?? inner : inner];
     }
 
     private static string? ParseJsonString(string quoted)

@@ -53,10 +53,8 @@ public sealed class SecretSources
         foreach (var rule in rules[variable])
             rule.CheckLabels(attempt.Labels);
         var what = $"the secret '{name}' on node {node}";
-        var value = Folders
-            .Select(folder => ReadFile(Path.Combine(folder, name), what))
-            .FirstOrDefault(text => text is not null)
-            ?? getEnvironmentVariable(variable);
+        var fromFiles = Folders.Select(folder => ReadFile(Path.Combine(folder, name), what));
+        var value = fromFiles.FirstOrDefault(text => text is not null) ?? getEnvironmentVariable(variable);
         return value switch
         {
             null => throw new CannotStartException(

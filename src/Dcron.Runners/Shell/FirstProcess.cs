@@ -31,10 +31,8 @@ public static class FirstProcess
             exitCode = ended.ExitCode;
             if (!adopts || node.StopRequested.IsCompleted)
                 return exitCode;
-            if (
-                restarts.GetRestartDelay(exitCode, clock.GetElapsedTime(started), ended.WasRestartRequested)
-                is not { } pause
-            )
+            var uptime = clock.GetElapsedTime(started);
+            if (restarts.GetRestartDelay(exitCode, uptime, ended.WasRestartRequested) is not { } pause)
                 return exitCode;
             if (pause == TimeSpan.Zero)
                 continue;

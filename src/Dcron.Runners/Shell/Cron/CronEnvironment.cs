@@ -35,12 +35,11 @@ internal static class CronEnvironment
     public static ShellWork ApplyCrontabVariables(ShellWork work, CronLaunch cron)
     {
         var defaultDirectory = cron.InheritsEnvironment ? null : work.WorkingDirectory;
+        var home = work.Environment.GetValueOrDefault("HOME");
         return work with
         {
             Shell = work.Environment.GetValueOrDefault("SHELL") is { Length: > 0 } shell ? shell : work.Shell,
-            WorkingDirectory = work.Environment.GetValueOrDefault("HOME") is { Length: > 0 } home
-                ? home
-                : defaultDirectory,
+            WorkingDirectory = string.IsNullOrEmpty(home) ? defaultDirectory : home,
             // The node's own user may have no name.
             User = cron.InheritsEnvironment ? null : work.User,
         };

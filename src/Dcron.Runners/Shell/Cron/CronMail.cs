@@ -34,33 +34,24 @@ internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
             var account = CronEnvironment.ApplyCrontabVariables(work, cron).User is { } user
                 ? Launch.FindAccount(user, Unix.Current, run.Node)
                 : CronEnvironment.GetNodeAccount();
-            var recipients = (to ?? account.Name).Split(
-                ',',
-                StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
-            );
+            const StringSplitOptions trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
+            var recipients = (to ?? account.Name).Split(',', trimmed);
             if (recipients.Length == 0 || !recipients.All(CrontabLineEnvironment.IsMailAddress))
-                return mail with
-                {
-                    Problem = "a recipient is invalid; set MAILTO to plain addresses, separated by commas",
-                };
+                return WithProblem("a recipient is invalid; set MAILTO to plain addresses, separated by commas");
             if (!File.Exists(program))
-                return mail with
-                {
-                    Problem = $"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"",
-                };
+                return WithProblem($"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"");
             to = string.Join(',', recipients);
             // Headers use the unresolved secret references, because a short secret cannot be masked.
             var headers = FormatHeaders(run.UnresolvedWork as ShellWork ?? work, to, account, cron.Flavor);
-            return mail with
-            {
-                SendmailLaunch = CreateSendmailLaunch(program, to, account, run.Node),
-                Headers = headers,
-            };
+            var sendmail = CreateSendmailLaunch(program, to, account, run.Node);
+            return mail with { SendmailLaunch = sendmail, Headers = headers };
         }
         catch (CannotStartException fault)
         {
-            return mail with { Problem = fault.Message };
+            return WithProblem(fault.Message);
         }
+
+        CronMail WithProblem(string problem) => mail with { Problem = problem };
     }
 
     // Omits the crontab's variables, because setpriv starts as root and sendmail is often setuid.
@@ -72,14 +63,8 @@ internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
             ["HOME"] = account.Home,
             ["LOGNAME"] = account.Name,
         };
-        var launch = new Launch(
-            program,
-            ["-FCronDaemon", "-i", "-B8BITMIME", "-oem", to],
-            null,
-            "/",
-            variables,
-            Stdin: ""
-        );
+        ImmutableArray<string> arguments = ["-FCronDaemon", "-i", "-B8BITMIME", "-oem", to];
+        var launch = new Launch(program, arguments, null, "/", variables, Stdin: "");
         return account.IsNodeUser ? launch : RunAs.Wrap(launch, account, [], node);
     }
 
