@@ -1,7 +1,7 @@
 namespace Dcron.Actors.Projection;
 
 /// <summary>Filter and sort order for a job list. Null filters are ignored.</summary>
-/// <param name="SearchText">Words that must all occur, in any case, in name, description, labels or command.</param>
+/// <param name="SearchText">Words that must all occur in name, description, labels or command, ignoring case.</param>
 /// <param name="State">One of <see cref="JobView.StateNames"/>.</param>
 /// <param name="LastOutcome">The name of the latest execution's <see cref="Dcron.Core.Primitives.Outcome"/>.</param>
 /// <param name="Node">Matches jobs with an attempt that is armed or running on this node.</param>
