@@ -60,30 +60,22 @@ public sealed class StallDetector(
             now - found.Since >= stallThresholds.ConfirmationPeriod || confirmedStalls.ContainsKey(found.Node)
         );
         // An unresponsive partition may hold a stall's evidence, so no stall ends until all respond.
-        confirmedStalls = (
-            silent.Count == 0 ? lasting : lasting.UnionBy(confirmedStalls.Values, stall => stall.Node)
-        ).ToDictionary(stall => stall.Node);
+        var stalls = silent.Count == 0 ? lasting : lasting.UnionBy(confirmedStalls.Values, stall => stall.Node);
+        confirmedStalls = stalls.ToDictionary(stall => stall.Node);
 
         SelectNodesToProbe(evidence);
-        return new StallReport(
-            [
-                .. confirmedStalls
-                    .Values.OrderBy(stall => stall.Since)
-                    .ThenBy(stall => stall.Node, StringComparer.Ordinal),
-            ],
-            IsDetectorWarmedUp: (now - startedAt).Duration() >= 2 * stallThresholds.StallAfter
-        );
+        var oldestFirst = confirmedStalls
+            .Values.OrderBy(stall => stall.Since)
+            .ThenBy(stall => stall.Node, StringComparer.Ordinal);
+        var isWarmedUp = (now - startedAt).Duration() >= 2 * stallThresholds.StallAfter;
+        return new StallReport([.. oldestFirst], IsDetectorWarmedUp: isWarmedUp);
 
         // The cause may change while the node stays stalled.
-        Stall KeepOriginalStartTime(Stall found) =>
-            (suspectedStalls.GetValueOrDefault(found.Node) ?? confirmedStalls.GetValueOrDefault(found.Node))
-                is { } before
-            && before.Since < now
-                ? found with
-                {
-                    Since = before.Since,
-                }
-                : found;
+        Stall KeepOriginalStartTime(Stall found)
+        {
+            var before = suspectedStalls.GetValueOrDefault(found.Node) ?? confirmedStalls.GetValueOrDefault(found.Node);
+            return before is not null && before.Since < now ? found with { Since = before.Since } : found;
+        }
     }
 
     private List<NodeEvidence> GatherEvidence(List<WorkSample> fresh, List<int> silent)
@@ -131,15 +123,12 @@ public sealed class StallDetector(
         );
         foreach (var idle in probesByNode.Keys.Except(candidates.Select(node => node.Node)).ToList())
             probesByNode.Remove(idle);
-        NodesToProbe =
-        [
-            .. (
-                from node in candidates
-                let isSuspect = suspectedStalls.ContainsKey(node.Node) || node.RefusesWork
-                where isSuspect || !(nodes.GetValueOrDefault(node.Node)?.Armed > MaxArmedForRoutineProbe)
-                orderby isSuspect descending, node.Probe?.SentAt
-                select node.Node
-            ).Take(MaxProbesPerInterval),
-        ];
+        var byPriority =
+            from node in candidates
+            let isSuspect = suspectedStalls.ContainsKey(node.Node) || node.RefusesWork
+            where isSuspect || !(nodes.GetValueOrDefault(node.Node)?.Armed > MaxArmedForRoutineProbe)
+            orderby isSuspect descending, node.Probe?.SentAt
+            select node.Node;
+        NodesToProbe = [.. byPriority.Take(MaxProbesPerInterval)];
     }
 }

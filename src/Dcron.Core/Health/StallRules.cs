@@ -49,48 +49,33 @@ internal static class StallRules
     /// <summary>Null if the node is idle or making progress. Root causes are checked before their effects.</summary>
     public static Stall? Diagnose(NodeEvidence node, StallTimes times, DateTimeOffset now)
     {
+        const string ClockSetBack = "the clock was set back, so jobs are suspended";
+        const string NotPlanning = "the scheduler neither starts nor skips due times";
+        const string NotReporting = "it is connected, but does not report the runs of its crontab lines";
         var found = CheckStuckPartitions(node)
-            ?? CheckMissedRuns(
-                node,
-                MissReason.ClockSetBack,
-                StallCauses.ClockSetBack,
-                "the clock was set back, so jobs are suspended"
-            )
+            ?? CheckMissedRuns(node, MissReason.ClockSetBack, StallCauses.ClockSetBack, ClockSetBack)
             ?? CheckUnresponsive(node)
             ?? CheckMissingResults(node, times)
             ?? CheckTimeoutOverruns(node)
             ?? CheckBlockedQueues(node)
             ?? CheckFailedStarts(node)
             ?? CheckRefusedWork(node)
-            ?? CheckMissedRuns(
-                node,
-                MissReason.NoRecord,
-                StallCauses.NotPlanning,
-                "the scheduler neither starts nor skips due times"
-            )
-            ?? CheckMissedRuns(
-                node,
-                MissReason.Unreported,
-                StallCauses.ResultsMissing,
-                "it is connected, but does not report the runs of its crontab lines"
-            )
+            ?? CheckMissedRuns(node, MissReason.NoRecord, StallCauses.NotPlanning, NotPlanning)
+            ?? CheckMissedRuns(node, MissReason.Unreported, StallCauses.ResultsMissing, NotReporting)
             ?? CheckQuarantinedJobs(node);
-        return found is null
-            ? null
-            : new Stall(node.Node, found.Cause, now, found.Detail, TopJobsByAttempts(found.Jobs));
+        return found is null ? null : new(node.Node, found.Cause, now, found.Detail, TopJobsByAttempts(found.Jobs));
     }
 
     private static Symptom? CheckMissedRuns(NodeEvidence node, MissReason reason, string cause, string detail) =>
         node.MissedJobsByReason.Contains(reason) ? new(cause, detail, node.MissedJobsByReason[reason]) : null;
 
-    private static Symptom? CheckStuckPartitions(NodeEvidence node) =>
-        node.UnresponsivePartitions.Count == 0
-            ? null
-            : new(
-                StallCauses.PartitionStuck,
-                $"the scheduler is not planning the jobs of partition {NameList.Summarize([.. node.UnresponsivePartitions.Select(index => $"{index}")])}",
-                []
-            );
+    private static Symptom? CheckStuckPartitions(NodeEvidence node)
+    {
+        if (node.UnresponsivePartitions.Count == 0)
+            return null;
+        var partitions = NameList.Summarize([.. node.UnresponsivePartitions.Select(index => $"{index}")]);
+        return new(StallCauses.PartitionStuck, $"the scheduler is not planning the jobs of partition {partitions}", []);
+    }
 
     private static Symptom? CheckUnresponsive(NodeEvidence node)
     {
@@ -100,12 +85,9 @@ internal static class StallRules
         var running = node.ItemsInState(WorkState.Running, WorkState.Overrun);
         if (waiting.Count + running.Count == 0 && !node.RefusesWork)
             return null;
-        return new(
-            StallCauses.Unresponsive,
-            $"its executor does not respond, with {Pluralize(waiting.Count, "attempt")} overdue "
-                + $"and {running.Count} running",
-            SelectJobs(waiting.Concat(running))
-        );
+        var counts = $"{Pluralize(waiting.Count, "attempt")} overdue and {running.Count} running";
+        var jobs = SelectJobs(waiting.Concat(running));
+        return new(StallCauses.Unresponsive, $"its executor does not respond, with {counts}", jobs);
     }
 
     private static Symptom? CheckMissingResults(NodeEvidence node, StallTimes times)
@@ -114,41 +96,35 @@ internal static class StallRules
             return null;
         var expected = node.ItemsInState(WorkState.Running, WorkState.Overrun)
             .FindAll(item => item.StateSince <= probe.SentAt - times.LateThreshold);
-        return expected.Count <= answer.Running
-            ? null
-            : new(
-                StallCauses.ResultsMissing,
-                $"{Pluralize(expected.Count - answer.Running, "attempt")} ended without a result "
-                    + "reaching the scheduler",
-                SelectJobs(expected)
-            );
+        if (expected.Count <= answer.Running)
+            return null;
+        var attempts = Pluralize(expected.Count - answer.Running, "attempt");
+        var detail = $"{attempts} ended without a result reaching the scheduler";
+        return new(StallCauses.ResultsMissing, detail, SelectJobs(expected));
     }
 
-    private static Symptom? CheckTimeoutOverruns(NodeEvidence node) =>
-        node.ItemsInState(WorkState.Overrun) is { Count: > 0 } overrun
-            ? new(
-                StallCauses.TimeoutOverrun,
-                $"{Pluralize(overrun.Count, "attempt")} still running after the timeout and the kill grace",
-                SelectJobs(overrun)
-            )
-            : null;
+    private static Symptom? CheckTimeoutOverruns(NodeEvidence node)
+    {
+        if (node.ItemsInState(WorkState.Overrun) is not { Count: > 0 } overrun)
+            return null;
+        var detail = $"{Pluralize(overrun.Count, "attempt")} still running after the timeout and the kill grace";
+        return new(StallCauses.TimeoutOverrun, detail, SelectJobs(overrun));
+    }
 
     // Each pool has its own queue, so requests that keep starting must not hide commands that do not.
-    private static Symptom? CheckBlockedQueues(NodeEvidence node) =>
-        node.NodeStatus is { MaxRequests: > 0 } view
-            ? CheckBlockedQueue(
-                node.ForPool(SlotPool.Commands),
-                "slot",
-                view.Running - view.RunningRequests,
-                view.MaxRunning
-            )
-                ?? CheckBlockedQueue(
-                    node.ForPool(SlotPool.Requests),
-                    "request slot",
-                    view.RunningRequests,
-                    view.MaxRequests
-                )
-            : CheckBlockedQueue(node, "slot", node.Probe?.ReportedAttempts?.Running, node.NodeStatus?.MaxRunning);
+    private static Symptom? CheckBlockedQueues(NodeEvidence node)
+    {
+        if (node.NodeStatus is not { MaxRequests: > 0 } view)
+            return CheckBlockedQueue(node, "slot", node.Probe?.ReportedAttempts?.Running, node.NodeStatus?.MaxRunning);
+        var runningCommands = view.Running - view.RunningRequests;
+        return CheckBlockedQueue(node.ForPool(SlotPool.Commands), "slot", runningCommands, view.MaxRunning)
+            ?? CheckBlockedQueue(
+                node.ForPool(SlotPool.Requests),
+                "request slot",
+                view.RunningRequests,
+                view.MaxRequests
+            );
+    }
 
     private static Symptom? CheckBlockedQueue(NodeEvidence node, string slot, int? running, int? limit)
     {
@@ -156,32 +132,26 @@ internal static class StallRules
             return null;
         var overdue = $"{Pluralize(waiting.Count, "attempt")} overdue";
         var holders = node.ItemsInState(WorkState.Running);
+        var jobs = SelectJobs(waiting);
         if (node.Probe?.ReportedAttempts is not { } answer)
-            return new(StallCauses.NotStarting, overdue, SelectJobs(waiting));
+            return new(StallCauses.NotStarting, overdue, jobs);
 
         var isFull = running >= limit;
         if (!isFull && answer.Queued < waiting.Count)
-            return new(
-                StallCauses.OrdersUnconfirmed,
-                $"{overdue}, and the executor has not received the orders",
-                SelectJobs(waiting)
-            );
+            return new(StallCauses.OrdersUnconfirmed, $"{overdue}, and the executor has not received the orders", jobs);
 
         // An executor withholds its last slots from jobs that already hold many.
-        var hasUsedShare =
-            holders.Count > 0 && (2L * running >= limit || SelectJobs(holders).Intersect(SelectJobs(waiting)).Any());
-        var inUse = limit is { } max ? $"{running} of {max} in use" : $"{running} in use";
-        return isFull || hasUsedShare
-            ? new(
-                StallCauses.SlotsFull,
-                $"{overdue} and waiting for a free {slot}, {inUse}",
-                SelectJobs(holders.Count > 0 ? holders : waiting)
-            )
-            : new(
+        var hasUsedShare = holders.Count > 0 && (2L * running >= limit || SelectJobs(holders).Intersect(jobs).Any());
+        if (!isFull && !hasUsedShare)
+            return new(
                 StallCauses.NotStarting,
                 $"{overdue}, although the executor has the orders and free slots",
-                SelectJobs(waiting)
+                jobs
             );
+
+        var inUse = limit is { } max ? $"{running} of {max} in use" : $"{running} in use";
+        var detail = $"{overdue} and waiting for a free {slot}, {inUse}";
+        return new(StallCauses.SlotsFull, detail, holders.Count > 0 ? SelectJobs(holders) : jobs);
     }
 
     // A process that started later shows that the node works again, whichever job it belonged to.
@@ -201,14 +171,11 @@ internal static class StallRules
             ? new(StallCauses.NoWorkAccepted, "it is up and not drained, but its executor accepts no work", [])
             : null;
 
-    private static Symptom? CheckQuarantinedJobs(NodeEvidence node) =>
-        node.QuarantinedJobs.Count == 0
-            ? null
-            : new(
-                StallCauses.JobQuarantined,
-                "the scheduler stopped planning jobs after an internal error",
-                node.QuarantinedJobs
-            );
+    private static Symptom? CheckQuarantinedJobs(NodeEvidence node)
+    {
+        const string Detail = "the scheduler stopped planning jobs after an internal error";
+        return node.QuarantinedJobs.Count == 0 ? null : new(StallCauses.JobQuarantined, Detail, node.QuarantinedJobs);
+    }
 
     private static IEnumerable<JobId> SelectJobs(IEnumerable<WorkItem> items) => items.Select(item => item.Job);
 

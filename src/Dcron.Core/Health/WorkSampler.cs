@@ -52,10 +52,8 @@ public sealed class WorkSampler(StallTimes times)
         )
         {
             var queue = (id.Node, left.Pool);
-            lastProgressByQueue[queue] = (
-                now,
-                Instants.Later(left.Ready, lastProgressByQueue.GetValueOrDefault(queue).LatestReady)
-            );
+            var latestReady = Instants.Later(left.Ready, lastProgressByQueue.GetValueOrDefault(queue).LatestReady);
+            lastProgressByQueue[queue] = (now, latestReady);
         }
 
         if (report is not Report.Finished { Result: { StartedAt: { } startedAt } result })
@@ -63,13 +61,10 @@ public sealed class WorkSampler(StallTimes times)
 
         var job = id.Execution.Job;
         if (NodeFaults.IsNodeFault(result))
-            failedStarts[(on, job)] = new WorkItem(
-                id.Node,
-                job,
-                WorkState.FailedToStart,
-                startedAt,
-                NodeFaults.FormatFaultReason(result)
-            );
+        {
+            var reason = NodeFaults.FormatFaultReason(result);
+            failedStarts[(on, job)] = new WorkItem(id.Node, job, WorkState.FailedToStart, startedAt, reason);
+        }
         else if (failedStarts.Count > 0)
             failedStarts.Remove((on, job));
         if (result.Usage is not null)
@@ -119,12 +114,8 @@ public sealed class WorkSampler(StallTimes times)
                 return null;
             if (job.Definition.Work is ShellWork)
                 RecordProcessStart(attempt.Id.Node, startedAt);
-            return new WorkItem(
-                attempt.Id.Node,
-                job.Name,
-                IsOverrun(job, open, late - startedAt) ? WorkState.Overrun : WorkState.Running,
-                startedAt
-            );
+            var state = IsOverrun(job, open, late - startedAt) ? WorkState.Overrun : WorkState.Running;
+            return new WorkItem(attempt.Id.Node, job.Name, state, startedAt);
         }
 
         if (GetReadyTime(job, open, attempt, context) is not { } ready)

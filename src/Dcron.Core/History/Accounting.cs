@@ -78,17 +78,11 @@ public static class Accounting
     {
         var left = open.Attempts.Where(a => a.Result is null).ToList();
         var decided = left.Exists(a => a.State == AttemptState.Unplaced) ? null : left.Max(a => a.PlannedAt);
-        return new AccountingEntry(
-            open.Id.Due,
-            DueTimeOutcome.Open,
-            string.Join(
-                ", ",
-                left.Select(a => a.Reason.Length > 0 ? $"{a.State.ToWireName()}: {a.Reason}" : a.State.ToWireName())
-                    .Distinct()
-            ),
-            JoinNodeNames(left.Select(a => a.Id.Node)),
-            open.Id
-        )
+        var states = left.Select(a =>
+            a.Reason.Length > 0 ? $"{a.State.ToWireName()}: {a.Reason}" : a.State.ToWireName()
+        );
+        var nodes = JoinNodeNames(left.Select(a => a.Id.Node));
+        return new(open.Id.Due, DueTimeOutcome.Open, string.Join(", ", states.Distinct()), nodes, open.Id)
         {
             Suffix = GetEntrySuffix(open.Id, open.Trigger),
             StartedAt = open.Attempts.Min(a => a.StartedAt),
@@ -108,19 +102,10 @@ public static class Accounting
     {
         var decisive = ExecutionViews.GetDecidingAttempt(execution);
         var outcome = decisive.Result.Outcome;
-        var nodes =
-            outcome == Outcome.Succeeded
-                ? JoinNodeNames(
-                    execution.Attempts.Where(a => a.Result.Outcome == Outcome.Succeeded).Select(a => a.Id.Node)
-                )
-                : decisive.Id.Node;
-        return new AccountingEntry(
-            execution.Id.Due,
-            (DueTimeOutcome)outcome,
-            decisive.Result.Reason,
-            nodes is "" ? null : nodes,
-            execution.Id
-        )
+        var succeeded = execution.Attempts.Where(a => a.Result.Outcome == Outcome.Succeeded);
+        var nodes = outcome == Outcome.Succeeded ? JoinNodeNames(succeeded.Select(a => a.Id.Node)) : decisive.Id.Node;
+        var reason = decisive.Result.Reason;
+        return new(execution.Id.Due, (DueTimeOutcome)outcome, reason, nodes is "" ? null : nodes, execution.Id)
         {
             // A rerun of a manual run keeps its suffix, because it is not a scheduled run either.
             Suffix = decisive.Request?.InPlaceOf ?? GetEntrySuffix(execution.Id, decisive.Trigger),
@@ -142,6 +127,7 @@ public static class Accounting
         Candidates? candidates
     )
     {
+        var outcome = StoredReason.IsUnrecorded(skip.Reason) ? DueTimeOutcome.Unknown : DueTimeOutcome.Skipped;
         if (AfterSchedule.IsAfterScheduleText(skip.Schedule))
         {
             account.Add(CreateSkipEntry(skip.Through, skip.Reason));
@@ -157,22 +143,12 @@ public static class Accounting
         }
         else if (skip.Through > account.From && skip.Through <= account.To)
         {
-            account.Add(
-                CreateSkipEntry(
-                    skip.Through,
-                    $"{skip.Reason} (due times through here of '{skip.Schedule}', which can no longer be read)"
-                )
-            );
+            var note = $"due times through here of '{skip.Schedule}', which can no longer be read";
+            account.Add(CreateSkipEntry(skip.Through, $"{skip.Reason} ({note})"));
         }
 
         AccountingEntry CreateSkipEntry(DateTimeOffset due, string reason) =>
-            new(
-                due,
-                StoredReason.IsUnrecorded(skip.Reason) ? DueTimeOutcome.Unknown : DueTimeOutcome.Skipped,
-                reason,
-                null,
-                null
-            )
+            new(due, outcome, reason, null, null)
             {
                 Suffix = skip.Suffix,
                 DecidedAt = skip.At,
@@ -200,17 +176,13 @@ public static class Accounting
     {
         // The node may not have received a pause yet.
         if (job.Definition.IsLocal && due > job.ScheduleCursor && due <= now)
-            return new(
-                due,
-                DueTimeOutcome.Pending,
-                (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.FormatReason(job.Definition),
-                null,
-                null
+            return Pending(
+                (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.FormatReason(job.Definition)
             );
         if (job.Pause is { } pause && due > pause.At)
-            return new(due, DueTimeOutcome.Pending, "the job is paused", null, null);
+            return Pending("the job is paused");
         if (due > now)
-            return new(due, DueTimeOutcome.Pending, "", null, null);
+            return Pending("");
         if (due > job.ScheduleCursor)
             return new(due, DueTimeOutcome.Pending, "waiting for a node or for the scheduler", null, null)
             {
@@ -218,13 +190,11 @@ public static class Accounting
             };
         if (due <= trimmed)
             return new(due, DueTimeOutcome.Trimmed, "removed by history retention", null, null);
-        return new(
-            due,
-            DueTimeOutcome.Unknown,
-            due > now - ExecutionFacts.RecordingGracePeriod ? "no record yet; it may still be written" : "no record",
-            null,
-            null
-        );
+        var isRecent = due > now - ExecutionFacts.RecordingGracePeriod;
+        var reason = isRecent ? "no record yet; it may still be written" : "no record";
+        return new(due, DueTimeOutcome.Unknown, reason, null, null);
+
+        AccountingEntry Pending(string cause) => new(due, DueTimeOutcome.Pending, cause, null, null);
     }
 
     private static string? JoinNodeNames(IEnumerable<string> nodes)

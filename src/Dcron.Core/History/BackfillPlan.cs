@@ -9,9 +9,9 @@ namespace Dcron.Core.History;
 /// <param name="MissingDueTimes">The due times to run, oldest first: those skipped (except by a cooldown), and those from
 /// before the job or its schedule existed.</param>
 /// <param name="ExecutedCount">The number of due times that have an execution.</param>
-/// <param name=DueTimeOutcome.Unknown>The number of due times with a missing or deleted record. They may have run, so a backfill
-/// leaves them out.</param>
-/// <param name=DueTimeOutcome.Pending>The number of due times that are in the future or not settled yet.</param>
+/// <param name="UnknownCount">The number of due times with a missing or deleted record. They may have run, so a
+/// backfill leaves them out.</param>
+/// <param name="PendingCount">The number of due times that are in the future or not settled yet.</param>
 public sealed record BackfillPlan(
     long Revision,
     ImmutableArray<DateTimeOffset> MissingDueTimes,
@@ -51,27 +51,18 @@ public sealed record BackfillPlan(
             switch (found?.Outcome)
             {
                 case DueTimeOutcome.Pending:
+                case null when due > now:
                     pending++;
                     break;
                 case DueTimeOutcome.Trimmed or DueTimeOutcome.Unknown:
+                case null when due <= trimmed:
                     unknown++;
                     break;
                 case DueTimeOutcome.Skipped when StoredReason.IsCooldown(found.Reason):
                     break;
                 case DueTimeOutcome.Skipped when !found.IsMarkedSucceeded():
-                    missing.Add(due);
-                    break;
-                case null when due > now:
-                    pending++;
-                    break;
-                case null when due <= trimmed:
-                    unknown++;
-                    break;
-                // The execution has ended, but its record may not be written yet.
-                case null when ended.Contains(due):
-                    executed++;
-                    break;
-                case null:
+                // An execution may have ended without its record being written yet.
+                case null when !ended.Contains(due):
                     missing.Add(due);
                     break;
                 default:

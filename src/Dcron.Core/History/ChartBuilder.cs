@@ -55,28 +55,17 @@ public sealed class ChartBuilder
         if (due < from || due >= End)
             return;
         var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Compute(execution);
-        Add(
-            (int)((due - from).Ticks / stepLength.Ticks),
-            ExecutionViews.GetDecidingAttempt(execution).Result.Outcome,
-            (long?)late?.TotalMilliseconds,
-            count
-        );
+        var outcome = ExecutionViews.GetDecidingAttempt(execution).Result.Outcome;
+        Add((int)((due - from).Ticks / stepLength.Ticks), outcome, (long?)late?.TotalMilliseconds, count);
     }
 
-    public HistoryChart Build() =>
-        new(
-            stepLength,
-            [
-                .. countsByStep.Select(
-                    (s, i) =>
-                        new ChartStep(
-                            from + (stepLength * i),
-                            KeepPositiveCounts(s.CountByOutcome),
-                            SummarizeLateness(KeepPositiveCounts(s.CountByLatenessMs))
-                        )
-                ),
-            ]
-        );
+    public HistoryChart Build() => new(stepLength, [.. countsByStep.Select(BuildStep)]);
+
+    private ChartStep BuildStep(Counts counts, int number)
+    {
+        var lateness = SummarizeLateness(KeepPositiveCounts(counts.CountByLatenessMs));
+        return new(from + (stepLength * number), KeepPositiveCounts(counts.CountByOutcome), lateness);
+    }
 
     private static ImmutableSortedDictionary<T, int> KeepPositiveCounts<T>(Dictionary<T, int> counts)
         where T : notnull => counts.Where(count => count.Value > 0).ToImmutableSortedDictionary();
@@ -97,11 +86,8 @@ public sealed class ChartBuilder
         if (lateness.Count == 0)
             return null;
         var total = lateness.Values.Sum(count => (long)count);
-        return new ChartLateness(
-            ValueAtRank((total + 1) / 2),
-            ValueAtRank(((total * 99) + 99) / 100),
-            TimeSpan.FromMilliseconds(lateness.Keys.Last())
-        );
+        var max = TimeSpan.FromMilliseconds(lateness.Keys.Last());
+        return new ChartLateness(ValueAtRank((total + 1) / 2), ValueAtRank(((total * 99) + 99) / 100), max);
 
         TimeSpan ValueAtRank(long rank)
         {

@@ -11,10 +11,9 @@ public readonly record struct ExecutionCursor(DateTimeOffset Due, string Suffix)
     {
         cursor = default;
         var parts = text?.Split('.') ?? [];
-        if (
-            parts.Length != 2
-            || !long.TryParse(parts[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds)
-        )
+        if (parts.Length != 2)
+            return false;
+        if (!long.TryParse(parts[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds))
             return false;
         if (
             seconds < DateTimeOffset.MinValue.ToUnixTimeSeconds()

@@ -96,36 +96,30 @@ public static class ExecutionFacts
             )!;
         var shown = all.Take(limit).Select(ToView).ToImmutableArray();
         var more = all.Count > limit || recorded.Next is not null;
-        return new Page<ExecutionView>(
-            shown,
-            more && !shown.IsEmpty ? ExecutionCursor.After(shown[^1].Id).ToString() : recorded.Next
-        );
+        var next = more && !shown.IsEmpty ? ExecutionCursor.After(shown[^1].Id).ToString() : recorded.Next;
+        return new Page<ExecutionView>(shown, next);
     }
 
     private static RecordedExecution MergeClosedAttempts(RecordedExecution? recorded, ExecutionView closed)
     {
-        var all = (recorded?.Attempts ?? []).Concat(
-            closed
-                .Attempts.Where(a => a.Result is not null && !HasAttempt(recorded, a.Id))
-                .Select(a => new AttemptRecord(
-                    a.Id,
-                    closed.Trigger,
-                    closed.Revision,
-                    a.Result!,
-                    "",
-                    0,
-                    HistoryPolicy.Default
-                )
-                {
-                    ExpectedStartAt = a.PlannedStartAt,
-                    PlannedAt = a.PlannedAt,
-                    Request = closed.Request,
-                })
-        );
-        return new RecordedExecution(
-            closed.Id,
-            [.. all.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]
-        );
+        var unrecorded = closed
+            .Attempts.Where(a => a.Result is not null && !HasAttempt(recorded, a.Id))
+            .Select(a => new AttemptRecord(
+                a.Id,
+                closed.Trigger,
+                closed.Revision,
+                a.Result!,
+                "",
+                0,
+                HistoryPolicy.Default
+            )
+            {
+                ExpectedStartAt = a.PlannedStartAt,
+                PlannedAt = a.PlannedAt,
+                Request = closed.Request,
+            });
+        var all = (recorded?.Attempts ?? []).Concat(unrecorded);
+        return new(closed.Id, [.. all.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]);
     }
 
     private static bool HasAttempt(RecordedExecution? recorded, AttemptId attempt) =>

@@ -34,12 +34,11 @@ public static class HistoryShares
 
         // The limit protects the store, so it also holds when the last runs alone exceed it.
         var excess = cuts.Sum(cut => cut.KeptBytes) - limit;
-        foreach (
-            var i in Enumerable
-                .Range(0, cuts.Length)
-                .OrderByDescending(i => cuts[i].KeptBytes)
-                .ThenBy(i => jobs[i] is [var last, ..] ? last.Due : 0)
-        )
+        var largestFirst = Enumerable
+            .Range(0, cuts.Length)
+            .OrderByDescending(i => cuts[i].KeptBytes)
+            .ThenBy(i => jobs[i] is [var last, ..] ? last.Due : 0);
+        foreach (var i in largestFirst)
         {
             if (excess <= 0)
                 break;

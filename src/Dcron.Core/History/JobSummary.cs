@@ -25,20 +25,14 @@ public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> SuccessfulD
     {
         if (IsOmitted || later.IsOmitted)
             return Omitted(Job);
-        var others =
-            OtherRecords == NoOtherRecords
-                ? later.OtherRecords
-                : new RecordedRange(
-                    OtherRecords.Executions.AddRange(later.OtherRecords.Executions),
-                    [
-                        .. OtherRecords
-                            .Skips.Union(later.OtherRecords.Skips)
-                            .OrderBy(skip => skip.Through)
-                            .ThenBy(skip => skip.After),
-                    ],
-                    Instants.Latest(OtherRecords.TrimmedThrough, later.OtherRecords.TrimmedThrough)
-                );
-        return new JobSummary(Job, SuccessfulDueTimes.AddRange(later.SuccessfulDueTimes), others);
+        var successes = SuccessfulDueTimes.AddRange(later.SuccessfulDueTimes);
+        if (OtherRecords == NoOtherRecords)
+            return new JobSummary(Job, successes, later.OtherRecords);
+        var executions = OtherRecords.Executions.AddRange(later.OtherRecords.Executions);
+        var skips = OtherRecords.Skips.Union(later.OtherRecords.Skips);
+        var sortedSkips = skips.OrderBy(skip => skip.Through).ThenBy(skip => skip.After);
+        var trimmed = Instants.Latest(OtherRecords.TrimmedThrough, later.OtherRecords.TrimmedThrough);
+        return new JobSummary(Job, successes, new RecordedRange(executions, [.. sortedSkips], trimmed));
     }
 }
 

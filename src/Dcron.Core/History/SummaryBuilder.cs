@@ -61,12 +61,8 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
     /// <summary>A skip that does not overlap the range is ignored.</summary>
     public void Add(SkipRecord skip)
     {
-        if (
-            skip.Through > after
-            && skip.After < through
-            && GetOrAddJob(skip.Job.Value) is var job
-            && TryReserveEntry(job)
-        )
+        var overlaps = skip.Through > after && skip.After < through;
+        if (overlaps && GetOrAddJob(skip.Job.Value) is var job && TryReserveEntry(job))
             (job.Skips ??= []).Add(skip);
     }
 
@@ -145,11 +141,8 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
                 .OrderBy(skip => skip.Through)
                 .ThenBy(skip => skip.After)
                 .ThenBy(skip => skip.Suffix, StringComparer.Ordinal);
-            return new JobSummary(
-                id,
-                BuildSuccessSeries(),
-                new RecordedRange([.. Executions ?? []], [.. skips], TrimmedThrough)
-            );
+            var others = new RecordedRange([.. Executions ?? []], [.. skips], TrimmedThrough);
+            return new JobSummary(id, BuildSuccessSeries(), others);
         }
 
         private ImmutableArray<DueSeries> BuildSuccessSeries()

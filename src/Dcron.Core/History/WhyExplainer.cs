@@ -22,24 +22,18 @@ public static class WhyExplainer
         DateTimeOffset now
     )
     {
+        var to = question.To ?? now;
         // The schedule of a quarantined job is not safe to evaluate.
         if (job.QuarantineReason is not null)
-            return (
-                question.From ?? (question.At ?? question.To ?? now).AddDays(-1),
-                question.At?.AddDays(1) ?? question.To ?? now
-            );
+            return (question.From ?? (question.At ?? to).AddDays(-1), question.At?.AddDays(1) ?? to);
         if (question.At is not { } at)
-            return question.From is { } from
-                ? (from.AddTicks(-1), question.To ?? now)
-                : (FindStartOfLastDueTimes(job, question.To ?? now, DefaultDueTimeCount), question.To ?? now);
+            return (question.From?.AddTicks(-1) ?? FindStartOfLastDueTimes(job, to, DefaultDueTimeCount), to);
         // Due times before the job's last change are known only from the history.
         if (at < job.UpdatedAt)
             return (at.AddHours(-2), at.AddHours(2));
         var next = job.Definition.NextDue(at);
-        return (
-            FindStartOfLastDueTimes(job, at, 1),
-            next is { } due && due - at < MaxSearchSpan ? due : at.AddHours(1)
-        );
+        var after = FindStartOfLastDueTimes(job, at, 1);
+        return (after, next is { } due && due - at < MaxSearchSpan ? due : at.AddHours(1));
     }
 
     /// <summary>The reasons that keep the job from running now, one sentence each.</summary>
@@ -91,11 +85,8 @@ public static class WhyExplainer
         {
             var first = backlog.MinBy(o => o.Id.Due)!.Id;
             var more = backlog.Count() - 1;
-            sentences.Add(
-                more == 0
-                    ? $"{first} has not started: {backlog.Key}."
-                    : $"{first} and {more} more have not started: {backlog.Key}."
-            );
+            var subject = more == 0 ? $"{first} has" : $"{first} and {more} more have";
+            sentences.Add($"{subject} not started: {backlog.Key}.");
         }
 
         AddNodeReasons(sentences, job, candidates, now);
@@ -135,9 +126,8 @@ public static class WhyExplainer
         DateTimeOffset at
     )
     {
-        if (
-            entries.Where(e => ToUnixSeconds(e.Due) == ToUnixSeconds(at)).ToImmutableArray() is { IsEmpty: false } exact
-        )
+        var exact = entries.Where(e => ToUnixSeconds(e.Due) == ToUnixSeconds(at)).ToImmutableArray();
+        if (!exact.IsEmpty)
             return exact;
         return [.. entries.Where(e => e.Due < at).TakeLast(1), .. entries.Where(e => e.Due > at).Take(1)];
     }
@@ -239,13 +229,9 @@ public static class WhyExplainer
         var candidates = candidateHistory.GetCandidatesAt(Instants.Later(now, job.UpdatedAt));
         if (job.Definition.IsLocal && candidates is not { Others: [{ Reason: Candidates.DrainedReason }] })
         {
-            if (
-                (
-                    Unreported.DescribeOverdueReport(job, now)
-                    ?? (candidates is { Count: 0 } ? Unreported.FormatReason(job.Definition) : null)
-                ) is
-                { } silence
-            )
+            var silence = Unreported.DescribeOverdueReport(job, now)
+                ?? (candidates is { Count: 0 } ? Unreported.FormatReason(job.Definition) : null);
+            if (silence is not null)
                 sentences.Add(
                     $"Results are {silence}. While dcrond runs there, it starts this line without a scheduler, and reports when it reconnects."
                 );

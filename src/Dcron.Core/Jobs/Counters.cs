@@ -48,11 +48,8 @@ public readonly record struct Durations(TimeSpan? Last, TimeSpan Longest, long S
         var length = TimeSpan.FromMilliseconds(
             Math.Max(0, result.FinishedAt.ToUnixTimeMilliseconds() - started.ToUnixTimeMilliseconds())
         );
-        return result.Outcome == Outcome.Succeeded
-            ? new(length, length > Longest ? length : Longest, Samples + 1)
-            : this with
-            {
-                Last = length,
-            };
+        if (result.Outcome != Outcome.Succeeded)
+            return this with { Last = length };
+        return new(length, length > Longest ? length : Longest, Samples + 1);
     }
 }

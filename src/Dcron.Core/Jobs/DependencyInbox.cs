@@ -66,11 +66,10 @@ public sealed record DependencyInbox(
         if (FindMissedJoin(due, suffix) is { } missed)
         {
             inbox = inbox with { Missed = Missed.Remove(missed) };
+            var updated = missed.WithResult(e);
             return e.Revives
-                ? inbox
-                    .WithJoin(missed.WithResult(e) with { Settled = false, Again = true }, parents)
-                    .EvictOldestJoins()
-                : inbox.WithMissed(missed.WithResult(e), parents);
+                ? inbox.WithJoin(updated with { Settled = false, Again = true }, parents).EvictOldestJoins()
+                : inbox.WithMissed(updated, parents);
         }
 
         var join = FindJoin(due, suffix);

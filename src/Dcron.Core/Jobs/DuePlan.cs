@@ -47,10 +47,7 @@ public sealed record DuePlan(ImmutableArray<int> CountsPerStep, int OmittedJobCo
             var isPlain = pause is null && job.AppliedCalendars.IsEmpty;
             if (!isPlain || !firsts.TryGetValue(job, out var found))
             {
-                found = DueTimes
-                    .EnumerateWithExclusionGaps(job, after, end.AddTicks(-1))
-                    .Take(MaxExcludedPeriods)
-                    .FirstOrDefault(due => due is not null);
+                found = EnumerateBounded(job, after, end).FirstOrDefault(due => due is not null);
                 if (isPlain)
                     firsts[job] = found;
             }
@@ -113,18 +110,19 @@ public sealed record DuePlan(ImmutableArray<int> CountsPerStep, int OmittedJobCo
             if (pause is { Until: null })
                 continue;
             var after = Instants.Later(Instants.Later(now, from.AddTicks(-1)), pause?.Until?.AddTicks(-1) ?? now);
-            var due = DueTimes
-                .EnumerateWithExclusionGaps(job, after, to.AddTicks(-1))
-                .Take(MaxExcludedPeriods)
-                .OfType<DateTimeOffset>()
-                .Take(JobDue.MaxDueTimeCount)
-                .ToList();
+            var due = EnumerateBounded(job, after, to).OfType<DateTimeOffset>().Take(JobDue.MaxDueTimeCount).ToList();
             if (due.Count > 0)
                 found.Add(new JobDue(job.Name, due[0], due.Count));
         }
 
         return [.. found.OrderBy(d => d.FirstDueTime).ThenBy(d => d.Job).Take(most)];
     }
+
+    private static IEnumerable<DateTimeOffset?> EnumerateBounded(
+        JobDefinition job,
+        DateTimeOffset after,
+        DateTimeOffset end
+    ) => DueTimes.EnumerateWithExclusionGaps(job, after, end.AddTicks(-1)).Take(MaxExcludedPeriods);
 }
 
 /// <summary>A job that is due within a time range.</summary>

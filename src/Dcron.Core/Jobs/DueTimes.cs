@@ -72,13 +72,9 @@ public static class DueTimes
             var (reason, until) = job.ExclusionAt(due);
             after = due;
             if (reason is null)
-            {
                 run.Add(due);
-            }
             else if (excluded.Length < most)
-            {
                 excluded = excluded.Add(new ExcludedDue(due, reason));
-            }
             else
             {
                 after = until.AddTicks(-1);

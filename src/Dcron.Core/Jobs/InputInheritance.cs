@@ -24,11 +24,11 @@ public static class InputInheritance
         if (replaced is null || replaced == RunOverrides.TooLargePlaceholder)
         {
             var unknown = declared.Where(variable => !requested.Environment.ContainsKey(variable)).ToList();
+            if (unknown.Count == 0)
+                return (requested, null);
             return (
                 requested,
-                unknown.Count == 0
-                    ? null
-                    : $"the original run's values were not recorded; specify {FormatNames(unknown)} explicitly"
+                $"the original run's values were not recorded; specify {FormatNames(unknown)} explicitly"
             );
         }
 
@@ -41,18 +41,14 @@ public static class InputInheritance
             )
             .ToList();
         var masked = inherited.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
-        return masked.Count > 0
-            ? (
-                requested,
-                $"the original run had masked values, which a rerun cannot inherit; specify {FormatNames(masked)} again"
-            )
-            : (
-                new RunOverrides(
-                    requested.Environment.SetItems(inherited),
-                    requested.Arguments.IsEmpty ? replaced.Arguments : requested.Arguments
-                ),
-                null
-            );
+        if (masked.Count > 0)
+        {
+            const string Problem = "the original run had masked values, which a rerun cannot inherit";
+            return (requested, $"{Problem}; specify {FormatNames(masked)} again");
+        }
+
+        var arguments = requested.Arguments.IsEmpty ? replaced.Arguments : requested.Arguments;
+        return (new RunOverrides(requested.Environment.SetItems(inherited), arguments), null);
     }
 
     /// <summary>The upstream inputs that the job declares, or null if there are none.</summary>
@@ -60,9 +56,8 @@ public static class InputInheritance
     {
         if (upstream is null)
             return null;
-        var values = upstream.Environment.RemoveRange(
-            upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable))
-        );
+        var undeclared = upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable));
+        var values = upstream.Environment.RemoveRange(undeclared);
         return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretInputsFromJob(job);
     }
 
@@ -84,12 +79,9 @@ public static class InputInheritance
     {
         if (later?.WithOnlyInputVariables().WithSecretsMasked() is not { IsEmpty: false } added)
             return earlier;
-        var all = earlier is null
-            ? added
-            : earlier with
-            {
-                Environment = earlier.Environment.SetItems(added.Environment),
-            };
+        var all = added;
+        if (earlier is not null)
+            all = earlier with { Environment = earlier.Environment.SetItems(added.Environment) };
         return all.Environment.Values.Sum(value => value.Length) <= MaxTotalLength
             ? all
             : MaskMatchingValues(all, value => value.Length > MaxShortValueLength);
@@ -98,21 +90,15 @@ public static class InputInheritance
     internal static RunOverrides? MaskAllValues(RunOverrides? inputs) =>
         inputs is null ? null : MaskMatchingValues(inputs, _ => true);
 
-    private static RunOverrides MaskMatchingValues(RunOverrides inputs, Func<string, bool> hides) =>
-        inputs with
-        {
-            Environment = inputs.Environment.SetItems(
-                inputs
-                    .Environment.Where(one => hides(one.Value))
-                    .Select(one => KeyValuePair.Create(one.Key, SecretNames.Mask))
-            ),
-        };
+    private static RunOverrides MaskMatchingValues(RunOverrides inputs, Func<string, bool> hides)
+    {
+        var hidden = inputs.Environment.Where(one => hides(one.Value));
+        var masked = hidden.Select(one => KeyValuePair.Create(one.Key, SecretNames.Mask));
+        return inputs with { Environment = inputs.Environment.SetItems(masked) };
+    }
 
-    private static string FormatNames(List<string> variables) =>
-        string.Join(
-            ", ",
-            variables.Select(name =>
-                JobInput.IsInputVariableName(name) ? $"input '{JobInput.ToInputName(name)}'" : $"variable {name}"
-            )
-        );
+    private static string FormatNames(List<string> variables) => string.Join(", ", variables.Select(FormatName));
+
+    private static string FormatName(string name) =>
+        JobInput.IsInputVariableName(name) ? $"input '{JobInput.ToInputName(name)}'" : $"variable {name}";
 }

@@ -95,9 +95,7 @@ public abstract record JobCommand(JobId Job)
         public DateTimeOffset? LatestCheckedResultAt { get; init; }
     }
 
-    /// <summary>
-    /// Stops an execution's running attempts and cancels its pending ones. It also works for a deleted job.
-    /// </summary>
+    /// <summary>Stops an execution's running attempts and cancels its pending ones, even for a deleted job.</summary>
     /// <param name="Reason">The reason to record in the history.</param>
     public sealed record Kill(ExecutionId Execution, string Reason) : JobCommand(Execution.Job)
     {
@@ -111,9 +109,7 @@ public abstract record JobCommand(JobId Job)
         }
     }
 
-    /// <summary>
-    /// Runs these past due times. The client selects them, because only the history knows which have run.
-    /// </summary>
+    /// <summary>Runs past due times. The client selects them, because only the history knows which have run.</summary>
     /// <param name="Id">The suffix of the backfill's executions. The client generates it, which makes the request
     /// idempotent.</param>
     /// <param name="Revision">The revision of the definition that the due times were computed from.</param>

@@ -74,17 +74,12 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     public sealed record AttemptPlanned(JobId Job, DateTimeOffset At, ExecutionId Execution, PlannedAttempt Attempt)
         : JobEvent(Job, At);
 
-    /// <summary>
-    /// An attempt that never started is moved off its lost node. <paramref name="To"/> is null if no node is eligible
-    /// yet.
-    /// </summary>
+    /// <summary>An attempt that never started is moved off its lost node.</summary>
+    /// <param name="To">Null if no node is eligible yet.</param>
     public sealed record AttemptMoved(JobId Job, DateTimeOffset At, AttemptId From, PlannedAttempt? To)
         : JobEvent(Job, At);
 
-    /// <summary>
-    /// Every due time after <paramref name="After"/> and through <paramref name="Through"/> is skipped; the cursor
-    /// moves there.
-    /// </summary>
+    /// <summary>Skips every due time after <c>After</c> and through <c>Through</c>; the cursor moves there.</summary>
     public sealed record DueTimesSkipped(
         JobId Job,
         DateTimeOffset At,
@@ -170,8 +165,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         long Number
     ) : JobEvent(Job, At)
     {
-        /// <summary>Why the upstream job was skipped. Null if it was not, or if the first release reported
-        /// it.</summary>
+        /// <summary>Why the upstream job was skipped. Null if it was not, or if the first release sent it.</summary>
         public Cause? Cause { get; init; }
 
         /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
@@ -184,9 +178,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public RunOverrides? Inputs { get; init; }
     }
 
-    /// <summary>
-    /// <paramref name="Dependent"/> has persisted all results up to <paramref name="SequenceNumber"/>, or no longer exists.
-    /// </summary>
+    /// <summary>The dependent job has persisted all results up to the sequence number, or no longer exists.</summary>
     public sealed record DependentNotified(JobId Job, DateTimeOffset At, JobId Dependent, long SequenceNumber)
         : JobEvent(Job, At);
 

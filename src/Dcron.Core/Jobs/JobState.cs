@@ -119,8 +119,7 @@ public sealed record JobState
         return null;
     }
 
-    /// <summary>The next due time without an execution. Null if there is none, or the job is paused or
-    /// deleted.</summary>
+    /// <summary>The next due time without an execution. Null if none, or if the job is paused or deleted.</summary>
     public DateTimeOffset? NextDue => Pause is not null || Deleted ? null : NextUnsettled;
 
     /// <summary>Like <see cref="NextDue"/>, but also for a paused or deleted job.</summary>
@@ -138,8 +137,7 @@ public sealed record JobState
         }
     }
 
-    /// <summary>The due times after the cursor that must not be planned, because they have or had an
-    /// execution.</summary>
+    /// <summary>Due times after the cursor that must not be planned, because they have or had an execution.</summary>
     internal IEnumerable<DateTimeOffset> PlannedDueTimes =>
         Open.Where(o => o.IsScheduled && o.Due > Cursor).Select(o => o.Due).Concat(EndedAhead);
 
@@ -242,11 +240,9 @@ public sealed record JobState
             UpdatedAt = e.At,
             EarlierDefinitions = EarlierDefinition.GetHistoryAfterEdit(state, e),
         };
-        if (
-            !state.DependentInbox.Equals(DependencyInbox.None)
-            && !state.Definition.Schedule.Equals(e.Definition.Schedule)
-        )
-            edited = edited with { DependentInbox = state.DependentInbox.ClearJoins() };
+        var inbox = state.DependentInbox;
+        if (!inbox.Equals(DependencyInbox.None) && !state.Definition.Schedule.Equals(e.Definition.Schedule))
+            edited = edited with { DependentInbox = inbox.ClearJoins() };
         // If the edit does not affect launches, armed attempts and the cursor stay unchanged.
         return state.Definition.HasSameLaunches(e.Definition)
             ? edited
@@ -275,30 +271,25 @@ public sealed record JobState
 
     // Any resume of the job's own pause resets the failure count, because an operator may have replaced the guard's
     // pause. Lifting a pause rule does not.
-    private JobState ApplyResumed() =>
-        this with
-        {
-            Pause = null,
-            Rate = JobRate.None,
-            ConsecutiveFailures =
-                Definition.PauseAfterFailures > 0 && Pause is { Rule: null } ? 0 : ConsecutiveFailures,
-        };
+    private JobState ApplyResumed()
+    {
+        var failures = Definition.PauseAfterFailures > 0 && Pause is { Rule: null } ? 0 : ConsecutiveFailures;
+        return this with { Pause = null, Rate = JobRate.None, ConsecutiveFailures = failures };
+    }
 
     private JobState ApplyExecutionPlanned(JobEvent.ExecutionPlanned e)
     {
         var attempts = ImmutableArray.CreateBuilder<OpenAttempt>(e.Attempts.Length);
         foreach (var attempt in e.Attempts)
             attempts.Add(OpenAttempt.CreateArmed(e.Execution, attempt, e.At));
+        var join = e.Trigger == Trigger.After ? DependentInbox.FindJoin(e.Execution.Due, e.Execution.Suffix) : null;
         var open = new OpenExecution(e.Execution, e.Trigger, Revision, attempts.MoveToImmutable())
         {
             Forced = e.IgnoresOverlapPolicy,
             Overrides = e.Overrides,
             By = e.RequestedBy,
             InPlaceOf = e.ReplacedSuffix,
-            ChainInputs =
-                e.Trigger == Trigger.After
-                    ? DependentInbox.FindJoin(e.Execution.Due, e.Execution.Suffix)?.Inputs
-                    : null,
+            ChainInputs = join?.Inputs,
         };
         var (cursor, endedAhead) = open.IsScheduled ? ComputeAdvancedCursor(open.Due, e.At) : (Cursor, EndedAhead);
         var next = this with
@@ -309,28 +300,22 @@ public sealed record JobState
             EndedAhead = endedAhead,
             RecentRuns = open.IsManual ? PrependRecentRun(e) : RecentRuns,
             Backfill = e.Trigger == Trigger.Backfill ? Backfill?.RecordPlanned(open.Id) : Backfill,
-            DependentInbox = open switch
-            {
-                { IsManual: true, InPlaceOf: { } suffix } => DependentInbox.SettleManually(
-                    open.Due,
-                    suffix,
-                    e.At,
-                    Parents
-                ),
-                { Trigger: Trigger.After } => DependentInbox.RecordPlanned(open.Id, Parents),
-                _ => DependentInbox,
-            },
+            DependentInbox = SettleJoin(open, e.At),
         };
         return next.RecordLastNode(e.Attempts.LastOrDefault());
     }
 
+    private DependencyInbox SettleJoin(OpenExecution open, DateTimeOffset at)
+    {
+        if (open is { IsManual: true, InPlaceOf: { } suffix })
+            return DependentInbox.SettleManually(open.Due, suffix, at, Parents);
+        return open.Trigger == Trigger.After ? DependentInbox.RecordPlanned(open.Id, Parents) : DependentInbox;
+    }
+
     private ImmutableArray<RecentRun> PrependRecentRun(JobEvent.ExecutionPlanned e)
     {
-        var fingerprint = RecentRun.ComputeFingerprint(
-            e.IgnoresOverlapPolicy,
-            e.Overrides ?? RunOverrides.None,
-            e.ReplacedSuffix
-        );
+        var overrides = e.Overrides ?? RunOverrides.None;
+        var fingerprint = RecentRun.ComputeFingerprint(e.IgnoresOverlapPolicy, overrides, e.ReplacedSuffix);
         return RecentRun.Prepend(RecentRuns, new RecentRun(e.Execution, fingerprint) { At = e.At }, e.At);
     }
 
@@ -361,10 +346,9 @@ public sealed record JobState
         // Remember an execution that was killed before its due time, because a pause or an edit may move the cursor
         // back before it.
         var open = Find(e.Execution);
-        var endedAhead =
-            open is { IsScheduled: true } && (open.Due > Cursor || open.Due > e.At)
-                ? EndedAhead.Add(open.Due)
-                : EndedAhead;
+        var endedAhead = EndedAhead;
+        if (open is { IsScheduled: true } && (open.Due > Cursor || open.Due > e.At))
+            endedAhead = endedAhead.Add(open.Due);
         var remaining = open is null ? Open : Open.RemoveAt(GetOpenIndex(open.Id));
         var next = IsOrphan(e.Execution)
             ? this with
@@ -427,14 +411,13 @@ public sealed record JobState
         };
 
     // The end is capped at the time of its report, so that a node whose clock is far ahead cannot block the job.
-    private JobState RecordRunEnd(AttemptResult result, DateTimeOffset at) =>
-        Definition.Cooldown == TimeSpan.Zero
-        || result is { Outcome: Outcome.Skipped or Outcome.Cancelled, StartedAt: null }
-            ? this
-            : this with
-            {
-                LastRunEnd = Instants.Latest(LastRunEnd, Instants.Earlier(result.FinishedAt, at)),
-            };
+    private JobState RecordRunEnd(AttemptResult result, DateTimeOffset at)
+    {
+        var neverStarted = result is { Outcome: Outcome.Skipped or Outcome.Cancelled, StartedAt: null };
+        if (Definition.Cooldown == TimeSpan.Zero || neverStarted)
+            return this;
+        return this with { LastRunEnd = Instants.Latest(LastRunEnd, Instants.Earlier(result.FinishedAt, at)) };
+    }
 
     // After an edit that adds a cooldown, or a restore from the trash, the cooldown counts from the last success or
     // failure.
@@ -442,12 +425,9 @@ public sealed record JobState
     {
         if (Definition.Cooldown == TimeSpan.Zero)
             return LastRunEnd is null ? this : this with { LastRunEnd = null };
-        return LastRunEnd is null && Instants.Latest(Counters.LastSuccess, Counters.LastFailure) is { } end
-            ? this with
-            {
-                LastRunEnd = Instants.Earlier(end, at),
-            }
-            : this;
+        if (LastRunEnd is null && Instants.Latest(Counters.LastSuccess, Counters.LastFailure) is { } end)
+            return this with { LastRunEnd = Instants.Earlier(end, at) };
+        return this;
     }
 
     private JobState WithOutbox(ParentOutbox outbox) =>
@@ -507,10 +487,7 @@ public sealed record JobState
     private ImmutableArray<DateTimeOffset> GetEndedAfter(DateTimeOffset instant) =>
         EndedAhead.RemoveAll(due => due <= instant);
 
-    /// <summary>
-    /// The cursor after an edit or a pause at <paramref name="at"/>. It never moves back before a due time that has
-    /// started.
-    /// </summary>
+    /// <summary>The cursor after an edit or a pause. It never moves back before a due time that has started.</summary>
     private DateTimeOffset GetRewoundCursor(DateTimeOffset at)
     {
         var second = TruncateToSecond(at);
@@ -530,25 +507,17 @@ public sealed record JobState
     private JobState DropIfRevokedAfterCursor(ExecutionId id, DateTimeOffset at)
     {
         var open = Find(id)!;
-        return
-            open.IsScheduled && open.Due > Cursor && open.KillReason is null && open.Attempts.All(a => a.NeverStarted)
-            ? this with
-            {
-                Open = Open.Remove(open),
-                Rate = Rate.AdjustCount(open, at, -1),
-            }
-            : this;
+        if (open.IsScheduled && open.Due > Cursor && open.KillReason is null && open.Attempts.All(a => a.NeverStarted))
+            return this with { Open = Open.Remove(open), Rate = Rate.AdjustCount(open, at, -1) };
+        return this;
     }
 
-    private JobState RecordLastNode(PlannedAttempt? placed) =>
-        placed is { Node.Length: > 0 }
-        && Definition.Target.Place == PlacementPolicy.RoundRobin
-        && LastNode != placed.Node
-            ? this with
-            {
-                LastNode = placed.Node,
-            }
-            : this;
+    private JobState RecordLastNode(PlannedAttempt? placed)
+    {
+        if (placed is not { Node.Length: > 0 } || Definition.Target.Place != PlacementPolicy.RoundRobin)
+            return this;
+        return LastNode == placed.Node ? this : this with { LastNode = placed.Node };
+    }
 
     private DateTimeOffset GetStartedThroughIncluding(OpenExecution started) =>
         started.IsScheduled ? Instants.Later(StartedThrough, started.Due) : StartedThrough;

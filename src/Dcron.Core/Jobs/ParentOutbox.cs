@@ -9,8 +9,7 @@ namespace Dcron.Core.Jobs;
 /// <param name="Undelivered">Oldest first.</param>
 public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<UndeliveredEnd> Undelivered)
 {
-    /// <summary>The maximum number of results kept for unreachable dependent jobs. The oldest is evicted
-    /// first.</summary>
+    /// <summary>The maximum number of results kept for unreachable dependents. The oldest is evicted first.</summary>
     public const int MaxUndelivered = 1000;
 
     public static readonly ParentOutbox None = new(0, 0, []);
@@ -37,16 +36,14 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
         var inputs = InputInheritance.Merge(open?.ChainInputs, open?.Overrides);
         var upstreamRan = open?.Trigger == Trigger.After;
         var suffix = open?.InPlaceOf ?? e.Execution.Suffix ?? "";
-        return Enqueue(
-            new UndeliveredEnd(0, e.Execution.Due, suffix, e.Outcome, e.At, e.Dependents)
-            {
-                Cause =
-                    e.Outcome == Outcome.Skipped ? Cause.FromSkip(e.Job, e.Reason) with { Ran = upstreamRan } : null,
-                Again = open?.InPlaceOf is not null,
-                // The dependent jobs of a reused name may belong to another team, so mask the values.
-                Inputs = e.IsOrphan ? InputInheritance.MaskAllValues(inputs) : inputs,
-            }
-        );
+        var result = new UndeliveredEnd(0, e.Execution.Due, suffix, e.Outcome, e.At, e.Dependents)
+        {
+            Cause = e.Outcome == Outcome.Skipped ? Cause.FromSkip(e.Job, e.Reason) with { Ran = upstreamRan } : null,
+            Again = open?.InPlaceOf is not null,
+            // The dependent jobs of a reused name may belong to another team, so mask the values.
+            Inputs = e.IsOrphan ? InputInheritance.MaskAllValues(inputs) : inputs,
+        };
+        return Enqueue(result);
     }
 
     internal ParentOutbox EnqueueSkips(JobEvent.DueTimesSkipped e)

@@ -3,9 +3,7 @@ using System.Numerics;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// A job's latest outcomes, newest first. They are packed into one number, because a cluster may have 100,000 jobs.
-/// </summary>
+/// <summary>A job's latest outcomes, newest first, packed in a number because there may be 100,000 jobs.</summary>
 /// <param name="Packed">Three bits per outcome, with the newest in the lowest bits. This layout is persisted.</param>
 public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcome>
 {

@@ -2,10 +2,8 @@ using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>
-/// An accepted manual run, kept for idempotency. An identical request returns this run, and a conflicting one is
-/// rejected.
-/// </summary>
+/// <summary>An accepted manual run, kept for idempotency. An identical request returns this run, and a conflicting one
+/// is rejected.</summary>
 /// <param name="Fingerprint">A hash of the request's options.</param>
 public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
 {

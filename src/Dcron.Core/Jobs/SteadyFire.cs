@@ -13,14 +13,12 @@ public readonly record struct SteadyFire(
     long PlannedAtTicks
 )
 {
-    internal static SteadyFire FromAttempt(OpenAttempt attempt) =>
-        new(
-            attempt.Id.Node,
-            attempt.On,
-            attempt.Id.Execution.Due.UtcTicks,
-            attempt.StartAt.UtcTicks,
-            attempt.PlannedAt!.Value.UtcTicks
-        );
+    internal static SteadyFire FromAttempt(OpenAttempt attempt)
+    {
+        var due = attempt.Id.Execution.Due;
+        var plannedAt = attempt.PlannedAt!.Value;
+        return new(attempt.Id.Node, attempt.On, due.UtcTicks, attempt.StartAt.UtcTicks, plannedAt.UtcTicks);
+    }
 
     internal bool Matches(Incarnation on, AttemptId id) =>
         DueTicks == id.Execution.Due.UtcTicks
@@ -34,17 +32,11 @@ public readonly record struct SteadyFire(
     {
         var id = GetAttemptId(job);
         var phase = result is null ? AttemptPhase.Armed : AttemptPhase.Ended;
-        return new(
-            id.Execution,
-            Trigger.Schedule,
-            revision,
-            [
-                new OpenAttempt(id, ExecutorProcess, FromTicks(StartAtTicks), phase, result)
-                {
-                    PlannedAt = FromTicks(PlannedAtTicks),
-                },
-            ]
-        );
+        var attempt = new OpenAttempt(id, ExecutorProcess, FromTicks(StartAtTicks), phase, result)
+        {
+            PlannedAt = FromTicks(PlannedAtTicks),
+        };
+        return new(id.Execution, Trigger.Schedule, revision, [attempt]);
     }
 
     private static DateTimeOffset FromTicks(long ticks) => new(ticks, TimeSpan.Zero);

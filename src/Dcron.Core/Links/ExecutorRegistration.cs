@@ -109,19 +109,13 @@ public sealed class ExecutorRegistration(
         foreach (var bar in gateways.Values.SelectMany(hub => hub.Report.Downed).Where(bar => IsAdmitted(bar.Process)))
             bars[bar.Process] = bar.Why;
         var version = Registry.Version + 1;
-        ImmutableArray<LinkedNode> added =
-        [
-            .. ProcessAdmissionRequests(bars).Select(node => node with { Ticket = version, ListNumber = listNumber }),
-        ];
-        if (added.IsEmpty && bars.Count == 0 && gone.Count == 0)
+        var admitted = ProcessAdmissionRequests(bars);
+        if (admitted.Count == 0 && bars.Count == 0 && gone.Count == 0)
             return null;
-        var change = new RegistryChange(
-            Registry.Version,
-            version,
-            added,
-            [.. bars.Select(b => new BarredExecutor(b.Key, b.Value))],
-            [.. gone.Select(g => g.Process)]
-        );
+        var added = admitted.Select(node => node with { Ticket = version, ListNumber = listNumber });
+        var barred = bars.Select(b => new BarredExecutor(b.Key, b.Value));
+        var removed = gone.Select(g => g.Process);
+        var change = new RegistryChange(Registry.Version, version, [.. added], [.. barred], [.. removed]);
         return new RegistryStep(change, [.. gone]);
     }
 
@@ -132,10 +126,9 @@ public sealed class ExecutorRegistration(
         var bytes = Registry.EstimatedBytes;
         var calls = gateways
             .Values.Where(hub => hub.Report.Version == Registry.Version)
-            .SelectMany(hub => hub.Report.Calls);
-        foreach (
-            var (node, obeyed, _) in calls.DistinctBy(call => call.Node.Process).DistinctBy(call => call.Node.Name)
-        )
+            .SelectMany(hub => hub.Report.Calls)
+            .DistinctBy(call => call.Node.Process);
+        foreach (var (node, obeyed, _) in calls.DistinctBy(call => call.Node.Name))
         {
             if (obeyed > term && IsAdmitted(node.Process))
                 bars[node.Process] =
@@ -146,12 +139,7 @@ public sealed class ExecutorRegistration(
                 bars[node.Process] = "the cluster continued without it";
             else if (Registry.AdmittedByName.TryGetValue(node.Name, out var earlier))
             {
-                if (
-                    !gateways.Values.All(hub =>
-                        ReportsAbsent(hub, earlier)
-                        || elapsedSeconds - (hub.ReportedAt ?? 0) > timeouts.UnavailableAfterSeconds
-                    )
-                )
+                if (!gateways.Values.All(hub => ReportsAbsent(hub, earlier) || IsSilent(hub)))
                     continue;
                 bars[earlier.Process] = "it was replaced by a new process with the same name";
             }
@@ -160,6 +148,8 @@ public sealed class ExecutorRegistration(
         }
 
         return added;
+
+        bool IsSilent(GatewayState hub) => elapsedSeconds - (hub.ReportedAt ?? 0) > timeouts.UnavailableAfterSeconds;
     }
 
     private bool IsAdmitted(Incarnation process) =>

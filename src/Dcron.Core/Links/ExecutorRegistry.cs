@@ -40,14 +40,11 @@ public sealed class ExecutorRegistry
     public int EstimatedBytes { get; private init; }
 
     /// <summary>The whole registry as a change from the empty one.</summary>
-    public RegistryChange ToFullChange() =>
-        new(
-            0,
-            Version,
-            [.. nodes.Values],
-            [.. barReasonsByProcess.Select(b => new BarredExecutor(b.Key, b.Value))],
-            []
-        );
+    public RegistryChange ToFullChange()
+    {
+        var barred = barReasonsByProcess.Select(b => new BarredExecutor(b.Key, b.Value));
+        return new(0, Version, [.. nodes.Values], [.. barred], []);
+    }
 
     /// <summary>Applies a change. Returns this registry unchanged if the change is for another version.</summary>
     public ExecutorRegistry WithChange(RegistryChange change)

@@ -36,9 +36,7 @@ public sealed class GatewayViews
     private void MergeViews(GatewayView first)
     {
         Gateways = [.. first.Hubs.Union(connectedViews.Values.SelectMany(view => view.Hubs))];
-        JoiningGateways =
-        [
-            .. first.Coming.Concat(connectedViews.Values.SelectMany(view => view.Coming)).Except(Gateways),
-        ];
+        var joining = first.Coming.Concat(connectedViews.Values.SelectMany(view => view.Coming));
+        JoiningGateways = [.. joining.Except(Gateways)];
     }
 }

@@ -14,19 +14,14 @@ public sealed class LeaseRenewalPacer(int intervalSeconds)
     public static int GetIntervalSeconds(TimeSpan lease) =>
         (int)Math.Clamp(lease.TotalSeconds / 3, 1, MaxIntervalSeconds);
 
-    /// <summary>
-    /// Called each second. A clock jump is reported at once, because after a crash the reported clock determines which
-    /// attempts may have started.
-    /// </summary>
+    /// <summary>Called each second. A clock jump is reported at once, because after a crash the reported clock
+    /// determines which attempts may have started.</summary>
     /// <param name="stamp">Milliseconds on a monotonic clock.</param>
     public bool TryBeginRenewal(bool hasLease, DateTimeOffset now, long stamp)
     {
         var offset = now.ToUnixTimeMilliseconds() - stamp;
-        if (
-            --secondsUntilRenewal > 0
-            && hasLease
-            && Math.Abs(offset - reportedClockOffset) < ClockJumpThresholdMilliseconds
-        )
+        var isClockSteady = Math.Abs(offset - reportedClockOffset) < ClockJumpThresholdMilliseconds;
+        if (--secondsUntilRenewal > 0 && hasLease && isClockSteady)
             return false;
         secondsUntilRenewal = intervalSeconds;
         reportedClockOffset = offset;

@@ -1,8 +1,6 @@
 namespace Dcron.Core.Links;
 
-/// <summary>
-/// Gateway to executor: sent first on each connection, and whenever it changes. Addresses are host:port.
-/// </summary>
+/// <summary>Gateway to executor: sent first on each connection and on each change. Addresses are host:port.</summary>
 /// <param name="Self">The address by which other nodes know this scheduler node.</param>
 /// <param name="Term">The highest term that the gateway has seen.</param>
 /// <param name="Hubs">All scheduler nodes that it sees as members, reachable or not, lowest address first.</param>
@@ -17,8 +15,7 @@ public sealed record GatewayView(
     TimeSpan Spread
 );
 
-/// <summary>Whether a cluster accepts linked executors. The values are a wire contract, so only append new
-/// ones.</summary>
+/// <summary>Whether a cluster accepts linked executors. The values are a wire contract, so only append.</summary>
 public enum LinkOffer
 {
     Open = 1,
@@ -33,10 +30,8 @@ public enum LinkOffer
     MembersOnly = 4,
 }
 
-/// <summary>
-/// Executor to gateway, once per connection. Answered by <see cref="LinkAdmitted"/> or <see cref="LinkRefused"/> once
-/// the registry has decided.
-/// </summary>
+/// <summary>Executor to gateway, once per connection. Answered by <see cref="LinkAdmitted"/> or
+/// <see cref="LinkRefused"/> once the registry has decided.</summary>
 /// <param name="Term">The highest term that the executor has accepted.</param>
 /// <param name="Port">A port that the process keeps open for its lifetime, for crash detection. Zero if there is
 /// none.</param>

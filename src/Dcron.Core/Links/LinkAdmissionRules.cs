@@ -13,14 +13,11 @@ public static class LinkAdmissionRules
     private static readonly string TooLargeReason = $"its tags exceed {MaxNodeBytes} bytes; shorten dcron.node.tags";
 
     /// <summary>Validates the identity and tags that the executor presents.</summary>
-    /// <param name="certified">The identity in its certificate, or null if the cluster does not use
-    /// certificates.</param>
+    /// <param name="certified">The identity in its certificate, or null if the cluster uses no certificates.</param>
     public static string? WhyInvalidNode(LinkedNode node, NodeIdentity? certified)
     {
-        if (
-            node.Name.Length is 0 or > MaxNameLength
-            || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
-        )
+        var hasValidCharacters = node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+        if (node.Name.Length is 0 or > MaxNameLength || !hasValidCharacters)
             return "its node name is not valid";
         if (certified is not null && !certified.AllowsNodeName(node.Name))
             return $"its name '{node.Name}' does not match its certificate; set dcron.node.name = {certified.Name} on that node";
@@ -62,9 +59,7 @@ public static class LinkAdmissionRules
         if (registry.BarReasonsByProcess.TryGetValue(node.Process, out var why))
             return new LinkRefused($"it was removed from the cluster: {why}", IsFinal: true);
         if (registry.Nodes.TryGetValue(node.Process, out var listed))
-            return listed.Name == node.Name
-                ? null
-                : new LinkRefused("it claims the identity of another node", IsFinal: true);
+            return listed.Name == node.Name ? null : new("it claims the identity of another node", IsFinal: true);
         if (wasAdmitted)
             return new LinkRefused("it was removed from the cluster", IsFinal: true);
         // This copy of the registry may be stale, so leave the decision to the scheduler.
@@ -72,11 +67,10 @@ public static class LinkAdmissionRules
             return null;
         if (isNameInUse(node.Name))
             return CreateNameTakenRefusal(node.Name);
-        return registry.EstimatedBytes + node.EstimateSize() <= ExecutorRegistry.MaxBytes
-            ? null
-            : new LinkRefused(
-                $"the cluster is full: the names and tags of its {registry.Nodes.Count} linked executors have reached the limit of {ExecutorRegistry.MaxBytes} bytes",
-                IsFinal: false
-            );
+        if (registry.EstimatedBytes + node.EstimateSize() <= ExecutorRegistry.MaxBytes)
+            return null;
+        var usage = $"the names and tags of its {registry.Nodes.Count} linked executors";
+        var limit = $"the limit of {ExecutorRegistry.MaxBytes} bytes";
+        return new LinkRefused($"the cluster is full: {usage} have reached {limit}", IsFinal: false);
     }
 }

@@ -6,10 +6,8 @@ namespace Dcron.Core.Links;
 /// <see cref="ConnectionsReport"/>.</summary>
 public sealed record RegistryUpdate(Incarnation To, long Term, RegistryChange Change);
 
-/// <summary>
-/// Gateway to scheduler: how its connections differ from the registry. Each report is complete, so losing one is
-/// harmless.
-/// </summary>
+/// <summary>Gateway to scheduler: how its connections differ from the registry. Each report is complete, so losing one
+/// is harmless.</summary>
 /// <param name="Version">The version of its registry copy, whose barred executors it no longer renews. Zero requests
 /// the whole registry.</param>
 /// <param name="Calls">The first executors that are waiting for admission.</param>

@@ -2,10 +2,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Membership;
 
-/// <summary>
-/// Decides whether a scheduler node outside a cluster joins one or forms a new one. It forms one only if no member is
-/// alive.
-/// </summary>
+/// <summary>Decides whether a lone scheduler node joins a cluster or, only if no member is alive, forms one.</summary>
 /// <param name="seeds">Addresses at which a cluster without a membership table may be running.</param>
 /// <param name="acceptablePause">The longest silence after which a node still counts as alive.</param>
 internal sealed class ClusterDiscovery(
@@ -21,8 +18,7 @@ internal sealed class ClusterDiscovery(
     /// <summary>The shorter timeout for when a new process has taken over each node's address.</summary>
     private static readonly TimeSpan ReplacedNodeTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>A cluster without a membership table may be running at the seeds, and can be slow to admit a
-    /// node.</summary>
+    /// <summary>A cluster without a membership table may be at the seeds, and can be slow to admit a node.</summary>
     private static readonly TimeSpan SeedTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan JoinRetryInterval = TimeSpan.FromSeconds(5);
@@ -53,11 +49,8 @@ internal sealed class ClusterDiscovery(
             return new SearchStep.GiveUp(MemberList.DescribeClusterMismatch(list.Name, clusterName));
         var lately = now - MembershipCoordinator.MaxObservationAge - observation.Duration;
         // A revoked node of release 0.2.0 does not stop by itself. It can be neither joined nor waited for.
-        var members = beats
-            .Heartbeats.Where(b =>
-                b.IsInCluster && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name)
-            )
-            .ToList();
+        var peers = beats.Heartbeats.Where(b => b.IsInCluster && b.Node.Process != self.Process);
+        var members = peers.Where(b => !revoked.Names.Contains(b.Node.Name)).ToList();
         var living = members.FindAll(b => beats.LastAdvancedAt(b.Node.Process) > lately);
         // A downed node keeps sending heartbeats until it reads that it was downed.
         living.RemoveAll(b => list?.FindDowningChange(b.Node.Process) is not null);
@@ -71,7 +64,9 @@ internal sealed class ClusterDiscovery(
         if (living.Count > 0)
             return JoinIfDue([.. living.Select(b => b.Node.Address)], now);
 
-        var quiet = observation.StartedAt - GetLastMemberHeartbeatTime(members, beats, observingSince.Value);
+        var since = observingSince.Value;
+        var lastBeats = members.Select(b => beats.LastAdvancedAt(b.Node.Process) ?? since);
+        var quiet = observation.StartedAt - lastBeats.Append(since).Max();
         if (list?.MayBeRunningLegacyRelease ?? !observation.StoreIsNew)
         {
             var others = seeds.Remove(self.Address);
@@ -85,22 +80,15 @@ internal sealed class ClusterDiscovery(
                 );
         }
 
-        if (list is null || list.Members.IsEmpty)
-            return new SearchStep.FormCluster(
-                list is null ? "the store is new" : "all previous members had left",
-                AllPreviousSchedulersDead: true
-            );
+        if (list is null)
+            return new SearchStep.FormCluster("the store is new", AllPreviousSchedulersDead: true);
+        if (list.Members.IsEmpty)
+            return new SearchStep.FormCluster("all previous members had left", AllPreviousSchedulersDead: true);
         var areDead = list.Members.All(m => IsAddressReused(m.Address, m.Process, beats));
         return quiet >= (areDead ? ReplacedNodeTimeout : HeartbeatTimeout)
             ? new SearchStep.FormCluster("none of the previous scheduler nodes was still running", areDead)
             : null;
     }
-
-    private static TimeSpan GetLastMemberHeartbeatTime(
-        List<StoreHeartbeat> members,
-        HeartbeatMonitor beats,
-        TimeSpan since
-    ) => members.Select(b => beats.LastAdvancedAt(b.Node.Process) ?? since).Append(since).Max();
 
     // If another process is searching for a cluster from that address, the previous one must have released its port.
     private bool IsAddressReused(string address, Incarnation by, HeartbeatMonitor beats)
@@ -116,10 +104,8 @@ internal sealed class ClusterDiscovery(
 
     private SearchStep.Join? JoinIfDue(ImmutableArray<string> addresses, TimeSpan now)
     {
-        if (
-            now - lastJoinAttemptAt
-            < (addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval)
-        )
+        var interval = addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval;
+        if (now - lastJoinAttemptAt < interval)
             return null;
         lastJoinAttemptAt = now;
         lastJoinAddresses = addresses;

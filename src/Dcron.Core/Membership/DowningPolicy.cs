@@ -6,15 +6,13 @@ namespace Dcron.Core.Membership;
 /// the other side time to act, unless that side's heartbeats have stopped.</summary>
 internal sealed class DowningPolicy
 {
-    /// <summary>A minority waits this long, plus the duration of three store reads, so that the majority can act
-    /// first.</summary>
+    /// <summary>A minority waits this long, plus three store reads, so that the majority can act first.</summary>
     private static readonly TimeSpan MinorityDelay = TimeSpan.FromSeconds(4);
 
     /// <summary>How long the heartbeat of a node that refuses connections must be stalled.</summary>
     private static readonly TimeSpan RefusalStallThreshold = TimeSpan.FromMilliseconds(700);
 
-    /// <summary>How long the heartbeat of a merely unreachable node must be stalled: three heartbeat
-    /// intervals.</summary>
+    /// <summary>How long the heartbeat of a merely unreachable node must be stalled: three intervals.</summary>
     private static readonly TimeSpan UnreachableStallThreshold = TimeSpan.FromSeconds(3);
 
     /// <summary>TCP backs off its retransmissions, so a connection may stay silent this long after a brief outage that
@@ -30,15 +28,11 @@ internal sealed class DowningPolicy
     public void RecordGossip(GossipView seen, TimeSpan now)
     {
         gossip = seen;
-        foreach (
-            var process in connectionRefusals
-                .Keys.Where(r => seen.Find(r) is null or { Status: SeenStatus.Down })
-                .ToList()
-        )
+        var departed = connectionRefusals.Keys.Where(r => seen.Find(r) is null or { Status: SeenStatus.Down });
+        foreach (var process in departed.ToList())
             connectionRefusals.Remove(process);
-        foreach (
-            var process in unreachableSince.Keys.Where(s => seen.PersistentlyUnreachable?.Contains(s) != true).ToList()
-        )
+        var recovered = unreachableSince.Keys.Where(s => seen.PersistentlyUnreachable?.Contains(s) != true);
+        foreach (var process in recovered.ToList())
             unreachableSince.Remove(process);
         foreach (var process in seen.PersistentlyUnreachable ?? [])
             unreachableSince.TryAdd(process, now);
@@ -79,10 +73,8 @@ internal sealed class DowningPolicy
         var witnesses = remaining.Count(n =>
             n.Status != SeenStatus.Joining || n.Node.Process == self || gone.Contains(n.Node)
         );
-        if (
-            2 * gone.Count(g => !connectionRefusals.ContainsKey(g.Process)) >= witnesses
-            && now - beats.ReadsResumedAt < MinorityDelay
-        )
+        var silent = gone.Count(g => !connectionRefusals.ContainsKey(g.Process));
+        if (2 * silent >= witnesses && now - beats.ReadsResumedAt < MinorityDelay)
             return null;
         gone = gone.RemoveAll(g => MayReconnectSoon(g.Process, beats, now));
         if (gone.IsEmpty)
@@ -92,25 +84,16 @@ internal sealed class DowningPolicy
         // them one by one.
         if (lost.Any(unreachableSince.ContainsKey))
             lost.UnionWith(gossip.Unreachable);
-        ImmutableArray<ListedNode> ownSide =
-        [
-            .. list.Members.Where(m => gossip.Find(m.Process) is not null && !lost.Contains(m.Process)),
-        ];
+        var ownSide = list.Members.RemoveAll(m => gossip.Find(m.Process) is null || lost.Contains(m.Process));
         if (!ownSide.Any(m => m.Process == self))
             return null;
-        if (
-            !HasMajority(ownSide, list)
-            && !list.Members.Except(ownSide).All(m => CanMinorityDownNode(m.Process, beats, look, now))
-        )
+        var otherSide = list.Members.Except(ownSide);
+        if (!HasMajority(ownSide, list) && !otherSide.All(m => CanMinorityDownNode(m.Process, beats, look, now)))
             return null;
         // Also down the nodes that have joined the other side since the split.
         gone = [.. gone, .. list.Members.Where(m => gossip.Find(m.Process) is null)];
-        return (
-            gone,
-            gone.Any(g => unreachableSince.ContainsKey(g.Process))
-                ? ListChange.LostContactReason
-                : ListChange.CrashedReason
-        );
+        var hasLostContact = gone.Any(g => unreachableSince.ContainsKey(g.Process));
+        return (gone, hasLostContact ? ListChange.LostContactReason : ListChange.CrashedReason);
     }
 
     private bool HasFailed(Incarnation process, HeartbeatMonitor beats) =>
@@ -134,10 +117,8 @@ internal sealed class DowningPolicy
         TimeSpan now
     )
     {
-        if (
-            connectionRefusals.TryGetValue(process, out var refusal)
-            && beats.IsStalledFor(process, refusal.At, RefusalStallThreshold)
-        )
+        var isRefusing = connectionRefusals.TryGetValue(process, out var refusal);
+        if (isRefusing && beats.IsStalledFor(process, refusal.At, RefusalStallThreshold))
             return true;
         // A node on the other side that was never seen has no unreachable-since time, so use the earliest one.
         var since =

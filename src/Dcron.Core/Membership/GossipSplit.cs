@@ -8,8 +8,7 @@ internal sealed class GossipSplit(ListedNode self)
     /// <summary>Gossip would have introduced a new member long before this.</summary>
     private static readonly TimeSpan MissingFromGossipTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>A last resort, so it allows time for the other rules and for slow convergence in a large
-    /// cluster.</summary>
+    /// <summary>A last resort. It allows time for the other rules and for a large cluster to converge.</summary>
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(30);
 
     private TimeSpan? splitFromOldestMemberSince;
@@ -22,10 +21,8 @@ internal sealed class GossipSplit(ListedNode self)
     {
         var own = gossip.Find(self.Process);
         var first = list.Members.FirstOrDefault(m => gossip.Find(m.Process) is not null || IsAlive(m, beats, now));
-        splitFromOldestMemberSince =
-            own is not null && first is not null && gossip.Find(first.Process) is null
-                ? splitFromOldestMemberSince ?? now
-                : null;
+        var isSplit = own is not null && first is not null && gossip.Find(first.Process) is null;
+        splitFromOldestMemberSince = isSplit ? splitFromOldestMemberSince ?? now : null;
         if (now - splitFromOldestMemberSince > MissingFromGossipTimeout)
             return "the cluster has split, and the first node in the membership table is on the other side";
 
@@ -45,18 +42,13 @@ internal sealed class GossipSplit(ListedNode self)
         TimeSpan now
     )
     {
-        ImmutableArray<ListedNode> unseen =
-        [
-            .. list.Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now)),
-        ];
+        var unseen = list
+            .Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now))
+            .ToImmutableArray();
         // Only the oldest member's side survives. The other side may know that member too, and would then not shut down
         // by itself.
-        membersMissingFromGossipSince = TrackConditionStart(
-            membersMissingFromGossipSince,
-            !unseen.IsEmpty && splitFromOldestMemberSince is null && isStable && gossip.Unreachable.IsEmpty,
-            beats,
-            now
-        );
+        var isSplit = !unseen.IsEmpty && splitFromOldestMemberSince is null && isStable && gossip.Unreachable.IsEmpty;
+        membersMissingFromGossipSince = TrackConditionStart(membersMissingFromGossipSince, isSplit, beats, now);
         return now - membersMissingFromGossipSince > MissingFromGossipTimeout ? unseen : [];
     }
 
@@ -68,9 +60,6 @@ internal sealed class GossipSplit(ListedNode self)
     {
         if (!holds)
             return null;
-        if (since is null || since < beats.ReadsResumedAt)
-            return now;
-
-        return since;
+        return since is null || since < beats.ReadsResumedAt ? now : since;
     }
 }

@@ -30,12 +30,8 @@ internal sealed class HeartbeatMonitor
         {
             var isKnown = before.TryGetValue(beat.Node.Process, out var known);
             var hasMoved = isKnown && known.Beat.Count != beat.Count;
-            heartbeatsByProcess[beat.Node.Process] = (
-                beat,
-                hasMoved ? observation.StartedAt
-                : isKnown ? known.MovedAt
-                : null
-            );
+            var previousMove = isKnown ? known.MovedAt : null;
+            heartbeatsByProcess[beat.Node.Process] = (beat, hasMoved ? observation.StartedAt : previousMove);
         }
 
         if (observation.StartedAt - lastReadCompletedAt > MembershipCoordinator.MaxObservationAge)
@@ -46,15 +42,12 @@ internal sealed class HeartbeatMonitor
             observationTimes.RemoveAt(0);
     }
 
-    /// <summary>The time of the last observation in which the heartbeat had advanced, or null if there is
-    /// none.</summary>
+    /// <summary>The time of the last observation in which the heartbeat had advanced, if any.</summary>
     public TimeSpan? LastAdvancedAt(Incarnation process) =>
         heartbeatsByProcess.TryGetValue(process, out var known) ? known.MovedAt : null;
 
-    /// <summary>
-    /// Whether observations that began at or after <paramref name="from"/> show no heartbeat for at least
-    /// <paramref name="length"/>.
-    /// </summary>
+    /// <summary>Whether observations that began at or after <paramref name="from"/> show no heartbeat for at least
+    /// <paramref name="length"/>.</summary>
     public bool IsStalledFor(Incarnation process, TimeSpan from, TimeSpan length)
     {
         // A heartbeat seen in the first observation may predate `from`, so it does not count.

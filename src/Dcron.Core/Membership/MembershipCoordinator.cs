@@ -26,8 +26,7 @@ public sealed class MembershipCoordinator(
     /// process.</summary>
     public static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>A member that is still not in the table after this long has joined the losing side of a cluster
-    /// split.</summary>
+    /// <summary>A member that is not in the table after this long has joined the losing side of a split.</summary>
     public static readonly TimeSpan NotInTableTimeout = TimeSpan.FromSeconds(10);
 
     // Staggers writes, so that the oldest member normally writes a change.
@@ -91,10 +90,8 @@ public sealed class MembershipCoordinator(
             return;
         // The table may be unchanged for months, so detect a rollback by this node's heartbeat count. Only unlisted
         // nodes' heartbeats are ever deleted.
-        var missing =
-            Table?.Contains(self.Process) == true && seen.Table?.Number == Table.Number
-                ? lastStoreRead!.OwnHeartbeatCount - seen.OwnHeartbeatCount
-                : 0;
+        var isStillListed = Table?.Contains(self.Process) == true && seen.Table?.Number == Table.Number;
+        var missing = isStillListed ? lastStoreRead!.OwnHeartbeatCount - seen.OwnHeartbeatCount : 0;
         if (missing > MaxUnflushedHeartbeats)
             storeRollbackReason ??=
                 $"the store has reverted to an older state, possibly after a restore: about {missing} s of data is missing";
@@ -117,8 +114,7 @@ public sealed class MembershipCoordinator(
         wasInTable |= Table?.Contains(self.Process) == true;
     }
 
-    /// <summary>Records the result of <see cref="MembershipStep.ReadRevocations"/>, which is null if the read
-    /// failed.</summary>
+    /// <summary>Records the result of <see cref="MembershipStep.ReadRevocations"/>: null if it failed.</summary>
     public void RecordRevocations(RevokedNodes? read, TimeSpan now) => revocations.RecordRead(read, now);
 
     /// <summary>Records that a node refuses connections. This is certain if a majority has observed it, and not only
@@ -126,10 +122,7 @@ public sealed class MembershipCoordinator(
     public void RecordConnectionRefusal(Incarnation process, bool isCertain, TimeSpan now) =>
         downingPolicy.RecordConnectionRefusal(process, isCertain, now);
 
-    /// <summary>
-    /// Whether store reads since <paramref name="from"/> have shown no heartbeat of the node for
-    /// <paramref name="length"/>.
-    /// </summary>
+    /// <summary>Whether store reads since <c>from</c> have shown no heartbeat of the node for <c>length</c>.</summary>
     public bool IsHeartbeatStalled(Incarnation process, TimeSpan from, TimeSpan length) =>
         heartbeats.IsStalledFor(process, from, length);
 
@@ -147,10 +140,8 @@ public sealed class MembershipCoordinator(
     /// <summary>Downs nodes that an operator has declared dead.</summary>
     public void RemoveMembers(IEnumerable<Incarnation> nodes, string why) => requestedRemoval = ([.. nodes], why);
 
-    /// <summary>
-    /// Records the result of the last <see cref="MembershipStep.Write"/>. Only the next store read updates the known
-    /// table.
-    /// </summary>
+    /// <summary>Records the result of the last <see cref="MembershipStep.Write"/>. Only the next store read updates the
+    /// known table.</summary>
     /// <param name="isStored">Null if the result is unknown.</param>
     public void RecordWriteResult(bool? isStored)
     {
@@ -232,10 +223,7 @@ public sealed class MembershipCoordinator(
             return [];
         foreach (var change in list.Changes.Where(c => c.Kind == ListChangeKind.TakenOut))
         {
-            ImmutableArray<ListedNode> still =
-            [
-                .. change.Nodes.Where(n => gossip.Find(n.Process) is { Status: not SeenStatus.Down }),
-            ];
+            var still = change.Nodes.RemoveAll(n => gossip.Find(n.Process) is not { Status: not SeenStatus.Down });
             if (!still.IsEmpty)
                 steps.Add(new MembershipStep.RemoveMembers(still, change.Why));
         }
@@ -253,11 +241,14 @@ public sealed class MembershipCoordinator(
         )
             return WithDownedNodes(list, removal.Why, removal.Nodes, at);
         // Not marked Free: those nodes may not know this one, so they may start work without its lease confirmation.
-        if (
-            splitDetector.FindNodesMissingFromGossip(list, gossip, heartbeats, downingPolicy.AllReachable, now)
-                is { IsEmpty: false } unseen
-            && gossip.AllUseMembershipTable
-        )
+        var unseen = splitDetector.FindNodesMissingFromGossip(
+            list,
+            gossip,
+            heartbeats,
+            downingPolicy.AllReachable,
+            now
+        );
+        if (!unseen.IsEmpty && gossip.AllUseMembershipTable)
             return list.WithChange(CreateChange(ListChangeKind.TakenOut, ListChange.LostContactReason, unseen, at));
 
         ImmutableArray<ListedNode> gone = [.. list.Members.Where(HasLeft)];
@@ -285,26 +276,16 @@ public sealed class MembershipCoordinator(
         if (requestedRemoval is not { } asked)
             return null;
         requestedRemoval = null;
-        var seen = gossip.Nodes.Select(n => n.Node);
-        ImmutableArray<ListedNode> nodes =
-        [
-            .. seen.Where(n => asked.Nodes.Contains(n.Process) && list.FindDowningChange(n.Process) is null),
-        ];
+        var requested = gossip.Nodes.Select(n => n.Node).Where(n => asked.Nodes.Contains(n.Process));
+        ImmutableArray<ListedNode> nodes = [.. requested.Where(n => list.FindDowningChange(n.Process) is null)];
         return nodes.IsEmpty ? null : WithDownedNodes(list, asked.Why, nodes, at);
     }
 
-    private MemberList WithDownedNodes(
-        MemberList list,
-        string why,
-        ImmutableArray<ListedNode> nodes,
-        DateTimeOffset at
-    ) =>
-        list.WithChange(
-            CreateChange(ListChangeKind.TakenOut, why, nodes, at) with
-            {
-                Free = gossip.Find(self.Process) is { Status: SeenStatus.Up },
-            }
-        );
+    private MemberList WithDownedNodes(MemberList list, string why, ImmutableArray<ListedNode> nodes, DateTimeOffset at)
+    {
+        var change = CreateChange(ListChangeKind.TakenOut, why, nodes, at);
+        return list.WithChange(change with { Free = gossip.Find(self.Process) is { Status: SeenStatus.Up } });
+    }
 
     // A member never seen in gossip may be on the other side of a split. It has left only if another process has its
     // address, or if its heartbeat has stopped while the cluster is otherwise healthy.
@@ -314,11 +295,10 @@ public sealed class MembershipCoordinator(
             return false;
         if (seenInGossip.Contains(member.Process))
             return true;
-        return gossip.Nodes.Any(n => n.Node.Address == member.Address && n.Node.Process != member.Process)
-            || (
-                downingPolicy.AllReachable
-                && heartbeats.IsStalledFor(member.Process, memberSince ?? TimeSpan.Zero, NotInTableTimeout)
-            );
+        if (gossip.Nodes.Any(n => n.Node.Address == member.Address && n.Node.Process != member.Process))
+            return true;
+        return downingPolicy.AllReachable
+            && heartbeats.IsStalledFor(member.Process, memberSince ?? TimeSpan.Zero, NotInTableTimeout);
     }
 
     // Creates the first table of an upgraded cluster as soon as all its scheduler nodes support it.
@@ -337,12 +317,8 @@ public sealed class MembershipCoordinator(
         changeNeededSince ??= now;
         if (now - changeNeededSince < MaxObservationAge)
             return null;
-        var founded = CreateChange(
-            ListChangeKind.Founded,
-            MemberList.CreatedAfterUpgradeReason,
-            [.. schedulers.Select(n => n.Node)],
-            at
-        );
+        ImmutableArray<ListedNode> founders = [.. schedulers.Select(n => n.Node)];
+        var founded = CreateChange(ListChangeKind.Founded, MemberList.CreatedAfterUpgradeReason, founders, at);
         return MemberList.CreateInitial(newId(), clusterName, founded with { Free = true });
     }
 
@@ -356,25 +332,18 @@ public sealed class MembershipCoordinator(
             gossip.Find(m.Process) is { UsesMembershipTable: true }
             || now - heartbeats.LastAdvancedAt(m.Process) < MaxObservationAge
         );
-        return isKept
-            ? null
-            : list.WithChange(
-                CreateChange(ListChangeKind.Founded, MemberList.MixedReleasesReason, [self], at) with
-                {
-                    Free = true,
-                }
-            );
+        if (isKept)
+            return null;
+        var founded = CreateChange(ListChangeKind.Founded, MemberList.MixedReleasesReason, [self], at);
+        return list.WithChange(founded with { Free = true });
     }
 
     private ImmutableArray<MembershipStep> JoinOrFoundCluster(TimeSpan now, DateTimeOffset at)
     {
         // Found a cluster only after reading the write back, because this process may have been suspended since it
         // wrote. A listed node that is not the founder was added while joining, and its join will complete.
-        if (
-            Table?.Contains(self.Process) == true
-            && Table.LastFoundingChange is { } founding
-            && founding.IncludesProcess(self.Process)
-        )
+        var isListed = Table?.Contains(self.Process) == true;
+        if (isListed && Table?.LastFoundingChange is { } founding && founding.IncludesProcess(self.Process))
             return [new MembershipStep.FoundCluster(founding.Why)];
         if (ChecksRevocations && !revocations.AllowsClusterDiscovery(lastStoreRead!, at))
             return ReadRevocations(now, at);
@@ -392,9 +361,8 @@ public sealed class MembershipCoordinator(
                 {
                     Free = found.AllPreviousSchedulersDead,
                 };
-                return BeginTableWrite(
-                    Table is null ? MemberList.CreateInitial(newId(), clusterName, founded) : Table.WithChange(founded)
-                );
+                var table = Table?.WithChange(founded) ?? MemberList.CreateInitial(newId(), clusterName, founded);
+                return BeginTableWrite(table);
             case SearchStep.GiveUp no:
                 return [new MembershipStep.StopProcess(no.Reason)];
             default:
@@ -424,12 +392,7 @@ public sealed class MembershipCoordinator(
             return [];
         pendingTableWrite = next;
         isWriteInFlight = true;
-        return
-        [
-            new MembershipStep.Write(
-                next,
-                [.. heartbeats.StaleNodeNames.Where(n => next.Members.All(m => m.Name != n))]
-            ),
-        ];
+        var expired = heartbeats.StaleNodeNames.Where(n => next.Members.All(m => m.Name != n));
+        return [new MembershipStep.Write(next, [.. expired])];
     }
 }

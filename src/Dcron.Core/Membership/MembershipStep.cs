@@ -5,9 +5,7 @@ public abstract record MembershipStep
 {
     private MembershipStep() { }
 
-    /// <summary>
-    /// Replace the previous version of the membership table, if that is still current (compare-and-swap).
-    /// </summary>
+    /// <summary>Replace the membership table, if its previous version is still current (compare-and-swap).</summary>
     /// <param name="ExpiredHeartbeats">Names of vanished nodes whose heartbeats can be deleted.</param>
     public sealed record Write(MemberList NextTable, ImmutableArray<string> ExpiredHeartbeats) : MembershipStep;
 

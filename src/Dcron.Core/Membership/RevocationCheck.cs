@@ -47,12 +47,8 @@ internal sealed class RevocationCheck
 
     public ImmutableArray<MembershipStep> BeginReadIfDue(MembershipObservation look, TimeSpan now, DateTimeOffset at)
     {
-        var isDue =
-            pendingFounding is not null
-            || (
-                !IsNewStore(look, at)
-                && (lastSuccessfulReadStartedAt is null || now - lastSuccessfulReadStartedAt >= RefreshInterval)
-            );
+        var isStale = lastSuccessfulReadStartedAt is null || now - lastSuccessfulReadStartedAt >= RefreshInterval;
+        var isDue = pendingFounding is not null || (!IsNewStore(look, at) && isStale);
         if (!isDue || pendingReadStartedAt is not null || now - lastReadFailedAt < RetryInterval)
             return [];
         pendingReadStartedAt = now;

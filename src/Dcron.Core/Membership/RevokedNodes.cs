@@ -10,10 +10,8 @@ public sealed record RevokedNodes(bool IncludesSelf, ImmutableHashSet<string> Na
 {
     public static readonly RevokedNodes None = new(IncludesSelf: false, []);
 
-    /// <summary>
-    /// The newer of two trust records. The node's file is newer after a store restore, and older after the node was
-    /// offline.
-    /// </summary>
+    /// <summary>The newer of two trust records. The node's file is newer after a store restore, and older after the
+    /// node was offline.</summary>
     /// <param name="stored">Null if the store has no trust record yet.</param>
     public static ClusterTrust SelectNewerTrust(ClusterTrust own, ClusterTrust? stored) =>
         stored is not null && stored.Id == own.Id && stored.Version > own.Version ? stored : own;
@@ -21,12 +19,8 @@ public sealed record RevokedNodes(bool IncludesSelf, ImmutableHashSet<string> Na
     public static RevokedNodes FromTrust(NodeCredentials own, ClusterTrust? stored)
     {
         var cluster = SelectNewerTrust(own.Cluster, stored);
-        var names = cluster
-            .Nodes.Select(node => node.Name)
-            .Except(cluster.GetUnrevokedNodes().Select(node => node.Name));
-        return new RevokedNodes(
-            (own with { Cluster = cluster }).GetRevocationTime(own.Certificate) is not null,
-            [.. names]
-        );
+        var unrevoked = cluster.GetUnrevokedNodes().Select(node => node.Name);
+        var isRevoked = (own with { Cluster = cluster }).GetRevocationTime(own.Certificate) is not null;
+        return new RevokedNodes(isRevoked, [.. cluster.Nodes.Select(node => node.Name).Except(unrevoked)]);
     }
 }

@@ -43,18 +43,10 @@ public sealed record Candidates(
         if (holders is not null)
             others.AddRange(holders.Select(name => new RejectedCandidate(name, "it was not connected")));
         else
-            others.AddRange(
-                nonExecutors
-                    .Where(name => !standing.ContainsKey(name))
-                    .Select(name => new RejectedCandidate(name, "it does not have the executor role"))
-            );
+            foreach (var name in nonExecutors.Where(name => !standing.ContainsKey(name)))
+                others.Add(new RejectedCandidate(name, "it does not have the executor role"));
         others.Sort((a, b) => string.CompareOrdinal(a.Node, b.Node));
-        return new Candidates(
-            [.. names.Take(MaxListedNames)],
-            names.Count,
-            [.. others.Take(MaxListedNames)],
-            others.Count
-        );
+        return new([.. names.Take(MaxListedNames)], names.Count, [.. others.Take(MaxListedNames)], others.Count);
     }
 
     /// <summary>The target's tags that no node has, as <c>name=value</c>.</summary>

@@ -1,7 +1,6 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>Builds <see cref="NodeView.Problems"/>. The keys are the names of the checks of <c>dcron
-/// doctor</c>.</summary>
+/// <summary>Builds <see cref="NodeView.Problems"/>. The keys are the check names of <c>dcron doctor</c>.</summary>
 public static class NodeProblems
 {
     public const int MaxLength = 600;
@@ -39,24 +38,16 @@ public static class NodeProblems
     public static string Join(IReadOnlyList<string> problems)
     {
         var length = More(99999).Length;
-        var shown = Math.Max(
-            1,
-            problems.TakeWhile(problem => (length += problem.Length + Separator.Length) <= MaxLength).Count()
-        );
-        return TruncateAndSanitize(
-            string.Join(
-                Separator,
-                shown < problems.Count ? problems.Take(shown).Append(More(problems.Count - shown)) : problems
-            )
-        );
+        var fitting = problems.TakeWhile(problem => (length += problem.Length + Separator.Length) <= MaxLength).Count();
+        var shown = Math.Max(1, fitting);
+        var listed = shown < problems.Count ? problems.Take(shown).Append(More(problems.Count - shown)) : problems;
+        return TruncateAndSanitize(string.Join(Separator, listed));
 
         static string More(int count) => $"{count} more in the node's log";
     }
 
-    /// <summary>
-    /// The problems of <see cref="Join"/>, with the nodes that have each. A file that was deployed to many nodes is
-    /// then listed once.
-    /// </summary>
+    /// <summary>The problems of <see cref="Join"/>, with the nodes that have each. A file that was deployed to many
+    /// nodes is then listed once.</summary>
     /// <param name="nodes">A node's problems are null if it has none, and empty if <see cref="LimitProblemDetails"/> has
     /// removed them.</param>
     public static ILookup<string, string> GroupNodesByProblem(IEnumerable<(string Name, string? Problems)> nodes) =>
@@ -79,13 +70,12 @@ public static class NodeProblems
     {
         var seen = 0;
         foreach (var node in nodes)
-        {
-            yield return node.Problems.IsEmpty || ++seen <= MaxNodesWithDetails
-                ? node
-                : node with
+            if (node.Problems.IsEmpty || ++seen <= MaxNodesWithDetails)
+                yield return node;
+            else
+                yield return node with
                 {
-                    Problems = node.Problems.ToImmutableSortedDictionary(problem => problem.Key, _ => ""),
+                    Problems = node.Problems.ToImmutableSortedDictionary(p => p.Key, _ => ""),
                 };
-        }
     }
 }

@@ -24,15 +24,8 @@ public sealed record NodeQuery(string? SearchText, IReadOnlyList<string> Tags, s
     {
         var words = (SearchText ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var tags = Tags.Select(tag => tag.Split('=', 2)).ToList();
-        return
-        [
-            .. nodes.Where(n =>
-                (Role is null || n.Roles.Contains(Role))
-                && HasStatus(n)
-                && tags.All(t => HasTag(n, t))
-                && words.All(w => ContainsWord(n, w))
-            ),
-        ];
+        var candidates = nodes.Where(n => (Role is null || n.Roles.Contains(Role)) && HasStatus(n));
+        return [.. candidates.Where(n => tags.All(t => HasTag(n, t)) && words.All(w => ContainsWord(n, w)))];
     }
 
     /// <summary>Sorts nodes that need attention first, then members, for lists that are truncated.</summary>

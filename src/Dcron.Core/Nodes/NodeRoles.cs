@@ -30,15 +30,12 @@ public static class NodeRoles
 
     /// <summary>The node's actual roles, without its name, tags and settings.</summary>
     public static ImmutableArray<string> DecodeRoles(IEnumerable<string> encoded) =>
-        [
-            .. encoded
-                .Where(r =>
-                    !r.StartsWith(NamePrefix, StringComparison.Ordinal)
-                    && !r.StartsWith(TagPrefix, StringComparison.Ordinal)
-                    && !r.StartsWith(SettingPrefix, StringComparison.Ordinal)
-                )
-                .Order(StringComparer.Ordinal),
-        ];
+        [.. encoded.Where(IsActualRole).Order(StringComparer.Ordinal)];
+
+    private static bool IsActualRole(string role) =>
+        !role.StartsWith(NamePrefix, StringComparison.Ordinal)
+        && !role.StartsWith(TagPrefix, StringComparison.Ordinal)
+        && !role.StartsWith(SettingPrefix, StringComparison.Ordinal);
 
     /// <summary>The node's name, or null if it advertises none.</summary>
     public static string? DecodeName(IEnumerable<string> encoded) =>
@@ -55,34 +52,30 @@ public static class NodeRoles
     public static readonly KeyValuePair<string, string> MembershipTableCapability = new("membership", "list");
 
     public static bool SupportsMembershipTable(IEnumerable<string> encoded) =>
-        encoded.Contains($"{SettingPrefix}{MembershipTableCapability.Key}={MembershipTableCapability.Value}");
+        Advertises(encoded, MembershipTableCapability);
 
     /// <summary>Advertised by a scheduler node that accepts linked executors, and by an API node that can query
     /// them.</summary>
     public static readonly KeyValuePair<string, string> LinksCapability = new("links", "on");
 
-    public static bool SupportsLinks(IEnumerable<string> encoded) =>
-        encoded.Contains($"{SettingPrefix}{LinksCapability.Key}={LinksCapability.Value}");
+    public static bool SupportsLinks(IEnumerable<string> encoded) => Advertises(encoded, LinksCapability);
 
     /// <summary>Advertised by a member that can receive another member's <see cref="NodeProfile"/>.</summary>
     public static readonly KeyValuePair<string, string> ProfilesCapability = new("profiles", "on");
 
-    public static bool SupportsProfiles(IEnumerable<string> encoded) =>
-        encoded.Contains($"{SettingPrefix}{ProfilesCapability.Key}={ProfilesCapability.Value}");
+    public static bool SupportsProfiles(IEnumerable<string> encoded) => Advertises(encoded, ProfilesCapability);
 
     /// <summary>Advertised by an API node that records its changes for undo, and by a scheduler node that stores
     /// them.</summary>
     public static readonly KeyValuePair<string, string> ChangeLogCapability = new("changes", "on");
 
-    public static bool SupportsChangeLog(IEnumerable<string> encoded) =>
-        encoded.Contains($"{SettingPrefix}{ChangeLogCapability.Key}={ChangeLogCapability.Value}");
+    public static bool SupportsChangeLog(IEnumerable<string> encoded) => Advertises(encoded, ChangeLogCapability);
 
     /// <summary>Advertised by a scheduler node that supports the commands added in release 0.4.0.</summary>
     public static readonly KeyValuePair<string, string> Release4Capability = new("commands-4", "on");
 
     public static bool IsSchedulerBeforeRelease4(IReadOnlySet<string> encoded) =>
-        encoded.Contains(Scheduler)
-        && !encoded.Contains($"{SettingPrefix}{Release4Capability.Key}={Release4Capability.Value}");
+        encoded.Contains(Scheduler) && !Advertises(encoded, Release4Capability);
 
     /// <summary>Advertised by a scheduler node that can read compressed journal entries and packed history, and allows
     /// writing them.</summary>
@@ -98,10 +91,12 @@ public static class NodeRoles
         format switch
         {
             StoreFormat.V1 => true,
-            StoreFormat.V2 => !encoded.Contains(Scheduler)
-                || encoded.Contains($"{SettingPrefix}{Format2Capability.Key}={Format2Capability.Value}"),
-            _ => encoded.Contains($"{SettingPrefix}{Format3Capability.Key}={Format3Capability.Value}"),
+            StoreFormat.V2 => !encoded.Contains(Scheduler) || Advertises(encoded, Format2Capability),
+            _ => Advertises(encoded, Format3Capability),
         };
+
+    private static bool Advertises(IEnumerable<string> encoded, KeyValuePair<string, string> capability) =>
+        encoded.Contains($"{SettingPrefix}{capability.Key}={capability.Value}");
 
     private static ImmutableSortedDictionary<string, string> ParsePairs(IEnumerable<string> encoded, string prefix)
     {

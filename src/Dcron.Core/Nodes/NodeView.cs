@@ -31,8 +31,7 @@ public sealed record NodeView(
         }
     }
 
-    /// <summary>Describes the settings that should match other nodes but do not, or null. Completes "node n1:
-    /// ...".</summary>
+    /// <summary>The settings that should match other nodes but do not, or null. Completes "node n1: ...".</summary>
     public string? Disagreement { get; init; }
 
     /// <summary>Completes "node n1: ...".</summary>
@@ -81,13 +80,9 @@ public sealed record NodeView(
     public int GetSlotUsagePercent(int running)
     {
         var requests = Math.Min(running, RunningRequests);
-        return Math.Min(
-            100,
-            Math.Max(
-                100 * (running - requests) / Math.Max(1, MaxRunning ?? 0),
-                100 * requests / Math.Max(1, MaxRequests)
-            )
-        );
+        var commandPercent = 100 * (running - requests) / Math.Max(1, MaxRunning ?? 0);
+        var requestPercent = 100 * requests / Math.Max(1, MaxRequests);
+        return Math.Min(100, Math.Max(commandPercent, requestPercent));
     }
 
     /// <summary>Whether jobs inherit the node's whole environment. False if the node does not report it.</summary>
@@ -99,7 +94,6 @@ public sealed record NodeView(
     /// <summary>How many of its running attempts would survive a restart or a handover.</summary>
     public int Adoptable { get; init; }
 
-    /// <summary>Problems that the node reports about itself, keyed by check name. See
-    /// <see cref="NodeProblems"/>.</summary>
+    /// <summary>The node's self-reported problems, by check name. See <see cref="NodeProblems"/>.</summary>
     public ImmutableSortedDictionary<string, string> Problems { get; init; } = NodeProblems.None;
 }

@@ -64,25 +64,17 @@ public static class Targeting
     {
         if (target.Tags.Count == 1)
             return "";
-        var lacking = nodes
-            .Select(n =>
-                (
-                    Node: n,
-                    Tags: target.Tags.Where(t => !(n.Tags.TryGetValue(t.Key, out var has) && has == t.Value)).ToList()
-                )
-            )
-            .ToList();
+        var lacking = nodes.Select(n => (Node: n, Tags: target.Tags.Where(t => !HasTag(n, t)).ToList())).ToList();
         var least = lacking.Min(l => l.Tags.Count);
         if (least == target.Tags.Count)
             return "";
         var nearest = lacking.Where(l => l.Tags.Count == least).ToList();
         var more = nearest.Count > MaxNearestNodesListed ? $" and {nearest.Count - MaxNearestNodesListed} more" : "";
-        return "; nearest: "
-            + string.Join(
-                ", ",
-                nearest.Take(MaxNearestNodesListed).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})")
-            )
-            + more;
+        var listed = nearest.Take(MaxNearestNodesListed).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})");
+        return $"; nearest: {string.Join(", ", listed)}{more}";
+
+        static bool HasTag(NodeInfo node, KeyValuePair<string, string> tag) =>
+            node.Tags.TryGetValue(tag.Key, out var value) && value == tag.Value;
     }
 
     private const int MaxNearestNodesListed = 3;
@@ -128,13 +120,10 @@ public static class Targeting
         var ((year, month, day), time) = execution.Due.UtcDateTime;
         var date = year * 10_000 + month * 100 + day;
         var clock = time.Hour * 10_000 + time.Minute * 100 + time.Second;
+        var invariant = CultureInfo.InvariantCulture;
         return
             execution.Suffix is null or ""
-            && text.TryWrite(
-                CultureInfo.InvariantCulture,
-                $"{execution.Job.Value}.{date:D8}T{clock:D6}Z",
-                out var length
-            )
+            && text.TryWrite(invariant, $"{execution.Job.Value}.{date:D8}T{clock:D6}Z", out var length)
             ? StableHash.Compute(text[..length])
             : StableHash.Compute(execution.ToString());
     }

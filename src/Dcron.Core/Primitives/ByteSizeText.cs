@@ -22,15 +22,9 @@ public static class ByteSizeText
         {
             if (text?.EndsWith(name, StringComparison.Ordinal) != true)
                 continue;
-            if (
-                !long.TryParse(
-                    text.AsSpan(0, text.Length - name.Length).TrimEnd(' '),
-                    NumberStyles.None,
-                    CultureInfo.InvariantCulture,
-                    out var number
-                )
-                || number > long.MaxValue / size
-            )
+            var digits = text.AsSpan(0, text.Length - name.Length).TrimEnd(' ');
+            var isNumber = long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+            if (!isNumber || number > long.MaxValue / size)
                 return false;
             bytes = number * size;
             return true;

@@ -24,15 +24,8 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
         var parts = text?.Split('.') ?? [];
         if (parts.Length is < 2 or > 3 || !JobId.TryParse(parts[0], out var job))
             return false;
-        if (
-            !DateTimeOffset.TryParseExact(
-                parts[1],
-                DueFormat,
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
-                out var due
-            )
-        )
+        const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
+        if (!DateTimeOffset.TryParseExact(parts[1], DueFormat, CultureInfo.InvariantCulture, Utc, out var due))
             return false;
         if (parts.Length == 3 && (parts[2].Length is 0 or > 40 || !parts[2].All(char.IsAsciiLetterOrDigit)))
             return false;
@@ -62,10 +55,9 @@ public readonly record struct AttemptId(ExecutionId Execution, string Node, int 
         id = default;
         if (text?.Split('/') is not [var execution, var node, var count] || node.Length == 0)
             return false;
-        if (
-            !ExecutionId.TryParse(execution, out var of)
-            || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        )
+        if (!ExecutionId.TryParse(execution, out var of))
+            return false;
+        if (!int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
             return false;
         id = new AttemptId(of, node, number);
         return true;

@@ -23,8 +23,7 @@ public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribut
     public int MinStorageFormat { get; init; } = 2;
 }
 
-/// <summary>Marks a record within a job, such as its work or a policy, whose properties are classified one by
-/// one.</summary>
+/// <summary>Marks a record in a job, such as its work or a policy, whose properties are each classified.</summary>
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class JobPartAttribute : Attribute;
 

@@ -19,8 +19,7 @@ public sealed class JobFields
 
     private JobFields(Func<JobFieldAttribute, bool> includes) => fieldFilter = includes;
 
-    /// <summary>Whether two jobs, or two parts, are equal in these fields. Collections are compared by
-    /// content.</summary>
+    /// <summary>Whether two jobs or parts are equal in these fields. Collections are compared by content.</summary>
     public bool AreEqual(object? one, object? other)
     {
         if (ReferenceEquals(one, other))
@@ -61,8 +60,7 @@ public sealed class JobFields
         return null;
     }
 
-    /// <summary>Each text in these fields with its path, such as <c>work.environment.HOME</c>. Lists are left
-    /// out.</summary>
+    /// <summary>Each text in these fields, except in lists, with a path such as <c>work.environment.HOME</c>.</summary>
     public IEnumerable<(string Path, string Text)> GetTextValues(object part, string prefix = "") =>
         GetProperties(part.GetType())
             .SelectMany(property =>

@@ -37,9 +37,7 @@ public readonly record struct JobId : IComparable<JobId>
         return $"{NamingRule}; try '{near}'{(text.Any(IsAccent) ? ", which has no combining accents" : "")}";
     }
 
-    /// <summary>
-    /// The job's partition, given the number of <paramref name="partitions"/>. The mapping must never change.
-    /// </summary>
+    /// <summary>The job's partition, given the number of partitions. The mapping must never change.</summary>
     public int GetPartition(int partitions) => (int)(StableHash.Compute(Value) % (ulong)partitions);
 
     public int CompareTo(JobId other) => string.CompareOrdinal(Value, other.Value);

@@ -27,13 +27,11 @@ internal sealed class JobProperty(PropertyInfo property)
 
     public object? GetValue(object owner) => (accessor ??= CreateAccessor()).GetValue(owner);
 
-    /// <summary>Whether the values are equal by their own <c>Equals</c>, which for a collection compares
-    /// references.</summary>
+    /// <summary>Whether the values are equal by their own <c>Equals</c>: by reference for a collection.</summary>
     public bool HasEqualValueIn(object one, object other) =>
         (accessor ??= CreateAccessor()).HasEqualValueIn(one, other);
 
-    /// <summary>An unclassified field always counts as set, because it is unknown which of its values are
-    /// safe.</summary>
+    /// <summary>An unclassified field always counts as set, because its safe values are unknown.</summary>
     public bool IsSetIn(object owner) =>
         declaredTraits is null
         || (GetValue(owner) is { } value and not ("" or ICollection { Count: 0 }) && !value.Equals(defaultValue));
@@ -54,12 +52,11 @@ internal sealed class JobProperty(PropertyInfo property)
     }
 
     // Planning reads fields for every due time, so reflection is used only once, to create the accessor.
-    private Accessor CreateAccessor() =>
-        (Accessor)
-            Activator.CreateInstance(
-                typeof(Accessor<,>).MakeGenericType(property.DeclaringType!, property.PropertyType),
-                property.GetMethod
-            )!;
+    private Accessor CreateAccessor()
+    {
+        var type = typeof(Accessor<,>).MakeGenericType(property.DeclaringType!, property.PropertyType);
+        return (Accessor)Activator.CreateInstance(type, property.GetMethod)!;
+    }
 
     private abstract class Accessor
     {

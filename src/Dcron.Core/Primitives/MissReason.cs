@@ -1,7 +1,6 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>Why a due time does not run. A reason is a problem unless <see cref="MissReasons.IsIntended"/> lists
-/// it.</summary>
+/// <summary>Why a due time does not run: a problem unless <see cref="MissReasons.IsIntended"/> lists it.</summary>
 public enum MissReason
 {
     /// <summary>A text or code that this release does not classify.</summary>
@@ -46,8 +45,7 @@ public enum MissReason
     LimitFull,
     Hung,
 
-    /// <summary>The job's cursor is far ahead of the clock, and due times before the cursor must not run
-    /// again.</summary>
+    /// <summary>The job's cursor is far ahead of the clock, and due times before it must not run again.</summary>
     ClockSetBack,
 }
 

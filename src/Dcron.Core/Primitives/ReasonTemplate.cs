@@ -38,11 +38,9 @@ internal sealed class ReasonTemplate(string storedText, string displayText)
             return reason == storedText ? [] : null;
         var first = pattern[0];
         var last = pattern[^1];
-        if (
-            reason.Length < first.Length + last.Length
-            || !reason.StartsWith(first, StringComparison.Ordinal)
-            || !reason.EndsWith(last, StringComparison.Ordinal)
-        )
+        if (reason.Length < first.Length + last.Length)
+            return null;
+        if (!reason.StartsWith(first, StringComparison.Ordinal) || !reason.EndsWith(last, StringComparison.Ordinal))
             return null;
 
         var rest = reason.AsSpan(first.Length, reason.Length - first.Length - last.Length);
@@ -56,11 +54,10 @@ internal sealed class ReasonTemplate(string storedText, string displayText)
                 return null;
 
             // If the separator occurs twice, one of the two is user text, which must not be reworded.
-            if (
-                isWord
-                    ? rest[..length].Contains(' ')
-                    : next.Length > 0 && rest[(length + 1)..].Contains(next, StringComparison.Ordinal)
-            )
+            var isAmbiguous = isWord
+                ? rest[..length].Contains(' ')
+                : next.Length > 0 && rest[(length + 1)..].Contains(next, StringComparison.Ordinal);
+            if (isAmbiguous)
                 return null;
             values[i / 2] = (i, rest[..length].ToString());
             rest = rest[(length + next.Length)..];

@@ -1,7 +1,6 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>Recognizes names whose values are probably secrets, which must not be shown, logged or stored
-/// readably.</summary>
+/// <summary>Recognizes the names of probable secrets, which must not be shown, logged or stored readably.</summary>
 public static class SecretNames
 {
     /// <summary>Shown in place of a secret value.</summary>
@@ -23,8 +22,7 @@ public static class SecretNames
         SecretWords.Concat(SecretKeyWords).Any(word => name.Contains(word, StringComparison.OrdinalIgnoreCase))
         || name.Equals("pwd", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Whether the name refers to a location, as <c>TOKEN_FILE</c> does. Such a value is not masked in
-    /// output.</summary>
+    /// <summary>Whether the name is a location, such as <c>TOKEN_FILE</c>. Its value is not masked in output.</summary>
     public static bool IsLocation(string name) =>
         LocationSuffixes.Any(end => name.EndsWith(end, StringComparison.OrdinalIgnoreCase));
 }

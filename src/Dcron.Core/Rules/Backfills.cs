@@ -17,9 +17,8 @@ public static class Backfills
         {
             var which = $"a backfill from {FormatInstant(running.From)} to {FormatInstant(running.To)}";
             var left = $"{running.Left.Length} of {running.Total} due times left";
-            return decision.WithReply(
-                new JobReply.Refused($"{which} is in progress, with {left}; wait for it or cancel it")
-            );
+            var reason = $"{which} is in progress, with {left}; wait for it or cancel it";
+            return decision.WithReply(new JobReply.Refused(reason));
         }
 
         if (job.Revision != command.Revision)
@@ -55,21 +54,19 @@ public static class Backfills
         return decision.WithReply(new JobReply.Accepted(change, job.Revision, []));
     }
 
-    /// <summary>Starts executions up to the backfill's parallelism limit. If the job forbids overlap, they run one at a
-    /// time.</summary>
+    /// <summary>Starts executions up to the parallelism limit, or one at a time if the job forbids overlap.</summary>
     internal static void PlanNextExecutions(Decision decision)
     {
+        var now = decision.Now;
         while (decision.Job is var job && CanStartNextExecution(job, decision.Context))
         {
             var id = new ExecutionId(job.Name, job.Backfill!.Left[0], job.Backfill.Id);
             if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { Count: > 0 } nodes)
                 return;
             if (decision.Context.Slots.HasConcurrencyLimit(job.Definition))
-                PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Backfill, decision.Now);
+                PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Backfill, now);
             else
-                decision.Emit(
-                    Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.Backfill, nodes, decision.Now)
-                );
+                decision.Emit(Planning.CreatePlannedEvent(job, now, id, Trigger.Backfill, nodes, now));
         }
     }
 

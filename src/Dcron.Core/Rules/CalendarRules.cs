@@ -19,14 +19,7 @@ public static class CalendarRules
         return command switch
         {
             CalendarCommand.Put x => DecidePut(known, present, x.Definition),
-            CalendarCommand.Import x => DecidePut(
-                known,
-                present,
-                (present ?? new CalendarDefinition { Name = x.Calendar }) with
-                {
-                    Dates = x.Dates,
-                }
-            ),
+            CalendarCommand.Import x => DecidePut(known, present, WithImportedDates(present, x)),
             CalendarCommand.Delete x => present is null
                 ? new Decision(new CalendarReply.NotFound(x.Calendar), JobChange.None, null)
                 : new Decision(null, JobChange.Deleted, null),
@@ -44,6 +37,12 @@ public static class CalendarRules
         var first = string.Join(", ", names.Order().Take(MaxListedJobs));
         var (jobs, them) = users == 1 ? ("job", "it") : ("jobs", "them");
         return $"calendar '{calendar}' is used by {users} {jobs}: {first}{(users > MaxListedJobs ? ", ..." : "")}; remove it from {them} first";
+    }
+
+    private static CalendarDefinition WithImportedDates(CalendarDefinition? present, CalendarCommand.Import import)
+    {
+        var calendar = present ?? new CalendarDefinition { Name = import.Calendar };
+        return calendar with { Dates = import.Dates };
     }
 
     private static Decision DecidePut(CalendarCatalogue known, CalendarDefinition? present, CalendarDefinition wanted)

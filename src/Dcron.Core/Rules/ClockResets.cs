@@ -36,19 +36,13 @@ public static class ClockResets
             CreatedAt = Instants.Earlier(job.CreatedAt, now),
             UpdatedAt = Instants.Earlier(job.UpdatedAt, now),
             EndedAhead = [],
-            Open =
-            [
-                .. job.Open.Select(open =>
-                    open.IsScheduled && open.Due > second ? open with { Withdrawn = true } : open
-                ),
-            ],
+            Open = [.. job.Open.Select(o => o.IsScheduled && o.Due > second ? o with { Withdrawn = true } : o)],
             Last = job.Last.RemoveAll(end => IsAhead(end.At, now)),
             LastRunEnd = job.LastRunEnd > now ? now : job.LastRunEnd,
             Rate = JobRate.None,
         };
-        decision.Emit(
-            new JobEvent.Put(job.Name, decision.Now, job.Definition, job.Revision) { RestoredState = rewound }
-        );
+        var put = new JobEvent.Put(job.Name, decision.Now, job.Definition, job.Revision) { RestoredState = rewound };
+        decision.Emit(put);
         JobDecisions.Revoke(decision, open => open.Withdrawn, "the clock was reset");
     }
 }

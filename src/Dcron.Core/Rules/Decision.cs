@@ -4,10 +4,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// The result of applying the rules to one job: the events to persist, the resulting state, and the reply to the
-/// client.
-/// </summary>
+/// <summary>The result of applying the rules to one job: the events to persist, the new state and the reply.</summary>
 /// <param name="context">The cluster state that the rules use. It does not change during the decision.</param>
 public sealed class Decision(JobState? state, PlanningContext context)
 {
@@ -85,11 +82,9 @@ public sealed record PlanningContext(
     /// <summary>Executors that are stopping or stopped, and have not returned.</summary>
     public ImmutableArray<StoppedNode> StoppedNodes { get; init; } = [];
 
-    /// <summary>
-    /// When a job's wait for a node begins, given that it needs one from <paramref name="from"/>. If a matching node
-    /// shuts down gracefully, the wait begins only once it has left, because it cannot restart while it finishes its
-    /// work.
-    /// </summary>
+    /// <summary>When a job's wait for a node begins, given that it needs one from <paramref name="from"/>. If a
+    /// matching node shuts down gracefully, the wait begins only once it has left, because it cannot restart while it
+    /// finishes its work.</summary>
     internal DateTimeOffset GetNodeWaitStart(Target target, DateTimeOffset from)
     {
         var since = Instants.Later(from, ActiveSince);

@@ -46,13 +46,9 @@ public sealed class DependencyGraph
     /// <returns>An increasing reservation number, to pass to <see cref="CommitDependencies"/>.</returns>
     public long ReserveDependencies(JobId job, ImmutableArray<JobId> parents)
     {
-        UpdateEdges(job, edges =>
-            edges with
-            {
-                Reservations = edges.Reservations.Add((++lastReservationNumber, parents)),
-            }
-        );
-        return lastReservationNumber;
+        var reservation = ++lastReservationNumber;
+        UpdateEdges(job, edges => edges with { Reservations = edges.Reservations.Add((reservation, parents)) });
+        return reservation;
     }
 
     /// <summary>Records the job's saved parents, and releases its reservations up to this one. Their saves have either

@@ -12,10 +12,9 @@ internal static class FailureGuard
     /// write.</summary>
     public static void PauseIfFailureLimitReached(Decision decision, ExecutionId ended, Outcome outcome)
     {
-        if (
-            !FailureStreak.IsFailure(outcome)
-            || decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job
-        )
+        if (!FailureStreak.IsFailure(outcome))
+            return;
+        if (decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job)
             return;
         // Replace a temporary or rule-based pause, or the job would resume and keep failing.
         if (job.ConsecutiveFailures < limit || job.Pause?.LastsAtLeastUntil(until: null) == true)
@@ -25,22 +24,17 @@ internal static class FailureGuard
         var failures =
             count == 1 ? $"execution {ended} failed" : $"{count} consecutive executions failed, most recently {ended}";
         var reason = $"{failures} (pauseAfterFailures is {limit}); fix the cause, then resume the job";
-        Pauses.PauseAndRevokeAttempts(
-            decision,
-            new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.FailureGuardAuthor }
-        );
+        var paused = new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.FailureGuardAuthor };
+        Pauses.PauseAndRevokeAttempts(decision, paused);
     }
 
-    /// <summary>
-    /// An execution whose outcome must be known before another may get a node, or null if there is none.
-    /// </summary>
+    /// <summary>An execution whose outcome must be known before another may get a node, if any.</summary>
     /// <param name="waiting">The waiting execution, or null for a new one, which comes after all open ones.</param>
     public static OpenExecution? FindBlockingExecution(JobState job, OpenExecution? waiting)
     {
-        if (
-            job.Definition.PauseAfterFailures == 0
-            || (waiting is not null && (waiting.Forced || WasEverPlaced(waiting)))
-        )
+        if (job.Definition.PauseAfterFailures == 0)
+            return null;
+        if (waiting is not null && (waiting.Forced || WasEverPlaced(waiting)))
             return null;
 
         // At or above the limit (manual runs of the paused job), executions run one at a time.
@@ -48,10 +42,9 @@ internal static class FailureGuard
         OpenExecution? first = null;
         foreach (var open in job.Open)
         {
-            if (
-                job.IsOrphan(open)
-                || (waiting is not null && !WasEverPlaced(open) && !OverlapRules.IsEarlierInQueue(open, waiting))
-            )
+            if (job.IsOrphan(open))
+                continue;
+            if (waiting is not null && !WasEverPlaced(open) && !OverlapRules.IsEarlierInQueue(open, waiting))
                 continue;
 
             first ??= open;

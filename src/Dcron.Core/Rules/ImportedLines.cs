@@ -12,8 +12,7 @@ namespace Dcron.Core.Rules;
 public static class ImportedLines
 {
     /// <summary>The key that a line shares with its imported job. Null if the job is not a shell command.</summary>
-    /// <remarks>Backslashes are removed, because cron collapses a doubled backslash while an import keeps
-    /// both.</remarks>
+    /// <remarks>Backslashes are removed, because cron collapses a doubled one while an import keeps both.</remarks>
     public static (string Schedule, string Command)? GetMatchKey(JobDefinition job) =>
         job.Work is ShellWork { Command: { } command }
             ? (job.Schedule.Text, command.Replace("\\", "", StringComparison.Ordinal))
@@ -44,10 +43,8 @@ public static class ImportedLines
         if (line.Schedule is ClusterStartSchedule && !site.IsOnlyNode)
             return Duplication.DifferentRebootTrigger;
 
-        var isOfThisFile = $"{source} ".StartsWith(
-            $"{site.Host}:{line.Crontab!.File} ",
-            StringComparison.OrdinalIgnoreCase
-        );
+        var filePrefix = $"{site.Host}:{line.Crontab!.File} ";
+        var isOfThisFile = $"{source} ".StartsWith(filePrefix, StringComparison.OrdinalIgnoreCase);
         return user is null && site.OtherAccountHasSameLine && !isOfThisFile ? Duplication.UnknownAccount : kind;
     }
 

@@ -45,11 +45,9 @@ public static class JobDecisions
     public static Decision ClusterStarted(JobState state, PlanningContext context, TimeSpan doubtGrace)
     {
         var decision = new Decision(state, context);
-        if (
-            state.Definition is not { Schedule: ClusterStartSchedule, IsLocal: false }
-            || state.Pause is not null
-            || state.Deleted
-        )
+        if (state.Definition is not { Schedule: ClusterStartSchedule, IsLocal: false })
+            return decision;
+        if (state.Pause is not null || state.Deleted)
             return decision;
         var id = ExecutionId.Scheduled(state.Name, JobState.TruncateToSecond(context.Now));
         if (state.Find(id) is not null)
@@ -60,24 +58,18 @@ public static class JobDecisions
             return decision;
         }
 
-        if (
-            !context.Slots.HasConcurrencyLimit(state.Definition)
-            && OverlapRules.ChooseNodes(state, context, id, forced: false) is { Count: > 0 } nodes
-        )
-            return decision.Emit(
-                Planning.CreatePlannedEvent(state, context.Now, id, Trigger.Schedule, nodes, context.Now)
-            );
+        var now = context.Now;
+        var isLimited = context.Slots.HasConcurrencyLimit(state.Definition);
+        if (!isLimited && OverlapRules.ChooseNodes(state, context, id, forced: false) is { Count: > 0 } nodes)
+            return decision.Emit(Planning.CreatePlannedEvent(state, now, id, Trigger.Schedule, nodes, now));
 
         // The target node may start slightly later than the scheduler, so the execution waits as if its node had been
         // lost.
-        PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Schedule, context.Now);
+        PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Schedule, now);
         return decision;
     }
 
-    /// <summary>
-    /// Handles a calendar change. If it affects the job, it is treated like a schedule edit. Otherwise the decision is
-    /// empty.
-    /// </summary>
+    /// <summary>Treats a calendar change like a schedule edit. Does nothing if the job is unaffected.</summary>
     /// <param name="state">The job, bound to the old calendars.</param>
     /// <param name="context">The context with the new calendars.</param>
     public static Decision CalendarsChanged(JobState state, PlanningContext context)
@@ -102,22 +94,19 @@ public static class JobDecisions
         var isUnchanged = present != JobVersion.Absent && decision.State!.Definition.Equals(definition);
         if (put.Expected is { } expected && expected != present && (expected == JobVersion.Absent || !isUnchanged))
             return decision.WithReply(new JobReply.Changed(put.Job, present));
-        if (
-            decision.State?.Definition.Equals(definition) != true
-            && DescribeMissingCalendars(definition, decision.Context.Calendars) is { } unknown
-        )
+        var isEdit = decision.State?.Definition.Equals(definition) != true;
+        if (isEdit && DescribeMissingCalendars(definition, decision.Context.Calendars) is { } unknown)
             return decision.WithReply(new JobReply.Refused(unknown));
         if (decision.State is null or { Deleted: true })
         {
             var revision = Math.Max(decision.State?.Revision ?? 0, put.Restores?.Definitions[0].Revision ?? 0) + 1;
-            decision.Emit(
-                new JobEvent.Put(definition.Name, decision.Now, definition, revision)
-                {
-                    IsRestoredFromTrash = put.Restores is not null,
-                    EarlierDefinitions = put.Restores?.Definitions.RemoveAt(0) ?? [],
-                    RunStatistics = put.Restores?.RunStatistics,
-                }
-            );
+            var created = new JobEvent.Put(definition.Name, decision.Now, definition, revision)
+            {
+                IsRestoredFromTrash = put.Restores is not null,
+                EarlierDefinitions = put.Restores?.Definitions.RemoveAt(0) ?? [],
+                RunStatistics = put.Restores?.RunStatistics,
+            };
+            decision.Emit(created);
             Pauses.ApplyRequestedPause(decision, put.Paused);
             Pauses.ApplyPauseRules(decision);
             Planning.PlanDueTimes(decision);
@@ -128,9 +117,8 @@ public static class JobDecisions
         if (job.Definition.Equals(definition))
         {
             Pauses.ApplyRequestedPause(decision, put.Paused);
-            return decision.WithReply(
-                new JobReply.Accepted(decision.Steps.Count > 0 ? JobChange.Updated : JobChange.None, job.Revision, [])
-            );
+            var change = decision.Steps.Count > 0 ? JobChange.Updated : JobChange.None;
+            return decision.WithReply(new JobReply.Accepted(change, job.Revision, []));
         }
 
         var hasSameLaunches = job.Definition.HasSameLaunches(definition);
@@ -182,8 +170,7 @@ public static class JobDecisions
             : $"job '{definition.Name}' names the calendars {names}, which do not exist; put the calendars first";
     }
 
-    // Due times up to now belong to the old definition. Plan them with it if possible, and skip the rest with the
-    // reason.
+    // Due times up to now belong to the old definition. Plan them with it if possible, and skip the rest.
     private static void SettleOldSchedule(Decision decision, string reason)
     {
         if (decision.Context.QuarantineReason is null)
@@ -197,22 +184,16 @@ public static class JobDecisions
         var through = JobState.TruncateToSecond(decision.Now);
         // The due times of a faulty schedule are unknown, so skip the whole range.
         if (decision.Context.QuarantineReason is { } fault)
+        {
+            var end = Instants.Later(through, job.Cursor);
             decision.Emit(
-                new JobEvent.DueTimesSkipped(
-                    job.Name,
-                    decision.Now,
-                    job.Cursor,
-                    Instants.Later(through, job.Cursor),
-                    $"quarantined: {fault}"
-                )
+                new JobEvent.DueTimesSkipped(job.Name, decision.Now, job.Cursor, end, $"quarantined: {fault}")
             );
-        else
-            Planning.SkipDueTimesThrough(
-                decision,
-                through,
-                job.Pause is null ? reason : "the job was paused",
-                unintended: false
-            );
+            return;
+        }
+
+        var why = job.Pause is null ? reason : "the job was paused";
+        Planning.SkipDueTimesThrough(decision, through, why, unintended: false);
     }
 
     private static Decision ResetCounters(Decision decision)
@@ -220,9 +201,8 @@ public static class JobDecisions
         var job = decision.Job;
         if (job.Counters == Counters.None)
             return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        return decision
-            .Emit(new JobEvent.CountersReset(job.Name, decision.Now))
-            .WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+        decision.Emit(new JobEvent.CountersReset(job.Name, decision.Now));
+        return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     private static Decision Delete(Decision decision)

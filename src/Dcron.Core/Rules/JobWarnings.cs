@@ -46,34 +46,24 @@ public static class JobWarnings
             return [];
 
         var old = nodes
-            .Where(n =>
-                n is { IsLinked: true, Version: "0.2.0" } && Targeting.Matches(job.EffectiveTarget, n.Name, n.Tags)
-            )
+            .Where(n => n is { IsLinked: true, Version: "0.2.0" })
+            .Where(n => Targeting.Matches(job.EffectiveTarget, n.Name, n.Tags))
             .Select(n => n.Name)
             .ToList();
-        return old.Count == 0
-            ? []
-            :
-            [
-                $"work.successExitCodes: executors of release 0.2.0 report these exit codes as failures; upgrade {NameList.Summarize([.. old])}",
-            ];
+        const string Problem = "executors of release 0.2.0 report these exit codes as failures";
+        return old.Count == 0 ? [] : [$"work.successExitCodes: {Problem}; upgrade {NameList.Summarize([.. old])}"];
     }
 
     public static string? WhyNoNodeCanRun(Target target, IEnumerable<NodeView> nodes)
     {
         // Fast path: this runs per listed job over up to thousands of nodes, and an early node usually matches.
-        if (
-            nodes.Any(n =>
-                n.Roles.Contains(NodeRoles.Executor)
-                && WhyUnavailable(n) is null
-                && Targeting.Matches(target, n.Name, n.Tags)
-            )
-        )
+        bool Matches(NodeView node) => Targeting.Matches(target, node.Name, node.Tags);
+        if (nodes.Any(n => n.Roles.Contains(NodeRoles.Executor) && WhyUnavailable(n) is null && Matches(n)))
             return null;
         var executors = nodes
             .Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not (NodeStatus.Down or NodeStatus.Exiting))
             .ToList();
-        var fitting = executors.Where(n => Targeting.Matches(target, n.Name, n.Tags)).ToList();
+        var fitting = executors.FindAll(Matches);
         if (fitting.Count == 0)
             return StoredReason.ToDisplayText(
                 Targeting.DescribeMismatch(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))])

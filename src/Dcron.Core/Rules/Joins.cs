@@ -10,8 +10,7 @@ namespace Dcron.Core.Rules;
 /// because each execution inherits the due time and suffix of the execution that began the chain.</summary>
 public static class Joins
 {
-    /// <summary>Applies a parent's results. Duplicates, and results from a job that is not a parent, are
-    /// ignored.</summary>
+    /// <summary>Applies a parent's results. Duplicates and results from other jobs are ignored.</summary>
     public static void ApplyParentResults(
         Decision decision,
         JobId parent,
@@ -24,11 +23,8 @@ public static class Joins
             if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent))
                 return;
             // Ignore executions that ended, or should have started, before this job was created.
-            if (
-                end.At < job.CreatedAt
-                || (end.Cause is { Ran: false } && end.Due < job.CreatedAt)
-                || job.DependentInbox.HasReceived(parent, epoch, end.Number)
-            )
+            var predatesJob = end.At < job.CreatedAt || (end.Cause is { Ran: false } && end.Due < job.CreatedAt);
+            if (predatesJob || job.DependentInbox.HasReceived(parent, epoch, end.Number))
                 continue;
             var id = new ExecutionId(parent, end.Due, end.Suffix);
             var ended = new JobEvent.ParentEnded(job.Name, decision.Now, id, end.Outcome, epoch, end.Number);
@@ -49,30 +45,15 @@ public static class Joins
         if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent))
             return;
         // The parent's result may have arrived in the meantime.
-        if (
-            job.DependentInbox.FindJoin(due, suffix) is not { Settled: false } join
-            || !GetMissingParents(job, join).Contains(parent)
-        )
+        var join = job.DependentInbox.FindJoin(due, suffix);
+        if (join is not { Settled: false } || !GetMissingParents(job, join).Contains(parent))
             return;
-        ApplyParentResult(
-            decision,
-            new JobEvent.ParentEnded(
-                job.Name,
-                decision.Now,
-                new ExecutionId(parent, due, suffix),
-                Outcome.Skipped,
-                Epoch: 0,
-                Number: 0
-            )
-            {
-                Cause = cause,
-            }
-        );
+        var id = new ExecutionId(parent, due, suffix);
+        var ended = new JobEvent.ParentEnded(job.Name, decision.Now, id, Outcome.Skipped, Epoch: 0, Number: 0);
+        ApplyParentResult(decision, ended with { Cause = cause });
     }
 
-    /// <summary>
-    /// Records that a dependent job has acknowledged this job's results through <paramref name="number"/>.
-    /// </summary>
+    /// <summary>Records that a dependent job has acknowledged this job's results through a sequence number.</summary>
     public static Decision RecordDelivery(JobState job, PlanningContext context, JobId dependent, long number) =>
         new Decision(job, context).Emit(new JobEvent.DependentNotified(job.Name, context.Now, dependent, number));
 
@@ -81,13 +62,8 @@ public static class Joins
     {
         if (decision.Job.Pause is not null || decision.Job.DependentInbox.Joins.IsEmpty)
             return;
-        SkipMisfiredJoins(
-            decision,
-            decision.Job.Definition.Misfire,
-            cause,
-            readyBefore: decision.Now - MisfirePolicy.Threshold,
-            expected: false
-        );
+        var readyBefore = decision.Now - MisfirePolicy.Threshold;
+        SkipMisfiredJoins(decision, decision.Job.Definition.Misfire, cause, readyBefore, expected: false);
         foreach (var join in GetReadyJoins(decision.Job, decision.Now))
             StartExecution(decision, join);
     }
@@ -138,10 +114,8 @@ public static class Joins
         if (inbox.FindMissedJoin(due, suffix) is { } missed)
         {
             // Only a requested rerun reopens a missed due time. A late parent result does not.
-            var updated = missed.WithResult(
-                new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause },
-                decision.Now
-            );
+            var result = new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause };
+            var updated = missed.WithResult(result, decision.Now);
             var revives =
                 end.Again && FindDisqualifyingResult((AfterSchedule)decision.Job.Definition.Schedule, updated) is null;
             if (revives)
@@ -166,23 +140,18 @@ public static class Joins
         var reason =
             $"after: {parent} ended too late; the job has settled this due time, or too many later ones, already";
         var cause = Cause.FromSkip(decision.Job.Name, reason) with { Ran = true, Expected = true };
-        decision.Emit(
-            new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, parent.Due, parent.Suffix, reason)
-            {
-                Cause = cause,
-            }
-        );
+        var skipped = new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, parent.Due, parent.Suffix, reason);
+        decision.Emit(skipped with { Cause = cause });
     }
 
     // Evicts the oldest join for a new one, and records that as a skip.
     private static void EvictOldestJoinIfFull(Decision decision, DateTimeOffset due, string suffix)
     {
         var job = decision.Job;
-        if (
-            job.DependentInbox.Joins.Length < DependencyInbox.MaxJoins
-            || job.DependentInbox.FindJoin(due, suffix) is not null
-            || job.DependentInbox.Joins[0] is not { Settled: false } oldest
-        )
+        var inbox = job.DependentInbox;
+        if (inbox.Joins.Length < DependencyInbox.MaxJoins || inbox.FindJoin(due, suffix) is not null)
+            return;
+        if (inbox.Joins[0] is not { Settled: false } oldest)
             return;
         var why = job.Pause is null
             ? $"{FormatJobNames(GetMissingParents(job, oldest))} had not ended"
@@ -194,12 +163,10 @@ public static class Joins
     {
         var job = decision.Job;
         if (job.Definition.StartsAt > join.Due || job.Definition.ExpiresAt <= join.Due)
-            SkipJoin(
-                decision,
-                join,
-                $"after: {latest} ended, but its due time is outside the job's startsAt and expiresAt",
-                expected: true
-            );
+        {
+            var reason = $"after: {latest} ended, but its due time is outside the job's startsAt and expiresAt";
+            SkipJoin(decision, join, reason, expected: true);
+        }
         else if (FindDisqualifyingResult((AfterSchedule)job.Definition.Schedule, join) is { } end)
             SkipBecauseOfParent(decision, join, end);
     }
@@ -256,23 +223,21 @@ public static class Joins
             return;
         }
 
-        var nodes = OverlapRules.ChooseNodes(job, decision.Context, id, forced: false);
+        var context = decision.Context;
+        var nodes = OverlapRules.ChooseNodes(job, context, id, forced: false);
         // If dependent jobs were notified of a skip of this due time, this run must replace the skip.
         var inPlaceOf = join.Again ? join.Suffix : null;
-        if (nodes is null || decision.Context.Slots.HasConcurrencyLimit(job.Definition))
+        if (nodes is null || context.Slots.HasConcurrencyLimit(job.Definition))
             PendingPlacement.PlanUnplacedExecution(decision, PlannedOn([PendingPlacement.PlaceholderNode]));
         else if (nodes.Count > 0)
             decision.Emit(PlannedOn(nodes));
-        else if (
-            decision.Now
-            >= decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, join.ReadyAt)
-                + PendingPlacement.GetNodeWaitTimeout(job, decision.Context)
-        )
-            SkipJoin(
-                decision,
-                join,
-                Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)
-            );
+        else
+        {
+            var target = job.Definition.EffectiveTarget;
+            var waitStart = context.GetNodeWaitStart(target, join.ReadyAt);
+            if (decision.Now >= waitStart + PendingPlacement.GetNodeWaitTimeout(job, context))
+                SkipJoin(decision, join, Targeting.WhyNoEligibleNode(target, context.Nodes));
+        }
 
         JobEvent.ExecutionPlanned PlannedOn(IReadOnlyList<NodeInfo> chosen) =>
             Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.After, chosen, decision.Now) with

@@ -30,11 +30,8 @@ internal static class Kills
             return;
         decision.Emit(new JobEvent.ExecutionKilled(id.Job, decision.Now, id, reason));
         // No executor holds these attempts, so they can be cancelled directly.
+        var cancelled = new AttemptResult(Outcome.Cancelled, null, reason, null, decision.Now);
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Unplaced))
-            Results.FinishAttempt(
-                decision,
-                attempt.Id,
-                new AttemptResult(Outcome.Cancelled, null, reason, null, decision.Now)
-            );
+            Results.FinishAttempt(decision, attempt.Id, cancelled);
     }
 }

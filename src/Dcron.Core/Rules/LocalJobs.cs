@@ -15,58 +15,40 @@ public static class LocalJobs
     public static void SkipOverdueDueTimes(Decision decision, string cause)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            Planning.SkipDueTimesThrough(
-                decision,
-                JobState.TruncateToSecond(decision.Now),
-                Misfires.FormatSkipReason(job.Definition.Misfire, cause),
-                unintended: true
-            );
+            SkipThroughNow(decision, Misfires.FormatSkipReason(job.Definition.Misfire, cause));
     }
 
     /// <summary>The saved state may be outdated: an earlier process may have run any past due time.</summary>
     public static void SkipUnrecordedDueTimes(Decision decision)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            Planning.SkipDueTimesThrough(
-                decision,
-                JobState.TruncateToSecond(decision.Now),
-                StoredReason.FormatUnrecorded(job.Definition.Crontab!.Nodes[0]),
-                unintended: true
-            );
+            SkipThroughNow(decision, StoredReason.FormatUnrecorded(job.Definition.Crontab!.Nodes[0]));
     }
+
+    private static void SkipThroughNow(Decision decision, string reason) =>
+        Planning.SkipDueTimesThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: true);
 
     /// <summary>For an attempt that was still open in an outdated saved state.</summary>
     public static void MarkUnrecordedAttemptLost(Decision decision, AttemptId id)
     {
-        if (decision.State?.Definition.Crontab is { Nodes: [var node] })
-            Results.FinishAttempt(
-                decision,
-                id,
-                new AttemptResult(Outcome.Lost, null, StoredReason.FormatUnrecorded(node), null, decision.Now)
-            );
+        if (decision.State?.Definition.Crontab is not { Nodes: [var node] })
+            return;
+        var lost = new AttemptResult(Outcome.Lost, null, StoredReason.FormatUnrecorded(node), null, decision.Now);
+        Results.FinishAttempt(decision, id, lost);
     }
 
     /// <summary>Also covers a suspended machine. As in cron, a line with fixed times catches up once.</summary>
     public static void CatchUpAfterClockJump(Decision decision, TimeSpan jump, string cause)
     {
-        if (
-            jump > MaxClockJumpForCatchUp
-            || decision.State is not { Pause: null, Deleted: false, IsRevoking: false } job
-            || !HasFixedTimes(job.Definition.Schedule)
-        )
+        if (decision.State is not { Pause: null, Deleted: false, IsRevoking: false } job)
             return;
-        if (
-            DueTimes.LatestRunnable(job.Definition, job.Cursor, JobState.TruncateToSecond(decision.Now), 1)
-                is not [var due]
-            || job.IsPlanned(due)
-        )
+        if (jump > MaxClockJumpForCatchUp || !HasFixedTimes(job.Definition.Schedule))
             return;
-        Planning.SkipDueTimesThrough(
-            decision,
-            Planning.SecondBefore(due),
-            Misfires.FormatSkipReason(job.Definition.Misfire, cause),
-            unintended: true
-        );
+        var latest = DueTimes.LatestRunnable(job.Definition, job.Cursor, JobState.TruncateToSecond(decision.Now), 1);
+        if (latest is not [var due] || job.IsPlanned(due))
+            return;
+        var reason = Misfires.FormatSkipReason(job.Definition.Misfire, cause);
+        Planning.SkipDueTimesThrough(decision, Planning.SecondBefore(due), reason, unintended: true);
         Planning.TryPlanDueTime(decision, due, Trigger.CatchUp);
     }
 
@@ -92,20 +74,14 @@ public static class LocalJobs
             && !job.RecentRuns.Any(run => run.Execution == id)
         )
         {
-            ManualRuns.Run(
-                decision,
-                new JobCommand.Run(id.Job, id.Suffix) { Force = wanted.Forced, By = wanted.By },
-                id.Due
-            );
+            var command = new JobCommand.Run(id.Job, id.Suffix) { Force = wanted.Forced, By = wanted.By };
+            ManualRuns.Run(decision, command, id.Due);
             // The user already has the execution's ID, so a refusal must become its outcome.
             if (decision.Reply is JobReply.Refused refused)
             {
                 PendingPlacement.PlanUnplacedExecution(decision, id, wanted.Trigger, decision.Now);
-                Results.FinishAttempt(
-                    decision,
-                    decision.Job.Find(id)!.Attempts[0].Id,
-                    new AttemptResult(Outcome.Skipped, null, refused.Reason, null, decision.Now)
-                );
+                var skipped = new AttemptResult(Outcome.Skipped, null, refused.Reason, null, decision.Now);
+                Results.FinishAttempt(decision, decision.Job.Find(id)!.Attempts[0].Id, skipped);
             }
         }
 

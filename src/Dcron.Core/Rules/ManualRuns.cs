@@ -18,32 +18,25 @@ internal static class ManualRuns
             return decision.WithReply(new JobReply.Refused(reason));
 
         var id = new ExecutionId(job.Name, due, run.Suffix);
+        var context = decision.Context;
         var nodes = job.Definition.IsLocal
-            ?
-            [
-                .. Placement
-                    .ChooseNodes(job, decision.Context, id)
-                    .Select(node => node with { Incarnation = Incarnation.Local }),
-            ]
-            : OverlapRules.ChooseNodes(job, decision.Context, id, run.Force);
+            ? [.. Placement.ChooseNodes(job, context, id).Select(n => n with { Incarnation = Incarnation.Local })]
+            : OverlapRules.ChooseNodes(job, context, id, run.Force);
         if (nodes is { Count: 0 } && !(job.Definition.Target.Wait > TimeSpan.Zero))
-            return decision.WithReply(
-                new JobReply.Refused(
-                    Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)
-                )
-            );
-        if (nodes is { Count: > 0 } && !decision.Context.Slots.HasConcurrencyLimit(job.Definition))
         {
-            decision.Emit(CreateRunPlannedEvent(job, decision.Context, id, run, nodes));
+            var noNode = Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
+            return decision.WithReply(new JobReply.Refused(noNode));
+        }
+
+        if (nodes is { Count: > 0 } && !context.Slots.HasConcurrencyLimit(job.Definition))
+        {
+            decision.Emit(CreateRunPlannedEvent(job, context, id, run, nodes));
             return decision.WithReply(new JobReply.RunAccepted(id));
         }
 
-        PendingPlacement.PlanUnplacedExecution(
-            decision,
-            CreateRunPlannedEvent(job, decision.Context, id, run, [PendingPlacement.PlaceholderNode])
-        );
-        // The run has to wait, and attempts armed for later would overlap it. Revoke them, so that they queue behind
-        // it.
+        var unplaced = CreateRunPlannedEvent(job, context, id, run, [PendingPlacement.PlaceholderNode]);
+        PendingPlacement.PlanUnplacedExecution(decision, unplaced);
+        // The run has to wait, and attempts armed for later would overlap it. Revoke them, so they queue behind it.
         if (nodes is null && !OverlapRules.IsEnforcedByExecutor(job.Definition))
             JobDecisions.Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
         Planning.PlanDueTimes(decision);
@@ -71,20 +64,17 @@ internal static class ManualRuns
     private static string? GetReplacedSuffix(JobCommand.Run run) =>
         run.InPlaceOf is { } replaced ? replaced.Suffix ?? "" : null;
 
-    // The client chooses the suffix as an idempotency key, so a repeated request, even hours later, refers to the same
-    // run.
+    // The client chooses the suffix as an idempotency key, so a repeat, even hours later, refers to the same run.
     private static JobReply? GetReplyForRepeatedRun(JobState job, JobCommand.Run run)
     {
         foreach (var recent in job.RecentRuns)
         {
             if (recent.Execution.Suffix != run.Suffix)
                 continue;
-            return recent.Fingerprint == RecentRun.ComputeFingerprint(run.Force, run.Overrides, GetReplacedSuffix(run))
-                ? new JobReply.RunAccepted(recent.Execution)
-                : new JobReply.Refused(
-                    $"this idempotency key was already used for {recent.Execution} with a different request; "
-                        + "use another key"
-                );
+            if (recent.Fingerprint == RecentRun.ComputeFingerprint(run.Force, run.Overrides, GetReplacedSuffix(run)))
+                return new JobReply.RunAccepted(recent.Execution);
+            var conflict = $"this idempotency key was already used for {recent.Execution} with a different request";
+            return new JobReply.Refused($"{conflict}; use another key");
         }
 
         foreach (var open in job.Open)
@@ -129,10 +119,9 @@ internal static class ManualRuns
             return $"{replaced} is not an execution of job '{job.Name}'";
         if (replaced.Due > context.Now)
             return $"{replaced} is not due yet and cannot be replaced; wait, or start a regular manual run";
-        return
-            job.Open.FirstOrDefault(o => o.Due == replaced.Due && (o.Id == replaced || o.InPlaceOf == replaced.Suffix))
-                is { } open
-            ? $"{open.Id} is still running or queued; wait for it to finish, or kill it"
-            : null;
+        foreach (var open in job.Open)
+            if (open.Due == replaced.Due && (open.Id == replaced || open.InPlaceOf == replaced.Suffix))
+                return $"{open.Id} is still running or queued; wait for it to finish, or kill it";
+        return null;
     }
 }

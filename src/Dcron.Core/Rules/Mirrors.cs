@@ -24,35 +24,18 @@ public static class Mirrors
         {
             if (job.Deleted || IsResultAlreadyRecorded(job, run, nodeClock))
                 return;
-            var first = reported.Attempts[0];
-            decision.Emit(
-                new JobEvent.ExecutionPlanned(
-                    id.Job,
-                    first.StartAt,
-                    id,
-                    reported.Trigger,
-                    [ToPlannedAttempt(job, first)]
-                )
-                {
-                    IgnoresOverlapPolicy = reported.Forced,
-                    RequestedBy = reported.By,
-                }
-            );
+            var first = ToPlannedAttempt(job, reported.Attempts[0]);
+            var planned = new JobEvent.ExecutionPlanned(id.Job, first.StartAt, id, reported.Trigger, [first]);
+            decision.Emit(planned with { IgnoresOverlapPolicy = reported.Forced, RequestedBy = reported.By });
         }
 
         foreach (var attempt in reported.Attempts)
         {
             var attemptId = new AttemptId(id, GetNodeName(job), attempt.Id.Number);
             var known = decision.Job.Find(id)!.Attempts.FirstOrDefault(one => one.Id == attemptId);
+            var plannedAt = attempt.PlannedAt ?? attempt.StartAt;
             if (known is null)
-                decision.Emit(
-                    new JobEvent.AttemptPlanned(
-                        id.Job,
-                        attempt.PlannedAt ?? attempt.StartAt,
-                        id,
-                        ToPlannedAttempt(job, attempt)
-                    )
-                );
+                decision.Emit(new JobEvent.AttemptPlanned(id.Job, plannedAt, id, ToPlannedAttempt(job, attempt)));
             if (attempt.Result is { } result && known?.IsFinished != true)
                 decision.Emit(new JobEvent.AttemptFinished(id.Job, result.FinishedAt, attemptId, result));
         }
@@ -80,15 +63,10 @@ public static class Mirrors
         foreach (var (after, through) in reported.OrderBy(span => span.After))
         {
             if (after > cursor && job.Definition.NextDue(cursor) <= after)
-                yield return new SkipRecord(
-                    job.Name,
-                    cursor,
-                    after,
-                    StoredReason.FormatUnrecorded(GetNodeName(job)),
-                    schedule.Text,
-                    schedule.TimeZone,
-                    after
-                );
+            {
+                var reason = StoredReason.FormatUnrecorded(GetNodeName(job));
+                yield return new SkipRecord(job.Name, cursor, after, reason, schedule.Text, schedule.TimeZone, after);
+            }
             cursor = Instants.Later(cursor, through);
         }
     }
@@ -102,13 +80,8 @@ public static class Mirrors
     {
         foreach (var open in (decision.State?.Open ?? []).Where(isUnknown))
         {
-            var lost = new AttemptResult(
-                Outcome.Lost,
-                null,
-                $"node {GetNodeName(decision.Job)} has reported no result",
-                null,
-                at
-            );
+            var reason = $"node {GetNodeName(decision.Job)} has reported no result";
+            var lost = new AttemptResult(Outcome.Lost, null, reason, null, at);
             foreach (var attempt in open.Attempts.Where(one => !one.IsFinished))
                 decision.Emit(new JobEvent.AttemptFinished(open.Id.Job, at, attempt.Id, lost));
             decision.Emit(new JobEvent.ExecutionEnded(open.Id.Job, at, open.Id, lost.Outcome, lost.Reason));
@@ -141,12 +114,8 @@ public static class Mirrors
     {
         if (decision.State is not { Deleted: false } job || through <= job.Cursor)
             return;
-        decision.Emit(
-            new JobEvent.DueTimesSkipped(job.Name, at, Instants.Later(after, job.Cursor), through, reason)
-            {
-                IsUnintended = !StoredReason.IsIntendedSkip(reason),
-            }
-        );
+        var skipped = new JobEvent.DueTimesSkipped(job.Name, at, Instants.Later(after, job.Cursor), through, reason);
+        decision.Emit(skipped with { IsUnintended = !StoredReason.IsIntendedSkip(reason) });
     }
 
     // Results arrive in order, so one older than the latest is a duplicate, unless the node's clock was reset.

@@ -19,9 +19,8 @@ public static class Misfires
     internal static bool TryApplyPolicyAfterPause(Decision decision, string cause)
     {
         Rollbacks.DiscardPossiblyStartedWork(decision);
-        return TryApplyPolicyThrough(decision, JobState.TruncateToSecond(decision.Now), cause, unintended: false, _ =>
-            true
-        );
+        var last = JobState.TruncateToSecond(decision.Now);
+        return TryApplyPolicyThrough(decision, last, cause, unintended: false, _ => true);
     }
 
     internal static void SkipDueTimesOfPause(Decision decision, string reason)
@@ -42,12 +41,8 @@ public static class Misfires
         var job = decision.Job;
         var reason = FormatSkipReason(job.Definition.Misfire, cause);
         var misfires = GetCatchUpDueTimes(job.Definition, job.Cursor, last, decision.Now, isMisfire).ToHashSet();
-        foreach (
-            var due in misfires
-                .Concat(GetDueTimesWithinJitter(job, last, isMisfire))
-                .Order()
-                .Where(d => !job.IsPlanned(d))
-        )
+        var toPlan = misfires.Concat(GetDueTimesWithinJitter(job, last, isMisfire));
+        foreach (var due in toPlan.Order().Where(d => !job.IsPlanned(d)))
         {
             Planning.SkipDueTimesThrough(decision, Planning.SecondBefore(due), reason, unintended);
             if (!Planning.TryPlanDueTime(decision, due, misfires.Contains(due) ? Trigger.CatchUp : Trigger.Schedule))
@@ -58,9 +53,7 @@ public static class Misfires
         return true;
     }
 
-    /// <summary>
-    /// Misfires after <paramref name="after"/> and through <paramref name="last"/> that the policy runs, oldest first.
-    /// </summary>
+    /// <summary>Misfires after <c>after</c> and through <c>last</c> that the policy runs, oldest first.</summary>
     /// <param name="isMisfire">Selects the due times that count, or null for all. Due times excluded by a calendar
     /// never count.</param>
     public static IReadOnlyList<DateTimeOffset> GetCatchUpDueTimes(
@@ -91,10 +84,8 @@ public static class Misfires
     {
         if (job.Definition.Jitter == TimeSpan.Zero)
             return [];
-        var after = last - job.Definition.Jitter;
-        return DueTimes
-            .RunnableBetween(job.Definition, Instants.Later(after, job.Cursor), last)
-            .Where(due => !isMisfire(due));
+        var after = Instants.Later(last - job.Definition.Jitter, job.Cursor);
+        return DueTimes.RunnableBetween(job.Definition, after, last).Where(due => !isMisfire(due));
     }
 
     /// <summary>The latest start of a delayed due time. After that, it is handled as a misfire.</summary>
@@ -112,9 +103,7 @@ public static class Misfires
             _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
         };
         var merelyLate = start + MisfirePolicy.Threshold;
-        return latest < merelyLate ? merelyLate
-            : latest < inWindow ? latest
-            : inWindow;
+        return latest < merelyLate ? merelyLate : Instants.Earlier(latest, inWindow);
     }
 
     /// <summary>The latest start of one attempt, whose start time may include its node's offset.</summary>

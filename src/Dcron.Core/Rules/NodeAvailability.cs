@@ -3,9 +3,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
-/// <summary>
-/// Checks many jobs against one snapshot of the nodes, without scanning all nodes for each job. Not thread-safe.
-/// </summary>
+/// <summary>Checks many jobs against one snapshot of the nodes, without a full scan per job. Not thread-safe.</summary>
 /// <param name="nodes">Empty if the nodes are not known, in which case no problems are reported.</param>
 public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTimeOffset now)
 {
@@ -13,8 +11,7 @@ public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTi
 
     private ILookup<string, NodeView> NodesByName => field ??= nodes.ToLookup(node => node.Name);
 
-    /// <summary>Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null if neither
-    /// applies.</summary>
+    /// <summary>Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null otherwise.</summary>
     public JobProblem? FindProblem(JobView job)
     {
         if (nodes.Count == 0)

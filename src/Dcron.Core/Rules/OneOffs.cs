@@ -16,12 +16,8 @@ public static class OneOffs
             stored is { Definition.Schedule: OnceSchedule saved }
             && saved.At == once.At
             && (stored.UpdatedAt < once.At || !IsMissed(stored));
-        return wasInTime
-            ? []
-            :
-            [
-                $"schedule: {Instants.Format(once.At)} has passed, so the job will not run. Set a later time, or run it manually",
-            ];
+        const string Remedy = "Set a later time, or run it manually";
+        return wasInTime ? [] : [$"schedule: {Instants.Format(once.At)} has passed, so the job will not run. {Remedy}"];
     }
 
     /// <summary>Whether the only due time has passed without an execution or a later manual run.</summary>

@@ -16,8 +16,7 @@ public static class OverlapRules
     /// node.</summary>
     public const int MaxUnplacedExecutions = 1000;
 
-    /// <summary>Whether the executor enforces this job's overlap policy. It cannot if a retry goes to another
-    /// node.</summary>
+    /// <summary>Whether the executor enforces the job's overlap policy. It cannot if retries change nodes.</summary>
     /// <remarks>The failure guard also rules it out: an executor would start the next execution right after the failure
     /// that pauses the job.</remarks>
     public static bool IsEnforcedByExecutor(JobDefinition job) =>
@@ -117,9 +116,7 @@ public static class OverlapRules
         // If the scheduler enforces overlap, only the earliest execution proceeds.
         if (atExecutor || open.Forced)
             return PlacementConstraint.Anywhere;
-        return FindEarlierUnplacedExecution(job, open) is { } earlier
-            ? new PlacementConstraint(null, earlier)
-            : PlacementConstraint.Anywhere;
+        return new PlacementConstraint(null, FindEarlierUnplacedExecution(job, open));
     }
 
     /// <summary>Explains why an overdue attempt has not started. Null if the cause is unrelated to overlap.</summary>

@@ -90,9 +90,7 @@ public static class Pauses
                 PlanDueExecutionsThenPause(decision, held);
         }
         else if (job.Pause is not null)
-        {
             ResumeAndHandleMisfires(decision);
-        }
     }
 
     /// <summary>Ends the job's own pause if it has expired. Pause rules expire elsewhere.</summary>

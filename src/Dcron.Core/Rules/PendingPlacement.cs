@@ -34,14 +34,8 @@ public static class PendingPlacement
     internal static void PlanUnplacedExecution(Decision decision, JobEvent.ExecutionPlanned planned)
     {
         decision.Emit(planned);
-        decision.Emit(
-            new JobEvent.AttemptMoved(
-                planned.Job,
-                decision.Now,
-                new AttemptId(planned.Execution, PlaceholderNode.Name, 1),
-                null
-            )
-        );
+        var attempt = new AttemptId(planned.Execution, PlaceholderNode.Name, 1);
+        decision.Emit(new JobEvent.AttemptMoved(planned.Job, decision.Now, attempt, null));
     }
 
     internal static void PlaceWaitingAttempts(Decision decision)
@@ -53,11 +47,9 @@ public static class PendingPlacement
         {
             foreach (var attempt in open.Attempts)
             {
+                var wasUnplaced = attempt.Phase == AttemptPhase.Unplaced;
                 // Placing another attempt may have ended this attempt.
-                if (
-                    attempt.Phase == AttemptPhase.Unplaced
-                    && FindIfStillUnplaced(decision, seen, open, attempt) is { } still
-                )
+                if (wasUnplaced && FindIfStillUnplaced(decision, seen, open, attempt) is { } still)
                     PlaceOrSkip(decision, still, attempt);
                 if (decision.State is null)
                     return;
@@ -83,47 +75,34 @@ public static class PendingPlacement
     private static void PlaceOrSkip(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
-        if (
-            OverlapRules.GetPlacementConstraint(job, decision.Context, open, attempt.Id).BlockingExecution is { } before
-        )
+        var context = decision.Context;
+        if (OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution is { } before)
             ApplyOverlapPolicy(decision, open, attempt, before);
         if (FindIfStillUnplaced(decision, job, open, attempt) is not { } still)
             return;
 
         job = decision.Job;
-        var place = OverlapRules.GetPlacementConstraint(job, decision.Context, still, attempt.Id);
+        var place = OverlapRules.GetPlacementConstraint(job, context, still, attempt.Id);
         if (place.BlockingExecution is not null)
             return;
         if (place.RequiredNode is { } only)
         {
-            if (
-                Results.GetExcludedNodes(still, attempt.Id).Contains(only.Name)
-                || WaitsForSlot(job, decision.Context, still, attempt)
-            )
+            var isExcluded = Results.GetExcludedNodes(still, attempt.Id).Contains(only.Name);
+            if (isExcluded || WaitsForSlot(job, context, still, attempt))
                 return;
-            decision.Emit(
-                new JobEvent.AttemptMoved(
-                    job.Name,
-                    decision.Now,
-                    attempt.Id,
-                    new PlannedAttempt(only.Name, only.Incarnation, attempt.Id.Number, attempt.StartAt)
-                )
-            );
+            var to = new PlannedAttempt(only.Name, only.Incarnation, attempt.Id.Number, attempt.StartAt);
+            decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
+            return;
         }
-        else if (
-            !WaitsForSlot(job, decision.Context, still, attempt)
-            && !TryPlace(decision, still, attempt)
-            && HasNodeWaitTimedOut(job, decision.Context, attempt)
-        )
-        {
-            var reason = Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes);
-            Results.FinishAttempt(
-                decision,
-                attempt.Id,
-                new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now)
-            );
-        }
+
+        if (WaitsForSlot(job, context, still, attempt) || TryPlace(decision, still, attempt))
+            return;
+        if (HasNodeWaitTimedOut(job, context, attempt))
+            Skip(decision, attempt.Id, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes));
     }
+
+    private static void Skip(Decision decision, AttemptId id, string reason) =>
+        Results.FinishAttempt(decision, id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
 
     // Handles a due attempt that an earlier execution blocks. A retry belongs to a started execution, so it waits under
     // any policy.
@@ -139,19 +118,12 @@ public static class PendingPlacement
         switch (decision.Job.Definition.Overlap)
         {
             case OverlapPolicy.Skip:
-                Results.FinishAttempt(
-                    decision,
-                    attempt.Id,
-                    new AttemptResult(Outcome.Skipped, null, $"overlap: {before.Id} was still open", null, decision.Now)
-                );
+                Skip(decision, attempt.Id, $"overlap: {before.Id} was still open");
                 break;
             case OverlapPolicy.Replace:
-                foreach (
-                    var other in decision.Job.Open.Where(o =>
-                        o.Id != open.Id && (OverlapRules.IsEarlierInQueue(o, open) || o.Forced)
-                    )
-                )
-                    Kills.Kill(decision, other.Id, $"replaced by {open.Id}");
+                foreach (var other in decision.Job.Open)
+                    if (other.Id != open.Id && (OverlapRules.IsEarlierInQueue(other, open) || other.Forced))
+                        Kills.Kill(decision, other.Id, $"replaced by {open.Id}");
                 break;
         }
     }
@@ -167,10 +139,8 @@ public static class PendingPlacement
                 ?? attempt.StartAt
         );
 
-    /// <summary>
-    /// When an overdue attempt was unblocked by the previous execution, or last requested a slot. Null if it waited for
-    /// neither.
-    /// </summary>
+    /// <summary>When an overdue attempt was unblocked by the previous execution, or last requested a slot. Null if it
+    /// waited for neither.</summary>
     /// <param name="last">The outcomes of the job's latest executions.</param>
     /// <param name="asked">When the attempt last requested a slot, or null if it never did.</param>
     public static DateTimeOffset? GetUnblockedTime(
@@ -238,14 +208,12 @@ public static class PendingPlacement
         return true;
 
         // An attempt that has had a node keeps its start time, which includes that node's offset.
-        PlannedAttempt PlanOnNode(NodeInfo node) =>
-            new(
-                node.Name,
-                node.Incarnation,
-                attempt.Id.Number,
-                HasPlaceholderNode(attempt.Id)
-                    ? Planning.GetStartTimeOnNode(node, job, open.Trigger, attempt.StartAt, decision.Now)
-                    : attempt.StartAt
-            );
+        PlannedAttempt PlanOnNode(NodeInfo node)
+        {
+            var startAt = attempt.StartAt;
+            if (HasPlaceholderNode(attempt.Id))
+                startAt = Planning.GetStartTimeOnNode(node, job, open.Trigger, startAt, decision.Now);
+            return new(node.Name, node.Incarnation, attempt.Id.Number, startAt);
+        }
     }
 }

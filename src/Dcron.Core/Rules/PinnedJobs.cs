@@ -14,19 +14,12 @@ public static class PinnedJobs
     )
     {
         var others = members
-            .Where(m =>
-                m.Name != node.Name
-                && m is { Status: NodeStatus.Up, Drain: null }
-                && m.Roles.Contains(NodeRoles.Executor)
-            )
+            .Where(m => m.Name != node.Name && m is { Status: NodeStatus.Up, Drain: null })
+            .Where(m => m.Roles.Contains(NodeRoles.Executor))
             .ToList();
-        return
-        [
-            .. jobs.Select(j => j.Definition)
-                .Where(j => Fits(j.EffectiveTarget, node) && !others.Exists(m => Fits(j.EffectiveTarget, m)))
-                .Select(j => j.Name)
-                .Order(),
-        ];
+        var pinned = jobs.Select(j => j.Definition)
+            .Where(j => Fits(j.EffectiveTarget, node) && !others.Exists(m => Fits(j.EffectiveTarget, m)));
+        return [.. pinned.Select(j => j.Name).Order()];
 
         static bool Fits(Target target, NodeView member) => Targeting.Matches(target, member.Name, member.Tags);
     }

@@ -81,18 +81,10 @@ public static class Placement
         int wanted
     )
     {
-        var drawn = Targeting.TakeWrapping(
-            nodes,
-            (int)(Targeting.ComputeExecutionHash(execution) % (ulong)nodes.Count),
-            Math.Min(nodes.Count, Math.Max(MinSampledNodes, 2 * wanted))
-        );
-        return
-        [
-            .. drawn
-                .OrderBy(n => GetLoad(job, n))
-                .ThenBy(n => StableHash.Compute($"{execution} {n.Name}"))
-                .Take(wanted),
-        ];
+        var start = (int)(Targeting.ComputeExecutionHash(execution) % (ulong)nodes.Count);
+        var drawn = Targeting.TakeWrapping(nodes, start, Math.Min(nodes.Count, Math.Max(MinSampledNodes, 2 * wanted)));
+        var byLoad = drawn.OrderBy(n => GetLoad(job, n)).ThenBy(n => StableHash.Compute($"{execution} {n.Name}"));
+        return [.. byLoad.Take(wanted)];
     }
 
     // Includes the job's own open attempts, even unreported ones, so that attempts planned in one decision are spread

@@ -61,9 +61,7 @@ public static class Planning
         Backfills.PlanNextExecutions(decision);
     }
 
-    /// <summary>
-    /// When <see cref="PlanDueTimes"/> next has work for this job. Null if it has none until the job's state changes.
-    /// </summary>
+    /// <summary>When <see cref="PlanDueTimes"/> next has work. Null if not until the job's state changes.</summary>
     /// <param name="nextDue">The job's <see cref="JobState.NextDue"/>, passed in because it is expensive to compute and
     /// the caller has it.</param>
     public static DateTimeOffset? GetNextPlanningTime(JobState job, DateTimeOffset? nextDue, PlanningContext context)
@@ -96,11 +94,8 @@ public static class Planning
             return null;
         if (!context.Slots.HasConcurrencyLimit(job.Definition))
             return again;
-        var start = job
-            .Open.SelectMany(o => o.Attempts)
-            .Where(a => a.Phase == AttemptPhase.Unplaced)
-            .Min(a => a.StartAt);
-        return Instants.Later(start, again);
+        var unplaced = job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Unplaced);
+        return Instants.Later(unplaced.Min(a => a.StartAt), again);
     }
 
     /// <summary>Plans or skips one due time. Returns false if the decision must wait for a later call.</summary>
@@ -132,9 +127,8 @@ public static class Planning
 
         if (nodes.Count > 0)
         {
-            decision.Emit(
-                CreatePlannedEvent(job, decision.Now, id, trigger, nodes, job.Definition.GetPlannedStart(due))
-            );
+            var startAt = job.Definition.GetPlannedStart(due);
+            decision.Emit(CreatePlannedEvent(job, decision.Now, id, trigger, nodes, startAt));
             return true;
         }
 
@@ -143,11 +137,8 @@ public static class Planning
             return TryPlanWithoutNode(decision, id, trigger);
         if (ShouldKeepWaitingForNode(decision, due, trigger))
             return false;
-        return SkipDueTime(
-            decision,
-            due,
-            Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes)
-        );
+        var noNode = Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes);
+        return SkipDueTime(decision, due, noNode);
     }
 
     private static bool SkipDueTime(Decision decision, DateTimeOffset due, string reason, bool unintended = true)
@@ -163,12 +154,8 @@ public static class Planning
             return false;
         if (OverlapRules.WhyCoolingDown(job, due) is not { } reason)
             return false;
-        SkipDueTimesThrough(
-            decision,
-            Instants.Earlier(JobState.TruncateToSecond(decision.Now), SecondBefore(until)),
-            reason,
-            unintended: false
-        );
+        var through = Instants.Earlier(JobState.TruncateToSecond(decision.Now), SecondBefore(until));
+        SkipDueTimesThrough(decision, through, reason, unintended: false);
         return true;
     }
 
@@ -177,12 +164,8 @@ public static class Planning
     {
         if (id.Due > decision.Now)
             return false;
-        PendingPlacement.PlanUnplacedExecution(
-            decision,
-            id,
-            trigger,
-            trigger == Trigger.CatchUp ? decision.Now : decision.Job.Definition.GetPlannedStart(id.Due)
-        );
+        var startAt = trigger == Trigger.CatchUp ? decision.Now : decision.Job.Definition.GetPlannedStart(id.Due);
+        PendingPlacement.PlanUnplacedExecution(decision, id, trigger, startAt);
         return true;
     }
 
@@ -191,9 +174,8 @@ public static class Planning
     {
         var job = decision.Job;
         var wantedFrom = trigger == Trigger.CatchUp ? DateTimeOffset.MinValue : job.Definition.GetPlannedStart(due);
-        return decision.Now
-            < decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, wantedFrom)
-                + PendingPlacement.GetNodeWaitTimeout(job, decision.Context);
+        var waitStart = decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, wantedFrom);
+        return decision.Now < waitStart + PendingPlacement.GetNodeWaitTimeout(job, decision.Context);
     }
 
     // Never skip in advance: the calendar, schedule or pause may change, and a skip is final.
@@ -201,18 +183,14 @@ public static class Planning
     {
         if (due > decision.Now)
             return false;
-        var (reason, through) = decision.Job.Definition.Exclusions!.GetExclusionSpan(
-            due,
-            JobState.TruncateToSecond(decision.Now)
-        );
+        var now = JobState.TruncateToSecond(decision.Now);
+        var (reason, through) = decision.Job.Definition.Exclusions!.GetExclusionSpan(due, now);
         SkipDueTimesThrough(decision, through, reason!, unintended: false);
         return true;
     }
 
-    /// <summary>
-    /// Skips every due time through <paramref name="through"/> that has no execution. Calendar exclusions get their own
-    /// reason.
-    /// </summary>
+    /// <summary>Skips every due time through <paramref name="through"/> that has no execution. Calendar exclusions get
+    /// their own reason.</summary>
     /// <param name="unintended">See <see cref="JobEvent.DueTimesSkipped.IsUnintended"/>. It does not apply to calendar
     /// exclusions.</param>
     internal static void SkipDueTimesThrough(Decision decision, DateTimeOffset through, string reason, bool unintended)
@@ -224,16 +202,8 @@ public static class Planning
             var after = job.PlannedDueTimes.Where(t => t < next).Append(job.Cursor).Max();
             var upTo = job.PlannedDueTimes.Where(t => t > next).Select(SecondBefore).Append(through).Min();
             var (excluded, last) = job.Definition.Exclusions?.GetExclusionSpan(next, upTo) ?? (null, upTo);
-            decision.Emit(
-                CreateSkippedEvent(
-                    job,
-                    decision.Context,
-                    after,
-                    last,
-                    excluded ?? reason,
-                    unintended && excluded is null
-                )
-            );
+            var isUnintended = unintended && excluded is null;
+            decision.Emit(CreateSkippedEvent(job, decision.Context, after, last, excluded ?? reason, isUnintended));
         }
     }
 
@@ -251,13 +221,10 @@ public static class Planning
         {
             IsUnintended = unintended,
         };
-        return context.GetDependents(job.Name) is { IsEmpty: false } dependents
-            ? skipped with
-            {
-                Dependents = dependents,
-                NotifiedDueTimes = [.. DueTimes.LatestBetween(job.Definition, after, through, MaxPropagatedSkips)],
-            }
-            : skipped;
+        if (context.GetDependents(job.Name) is not { IsEmpty: false } dependents)
+            return skipped;
+        var latest = DueTimes.LatestBetween(job.Definition, after, through, MaxPropagatedSkips);
+        return skipped with { Dependents = dependents, NotifiedDueTimes = [.. latest] };
     }
 
     /// <summary>The maximum number of due times per skip that are reported to dependent jobs.</summary>
@@ -274,14 +241,10 @@ public static class Planning
     {
         var attempts = ImmutableArray.CreateBuilder<PlannedAttempt>(nodes.Count);
         for (var i = 0; i < nodes.Count; i++)
-            attempts.Add(
-                new PlannedAttempt(
-                    nodes[i].Name,
-                    nodes[i].Incarnation,
-                    1,
-                    GetStartTimeOnNode(nodes[i], job, trigger, startAt, now)
-                )
-            );
+        {
+            var nodeStart = GetStartTimeOnNode(nodes[i], job, trigger, startAt, now);
+            attempts.Add(new PlannedAttempt(nodes[i].Name, nodes[i].Incarnation, 1, nodeStart));
+        }
         return new JobEvent.ExecutionPlanned(job.Name, now, id, trigger, attempts.MoveToImmutable());
     }
 

@@ -27,10 +27,9 @@ public static class Results
     public static void HandleRevocationConfirmed(Decision decision, AttemptId id)
     {
         var attempt = FindAttempt(decision.State, id);
-        if (
-            attempt is not { Phase: AttemptPhase.Revoking or AttemptPhase.Unplaced }
-            || Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt)
-        )
+        if (attempt is not { Phase: AttemptPhase.Revoking or AttemptPhase.Unplaced })
+            return;
+        if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
             return;
         decision.Emit(new JobEvent.AttemptDisarmed(id.Execution.Job, decision.Now, id));
         if (decision.State?.Find(id.Execution) is not { } open)
@@ -54,28 +53,23 @@ public static class Results
     public static void HandleNodeLeaving(Decision decision, Incarnation on) =>
         RevokeUnstartedAttempts(decision, on, "its node is drained");
 
-    /// <summary>
-    /// Revokes the armed attempts that have not started. Each is placed again when its executor has confirmed.
-    /// </summary>
+    /// <summary>Revokes armed, unstarted attempts. Each is placed again once its executor confirms.</summary>
     /// <param name="on">Restricts the revocation to this process. Null revokes on all processes.</param>
     public static void RevokeUnstartedAttempts(Decision decision, Incarnation? on, string reason)
     {
         var armed = decision
             .Job.Open.SelectMany(o => o.Attempts)
-            .Where(a =>
-                a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed && !decision.Context.HasAttemptStarted(a.Id)
-            )
+            .Where(a => a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed)
+            .Where(a => !decision.Context.HasAttemptStarted(a.Id))
             .Select(a => a.Id)
             .ToImmutableArray();
         if (!armed.IsEmpty)
             decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, reason));
     }
 
-    /// <summary>
-    /// Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped move to
-    /// another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them open for
-    /// <see cref="HandleNodeRestarted"/>.
-    /// </summary>
+    /// <summary>Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped
+    /// move to another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them
+    /// open for <see cref="HandleNodeRestarted"/>.</summary>
     /// <param name="stoppedBy">The time, by the executor's clock, after which it started nothing. If null, it may have
     /// started attempts until now.</param>
     public static void HandleNodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, InDoubtPolicy doubt)
@@ -85,7 +79,7 @@ public static class Results
         {
             foreach (var attempt in open.Attempts)
             {
-                if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking))
+                if (!IsHeldBy(attempt, on))
                     continue;
                 var hasStarted = decision.Context.HasAttemptStarted(attempt.Id);
                 if (attempt.StartAt > doubtfulThrough && !hasStarted)
@@ -110,11 +104,7 @@ public static class Results
         {
             foreach (var attempt in open.Attempts)
             {
-                if (
-                    attempt.On != on
-                    || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking)
-                    || isKnown(attempt.Id)
-                )
+                if (!IsHeldBy(attempt, on) || isKnown(attempt.Id))
                     continue;
                 if (attempt.Phase == AttemptPhase.Revoking || TryPrepareRearm(decision, attempt))
                     MoveAttemptOffNode(decision, attempt);
@@ -146,6 +136,9 @@ public static class Results
         FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
         return false;
     }
+
+    private static bool IsHeldBy(OpenAttempt attempt, Incarnation on) =>
+        attempt.On == on && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking;
 
     private static bool ShouldKeepAttemptOpen(
         JobState job,
@@ -189,31 +182,26 @@ public static class Results
 
         // If overlap is forbidden, leave the attempt unplaced: all of the job's attempts move to one other node
         // together, once none is left on this one.
-        var node =
-            job.Definition.Overlap == OverlapPolicy.Allow
-                ? Placement.ChooseUnusedNode(
-                    job,
-                    decision.Context,
-                    attempt.Id.Execution,
-                    GetExcludedNodes(open, attempt.Id)
-                )
-                : null;
-        var to = node is null
-            ? null
-            : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
-        decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
+        NodeInfo? node = null;
+        if (job.Definition.Overlap == OverlapPolicy.Allow)
+            node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
+        MoveAttempt(decision, attempt, node);
     }
 
-    private static AttemptResult CreateLostResult(OpenAttempt attempt, bool started, DateTimeOffset now) =>
-        new(
-            Outcome.Lost,
-            null,
-            started
-                ? $"node {attempt.Id.Node} left the cluster while it ran"
-                : $"node {attempt.Id.Node} left the cluster; whether it had started by {Instants.Format(attempt.StartAt)} is not known",
-            null,
-            now
-        );
+    private static void MoveAttempt(Decision decision, OpenAttempt attempt, NodeInfo? node)
+    {
+        PlannedAttempt? to = node is null ? null : new(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+        decision.Emit(new JobEvent.AttemptMoved(decision.Job.Name, decision.Now, attempt.Id, to));
+    }
+
+    private static AttemptResult CreateLostResult(OpenAttempt attempt, bool started, DateTimeOffset now)
+    {
+        var left = $"node {attempt.Id.Node} left the cluster";
+        var reason = started
+            ? $"{left} while it ran"
+            : $"{left}; whether it had started by {Instants.Format(attempt.StartAt)} is not known";
+        return new(Outcome.Lost, null, reason, null, now);
+    }
 
     // A retry is part of its execution. It uses the current definition and does not shift any due time.
     private static bool TryPlanRetry(Decision decision, AttemptId id, AttemptResult result)
@@ -247,14 +235,8 @@ public static class Results
         // If another attempt already has this ID, the two could not be distinguished.
         if (open.Find(next) is not null)
             return false;
-        var node = ChooseNodeForRetry(
-            job,
-            decision.Context,
-            open,
-            next,
-            taken,
-            elsewhere: rerun || definition.Retry.OtherNode
-        );
+        var elsewhere = rerun || definition.Retry.OtherNode;
+        var node = ChooseNodeForRetry(job, decision.Context, open, next, taken, elsewhere);
         if (node is null && NotAllowed.IsNotAllowedResult(result))
             return false;
         // The lost attempt's start time may still be slightly in the future by this node's clock.
@@ -262,14 +244,8 @@ public static class Results
         var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, previous.StartAt);
         // If no node is available, the retry is recorded under the old node's name and waits unplaced.
         var place = node ?? new NodeInfo(id.Node, previous.On, definition.Target.Tags);
-        decision.Emit(
-            new JobEvent.AttemptPlanned(
-                job.Name,
-                decision.Now,
-                id.Execution,
-                new PlannedAttempt(place.Name, place.Incarnation, next.Number, startAt)
-            )
-        );
+        var planned = new PlannedAttempt(place.Name, place.Incarnation, next.Number, startAt);
+        decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, id.Execution, planned));
         if (node is null)
             decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, next, null));
         return true;
@@ -299,12 +275,7 @@ public static class Results
             return null;
         if (place.RequiredNode is { } only)
             return taken.Contains(only.Name) ? null : only;
-        var same =
-            FindAssignedNode(context, next) is { } own
-            && !taken.Contains(own.Name)
-            && Targeting.Matches(job.Definition.EffectiveTarget, own)
-                ? own
-                : null;
+        var same = FindAssignedNode(job, context, next) is { } own && !taken.Contains(own.Name) ? own : null;
         return elsewhere
             ? Placement.ChooseUnusedNode(job, context, next.Execution, [next.Node, .. taken]) ?? same
             : same ?? Placement.ChooseUnusedNode(job, context, next.Execution, taken);
@@ -358,16 +329,17 @@ public static class Results
         PlanningContext context,
         OpenExecution open,
         AttemptId id
-    ) =>
-        id.Number == 1
-        && IsDroppableAllNodesAttempt(job, open, id)
-        && !(FindAssignedNode(context, id) is { } node && Targeting.Matches(job.Definition.EffectiveTarget, node));
+    ) => id.Number == 1 && IsDroppableAllNodesAttempt(job, open, id) && FindAssignedNode(job, context, id) is null;
 
     // Limits at-least-once reruns, so that a job that crashes its node cannot take down the whole cluster.
     private const int MaxReruns = 3;
 
-    private static NodeInfo? FindAssignedNode(PlanningContext context, AttemptId id) =>
-        Targeting.FindNode(context.Nodes, id.Node);
+    // Null if the attempt's node is gone or no longer matches the job's target.
+    private static NodeInfo? FindAssignedNode(JobState job, PlanningContext context, AttemptId id)
+    {
+        var node = Targeting.FindNode(context.Nodes, id.Node);
+        return node is not null && Targeting.Matches(job.Definition.EffectiveTarget, node) ? node : null;
+    }
 
     /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even
     /// an unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy
@@ -395,16 +367,11 @@ public static class Results
             PendingPlacement.HasPlaceholderNode(attempt.Id)
             || job.Definition.Overlap != OverlapPolicy.Allow
             || decision.Context.Slots.HasConcurrencyLimit(job.Definition);
-        var node =
-            waits ? null
-            : FindAssignedNode(decision.Context, attempt.Id) is { } same
-            && Targeting.Matches(job.Definition.EffectiveTarget, same)
-                ? same
-            : Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
-        var to = node is null
+        var node = waits
             ? null
-            : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
-        decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
+            : FindAssignedNode(job, decision.Context, attempt.Id)
+                ?? Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
+        MoveAttempt(decision, attempt, node);
     }
 
     private static void EndExecutionIfFinished(Decision decision, ExecutionId id)
@@ -424,14 +391,12 @@ public static class Results
                 IsOrphan = orphan,
             }
         );
-        if (!orphan)
-            FailureGuard.PauseIfFailureLimitReached(decision, id, outcome);
-        if (
-            !orphan
-            && outcome == Outcome.Succeeded
-            && decision.State is { Deleted: false, Definition.Ephemeral: true } job
-            && !Backfills.IsInProgress(job)
-        )
+        if (orphan)
+            return;
+        FailureGuard.PauseIfFailureLimitReached(decision, id, outcome);
+        if (outcome != Outcome.Succeeded || decision.State is not { Deleted: false, Definition.Ephemeral: true } job)
+            return;
+        if (!Backfills.IsInProgress(job))
             JobDecisions.Remove(decision);
     }
 
@@ -439,10 +404,10 @@ public static class Results
     {
         var ended = open.Attempts.Where(a => a.Result is not null).ToList();
         if (ended.Count == 0)
-            return (
-                Outcome.Cancelled,
-                open.KillReason ?? $"the job was {GetCancellationCause(job, open)} before it started"
-            );
+        {
+            var reason = open.KillReason ?? $"the job was {GetCancellationCause(job, open)} before it started";
+            return (Outcome.Cancelled, reason);
+        }
         var outcome = Outcomes.FromAttempts(ended.Select(a => (a.Id.Node, a.Id.Number, a.Result!.Outcome)));
         return (outcome, ended.LastOrDefault(a => a.Result!.Outcome == outcome)?.Result!.Reason ?? "");
     }

@@ -26,27 +26,21 @@ public static class Rollbacks
             Planning.SkipDueTimesThrough(decision, rollback.Through, MayHaveRunReason, unintended: true);
         if (decision.Job.Backfill is { EndedAt: null, Left.IsEmpty: false } backfill && backfill.At <= rollback.At)
             decision.Emit(new JobEvent.BackfillCancelled(name, decision.Now));
-        foreach (
-            var join in decision.Job.DependentInbox.Joins.Where(join => !join.Settled && MayHaveRun(join, rollback))
-        )
+        foreach (var join in decision.Job.DependentInbox.Joins.Where(j => !j.Settled && MayHaveRun(j, rollback)))
         {
-            decision.Emit(
-                new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, MayHaveRunReason)
-                {
-                    Cause = Cause.FromSkip(name, MayHaveRunReason),
-                    Dependents = decision.Context.GetDependents(name),
-                    Again = join.Again,
-                }
-            );
+            var skipped = new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, MayHaveRunReason)
+            {
+                Cause = Cause.FromSkip(name, MayHaveRunReason),
+                Dependents = decision.Context.GetDependents(name),
+                Again = join.Again,
+            };
+            decision.Emit(skipped);
         }
 
         if (!decision.Job.HasAttempt(AttemptPhase.Unplaced))
             return;
-        foreach (
-            var attempt in decision
-                .Job.Open.SelectMany(open => open.Attempts)
-                .Where(attempt => attempt.Phase == AttemptPhase.Unplaced)
-        )
+        var attempts = decision.Job.Open.SelectMany(open => open.Attempts);
+        foreach (var attempt in attempts.Where(attempt => attempt.Phase == AttemptPhase.Unplaced))
             TryEndPossiblyStartedAttempt(decision, attempt);
     }
 
@@ -55,27 +49,21 @@ public static class Rollbacks
     /// <returns>True if the attempt was ended as lost and must not be armed again.</returns>
     internal static bool TryEndPossiblyStartedAttempt(Decision decision, OpenAttempt attempt)
     {
-        if (
-            FindApplicableRollback(decision) is not { } rollback
-            || attempt.StartAt > rollback.Through
-            || attempt.PlannedAt > rollback.At
-        )
+        if (FindApplicableRollback(decision) is not { } rollback)
             return false;
-        Results.FinishAttempt(
-            decision,
-            attempt.Id,
-            new AttemptResult(Outcome.Lost, null, MayHaveRunReason, null, decision.Now)
-        );
+        if (attempt.StartAt > rollback.Through || attempt.PlannedAt > rollback.At)
+            return false;
+        var lost = new AttemptResult(Outcome.Lost, null, MayHaveRunReason, null, decision.Now);
+        Results.FinishAttempt(decision, attempt.Id, lost);
         return true;
     }
 
-    private static StoreRollback? FindApplicableRollback(Decision decision) =>
-        decision.Context.Rollback is { } rollback
-        && decision.State is { Deleted: false } job
-        && job.CreatedAt <= rollback.At
-        && job.Definition.OnLost != OnLost.Rerun
-            ? rollback
-            : null;
+    private static StoreRollback? FindApplicableRollback(Decision decision)
+    {
+        if (decision.Context.Rollback is not { } rollback || decision.State is not { Deleted: false } job)
+            return null;
+        return job.CreatedAt <= rollback.At && job.Definition.OnLost != OnLost.Rerun ? rollback : null;
+    }
 
     // Rerunning a parent for the missing window must not trigger this job again, but a later manual run does.
     private static bool MayHaveRun(Join join, StoreRollback rollback) =>

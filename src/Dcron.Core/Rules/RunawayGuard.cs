@@ -34,10 +34,8 @@ public static class RunawayGuard
         // Keep the job's own pause, which is more informative than this one.
         if (decision.Job.Pause is { Rule: null })
             return;
-        Pauses.PauseAndRevokeAttempts(
-            decision,
-            new JobEvent.Paused(decision.Job.Name, decision.Now, reason) { By = PauseAuthor }
-        );
+        var paused = new JobEvent.Paused(decision.Job.Name, decision.Now, reason) { By = PauseAuthor };
+        Pauses.PauseAndRevokeAttempts(decision, paused);
     }
 
     private static string? WhyOverLimit(JobState job, PlanningContext context, JobRate rate) =>

@@ -11,16 +11,13 @@ public static class SavedJobs
 
     /// <summary>Executions that may have started, including those of dependent jobs with an undelivered result. A
     /// restore never starts them again.</summary>
-    public static IEnumerable<ExecutionId> GetPossiblyStartedExecutions(JobState job, DateTimeOffset now) =>
-        job
-            .Open.Where(open => open.Due <= now)
-            .Select(open => open.Id)
-            .Concat(
-                job.ParentOutbox.Undelivered.SelectMany(
-                    end => end.Dependents,
-                    (end, dependent) => new ExecutionId(dependent, end.Due, end.Suffix)
-                )
-            );
+    public static IEnumerable<ExecutionId> GetPossiblyStartedExecutions(JobState job, DateTimeOffset now)
+    {
+        var downstream = job.ParentOutbox.Undelivered.SelectMany(end =>
+            end.Dependents.Select(dependent => new ExecutionId(dependent, end.Due, end.Suffix))
+        );
+        return job.Open.Where(open => open.Due <= now).Select(open => open.Id).Concat(downstream);
+    }
 
     /// <summary>The job's state without references to nodes or messages. Future due times that are only armed will be
     /// planned again, and all others count as handled.</summary>
@@ -88,12 +85,8 @@ public static class SavedJobs
         if (present is not null)
             return decision.WithReply(new JobReply.Accepted(JobChange.None, present.Revision, []));
 
-        decision.Emit(
-            new JobEvent.Put(name, now, saved.Definition, saved.Revision)
-            {
-                RestoredState = saved with { Deleted = false },
-            }
-        );
+        var restored = saved with { Deleted = false };
+        decision.Emit(new JobEvent.Put(name, now, saved.Definition, saved.Revision) { RestoredState = restored });
         decision.WithReply(new JobReply.Accepted(JobChange.Created, saved.Revision, []));
         if (saved.Deleted)
             return decision.Emit(new JobEvent.Deleted(name, saved.UpdatedAt));
@@ -103,14 +96,10 @@ public static class SavedJobs
         // Emit a Paused event, which releases without backup support also read. Bypass the usual pause rules, which
         // first plan overdue due times.
         if (saved.Pause is { Rule: null } own)
-            decision.Emit(
-                new JobEvent.Paused(name, now, own.Reason)
-                {
-                    By = own.By,
-                    Until = own.Until,
-                    ByAdministrator = own.ByAdministrator,
-                }
-            );
+        {
+            var paused = new JobEvent.Paused(name, now, own.Reason);
+            decision.Emit(paused with { By = own.By, Until = own.Until, ByAdministrator = own.ByAdministrator });
+        }
         else if (decision.Context.PauseRules.FindFor(saved.Definition) is { } rule)
             decision.Emit(Pauses.CreateRulePausedEvent(decision, rule));
         Pauses.ApplyPauseRules(decision);

@@ -16,9 +16,8 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
     private readonly HashSet<int> reportedPartitions = [];
     private readonly List<Grant> unacknowledgedGrants = [];
 
-    // Per limit, the attempt that free slots were first reserved for, and when. The attempt may have been queued much
-    // earlier.
-    private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = new();
+    // Per limit, the attempt that free slots were first reserved for, and when. It may have queued much earlier.
+    private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = [];
     private long lastGrantNumber;
 
     /// <summary>Discards a partition's state when it starts, before it reports all its jobs.</summary>
@@ -47,9 +46,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
 
         // The report already reflects these grants.
         foreach (
-            var grant in unacknowledgedGrants
-                .Where(g => g.Partition == partition && g.Number <= lastReceivedGrant)
-                .ToList()
+            var grant in unacknowledgedGrants.FindAll(g => g.Partition == partition && g.Number <= lastReceivedGrant)
         )
             ReleaseGrant(grant);
     }
@@ -69,11 +66,8 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
                 break;
             if (IsGranted(place) || FindBlockingLimits(place, kept, now).Count > 0)
                 continue;
-            var grant = new Grant(
-                place.Request.Attempt.Execution.Job.GetPartition(partitionCount),
-                ++lastGrantNumber,
-                place
-            );
+            var partition = place.Request.Attempt.Execution.Job.GetPartition(partitionCount);
+            var grant = new Grant(partition, ++lastGrantNumber, place);
             foreach (var limit in place.LimitNames)
             {
                 usedSlotsByLimit[limit] += place.Request.SlotCount;
@@ -104,24 +98,16 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
             if (IsGranted(place))
                 continue;
             var full = FindBlockingLimits(place, kept, now);
+            var usage = full.Select(l =>
+                $"{l} ({usedSlotsByLimit[l]} of {GetMaxSlots(l)} in use{DescribeReservation(l, place, kept)})"
+            );
             var reason =
                 reportedPartitions.Count < partitionCount
                     ? "the new active scheduler is still counting running attempts"
                 : full.Count == 0 ? "being assigned to a node"
-                : "waiting for a slot under the concurrency limit "
-                    + string.Join(
-                        " and ",
-                        full.Select(l =>
-                            $"{l} ({usedSlotsByLimit[l]} of {GetMaxSlots(l)} in use{DescribeReservation(l, place, kept)})"
-                        )
-                    );
-            yield return new QueuedView(
-                ++position,
-                place.Request.Attempt.Execution,
-                place.Priority,
-                place.Request.StartAt,
-                reason
-            );
+                : $"waiting for a slot under the concurrency limit {string.Join(" and ", usage)}";
+            var request = place.Request;
+            yield return new QueuedView(++position, request.Attempt.Execution, place.Priority, request.StartAt, reason);
         }
     }
 
@@ -216,8 +202,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
     }
 
     /// <summary>A slot granted to a waiting request.</summary>
-    /// <param name="Number">Increases with each grant. A partition reports the highest number that it has
-    /// received.</param>
+    /// <param name="Number">Increases with each grant. A partition reports the highest that it has received.</param>
     public sealed record Grant(int Partition, long Number, QueueEntry Entry);
 }
 

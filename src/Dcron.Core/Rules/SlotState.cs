@@ -28,8 +28,7 @@ public sealed class SlotState(SlotLimits limits)
 
     public bool IsGranted(AttemptId attempt) => grantedAttempts.Contains(attempt);
 
-    /// <summary>When the attempt last had an eligible node and waited only for a slot, or null if it never
-    /// did.</summary>
+    /// <summary>When the attempt last had an eligible node and waited only for a slot, if ever.</summary>
     public DateTimeOffset? GetLastRequestTime(AttemptId attempt) =>
         lastRequestTimes.TryGetValue(attempt, out var at) ? at : null;
 
@@ -38,9 +37,7 @@ public sealed class SlotState(SlotLimits limits)
     /// <summary>Grants last for one planning round. An attempt that was not placed requests a slot again.</summary>
     public void ClearGrants() => grantedAttempts.Clear();
 
-    /// <summary>
-    /// Records and returns the job's slot usage if it differs from the last report, or else returns null.
-    /// </summary>
+    /// <summary>Records and returns the job's slot usage. Returns null if it equals the last report.</summary>
     /// <param name="after">The job's current state, or null if it no longer exists.</param>
     /// <param name="isSuspended">Whether the job's placement is suspended, so it should request no slots. The same
     /// applies during a revocation.</param>
@@ -49,13 +46,14 @@ public sealed class SlotState(SlotLimits limits)
         var slots = ComputeUsage(id, after, context);
         if (isSuspended || after is { IsRevoking: true })
             slots = slots with { WaitingRequests = [] };
+        var isIdle = slots is { UsedSlots: 0, WaitingRequests.IsEmpty: true };
         if (
             reportedUsageByJob.TryGetValue(id, out var before)
                 ? before.Equals(slots)
-                : slots.LimitNames.IsEmpty || slots is { UsedSlots: 0, WaitingRequests.IsEmpty: true }
+                : slots.LimitNames.IsEmpty || isIdle
         )
             return null;
-        if (slots is { UsedSlots: 0, WaitingRequests.IsEmpty: true })
+        if (isIdle)
             reportedUsageByJob.Remove(id);
         else
             reportedUsageByJob[id] = slots;

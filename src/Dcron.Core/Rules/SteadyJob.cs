@@ -79,16 +79,9 @@ public sealed class SteadyJob
     /// <summary>Returns null if the job does not qualify for the fast path.</summary>
     public static SteadyJob? TryCreate(JobState job, PlanningContext context)
     {
-        if (
-            job
-            is not {
-                Open.Length: >= MinArmedExecutions,
-                Pause: null,
-                Deleted: false,
-                EndedAhead.IsEmpty: true,
-                DependentInbox.Joins.IsEmpty: true
-            }
-        )
+        if (job is not { Open.Length: >= MinArmedExecutions, Pause: null, Deleted: false })
+            return null;
+        if (!job.EndedAhead.IsEmpty || !job.DependentInbox.Joins.IsEmpty)
             return null;
         if (job.Backfill is { EndedAt: null } || job.Last is not ([] or [{ Outcome: Outcome.Succeeded }, ..]))
             return null;
@@ -97,32 +90,26 @@ public sealed class SteadyJob
             return null;
         if (definition.Overlap != OverlapPolicy.Allow && !OverlapRules.IsEnforcedByExecutor(definition))
             return null;
-        if (
-            context.Slots.HasConcurrencyLimit(definition)
-            || !context.GetDependents(job.Name).IsEmpty
-            || !HasOnlyPlainArmedExecutions(job)
-        )
+        if (context.Slots.HasConcurrencyLimit(definition) || !context.GetDependents(job.Name).IsEmpty)
+            return null;
+        if (!HasOnlyPlainArmedExecutions(job))
             return null;
         return JobFields.UnsupportedByFastPath.FindFirstSetField(definition) is null ? new SteadyJob(job) : null;
     }
 
-    /// <summary>Plans <see cref="NextDue"/>. Returns null if it is beyond the horizon or needs the full
-    /// rules.</summary>
+    /// <summary>Plans <see cref="NextDue"/>. Null if it is beyond the horizon or needs the full rules.</summary>
     public JobEvent.ExecutionPlanned? TryPlanNextExecution(PlanningContext context)
     {
         if (NextDue is not { } due || due > context.PlanningHorizon || due <= context.Rollback?.Through)
             return null;
-        if (
-            context.RunawayLimits.MinLimitPerMinute > 0
-            && executionRate.Count > context.RunawayLimits.MinLimitPerMinute
-        )
+        var minLimit = context.RunawayLimits.MinLimitPerMinute;
+        if (minLimit > 0 && executionRate.Count > minLimit)
             return null;
         var definition = InitialState.Definition;
         // Plan slightly late due times here too, so that a lagging scheduler does not slow down further.
-        if (
-            Misfires.IsMisfire(due, context.Now)
-            || (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < EarliestStartWithoutOverlap))
-        )
+        if (Misfires.IsMisfire(due, context.Now))
+            return null;
+        if (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < EarliestStartWithoutOverlap))
             return null;
         var id = ExecutionId.Scheduled(definition.Name, due);
         if (ChooseNode(id, context) is not { } node)
@@ -185,9 +172,7 @@ public sealed class SteadyJob
     public bool HasEnded(ExecutionId id) =>
         successCount > 0 && id.Suffix is "" && id.Due >= firstDueTime && id.Due <= LatestSuccess.Due;
 
-    /// <summary>
-    /// Whether <paramref name="job"/> is still this instance's <see cref="State"/>, unchanged by any rule.
-    /// </summary>
+    /// <summary>Whether the job is still this instance's <see cref="State"/>, unchanged by any rule.</summary>
     public bool IsCurrentState(JobState? job) => job is not null && ReferenceEquals(job, cachedState);
 
     private static bool HasOnlyPlainArmedExecutions(JobState job)
@@ -249,9 +234,8 @@ public sealed class SteadyJob
 
     private ImmutableArray<LastOutcome> BuildLastOutcomes()
     {
-        var outcomes = ImmutableArray.CreateBuilder<LastOutcome>(
-            (int)Math.Min(recentSuccesses.Length, successCount + InitialState.Last.Length)
-        );
+        var count = (int)Math.Min(recentSuccesses.Length, successCount + InitialState.Last.Length);
+        var outcomes = ImmutableArray.CreateBuilder<LastOutcome>(count);
         for (var number = successCount - 1; number >= 0 && outcomes.Count < recentSuccesses.Length; number--)
         {
             var (due, at) = recentSuccesses[number % recentSuccesses.Length];

@@ -16,20 +16,14 @@ internal static class SuccessMarks
         if (reason is not null)
             return decision.WithReply(new JobReply.Refused(reason));
 
-        decision.Emit(
-            new JobEvent.MarkedSucceeded(
-                job.Name,
-                decision.Now,
-                id,
-                mark.ReplacedExecution.Suffix ?? "",
-                mark.RequestedBy,
-                StoredReason.FormatMarkedSucceeded(mark.RequestedBy, mark.Reason)
-            )
-            {
-                BackfillId = mark.BackfillId,
-                Dependents = decision.Context.GetDependents(job.Name),
-            }
-        );
+        var suffix = mark.ReplacedExecution.Suffix ?? "";
+        var note = StoredReason.FormatMarkedSucceeded(mark.RequestedBy, mark.Reason);
+        var marked = new JobEvent.MarkedSucceeded(job.Name, decision.Now, id, suffix, mark.RequestedBy, note)
+        {
+            BackfillId = mark.BackfillId,
+            Dependents = decision.Context.GetDependents(job.Name),
+        };
+        decision.Emit(marked);
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
@@ -37,10 +31,8 @@ internal static class SuccessMarks
     {
         var due = mark.ReplacedExecution.Due;
         var checkedThrough = mark.LatestCheckedResultAt?.ToUnixTimeMilliseconds() ?? long.MinValue;
-        if (
-            job.Backfill?.Left.Contains(due) == true
-            || job.Open.Any(open => open.Due == due && open.Trigger == Trigger.Backfill)
-        )
+        var isQueued = job.Backfill?.Left.Contains(due) == true;
+        if (isQueued || job.Open.Any(open => open.Due == due && open.Trigger == Trigger.Backfill))
             return $"a rerun or backfill of {mark.ReplacedExecution} is running or queued; wait for it to finish, or cancel it";
 
         var ended = job.Last.FirstOrDefault(last =>

@@ -38,10 +38,7 @@ public sealed record UpstreamProbe
     /// <summary>Null until a job has been checked.</summary>
     public Cause? MissingResultCause { get; private init; }
 
-    /// <summary>
-    /// Checks the job <see cref="NextJobToCheck"/> and returns the advanced state, or null if that job may still produce a
-    /// result.
-    /// </summary>
+    /// <summary>Checks <see cref="NextJobToCheck"/> and advances. Null if it may still produce a result.</summary>
     /// <param name="job">Null if no job has that name.</param>
     public UpstreamProbe? CheckNextJob(JobState? job, PlanningContext context)
     {
@@ -52,20 +49,14 @@ public sealed record UpstreamProbe
         {
             // Check the parents first, so that the cause names the most upstream job without a result.
             var further = parents.Where(parent => !VisitedJobs.Contains(parent)).ToList();
-            return this with
-            {
-                JobsToCheck = further.Aggregate(rest.Push((asked.Job, true)), (stack, parent) =>
-                    stack.Push((parent, false))
-                ),
-                VisitedJobs = VisitedJobs.Union(further),
-            };
+            var toCheck = rest.Push((asked.Job, true));
+            foreach (var parent in further)
+                toCheck = toCheck.Push((parent, false));
+            return this with { JobsToCheck = toCheck, VisitedJobs = VisitedJobs.Union(further) };
         }
 
-        return this with
-        {
-            JobsToCheck = rest,
-            MissingResultCause = MissingResultCause ?? WhyNoResult(asked.Job, job, context),
-        };
+        var cause = MissingResultCause ?? WhyNoResult(asked.Job, job, context);
+        return this with { JobsToCheck = rest, MissingResultCause = cause };
     }
 
     // Whether the job has an open execution or an undelivered result for the due time.

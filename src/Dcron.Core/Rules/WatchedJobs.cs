@@ -9,8 +9,7 @@ namespace Dcron.Core.Rules;
 /// <summary>Restricts changes to the job of a watched crontab line.</summary>
 public static class WatchedJobs
 {
-    /// <summary>Copies only the fields that a node may declare. Returns null if the job is not a valid line of this
-    /// node.</summary>
+    /// <summary>Copies only the fields that a node may declare. Null unless it is a valid line of the node.</summary>
     public static JobDefinition? SanitizeDeclaration(JobDefinition job, string node) =>
         job is not { Crontab.Nodes: [var holder], Work: ShellWork work, Schedule: not AfterSchedule }
         || holder != node
@@ -63,8 +62,7 @@ public static class WatchedJobs
         return why is null ? null : new JobReply.Refused(why);
     }
 
-    // Previews and bulk changes use these reasons without sending a command. Each is null if the restriction does not
-    // apply.
+    // Previews and bulk changes use these reasons without sending a command. Each is null if it does not apply.
     public static string? WhyReadOnly(JobDefinition job) =>
         job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; edit that file instead";
 

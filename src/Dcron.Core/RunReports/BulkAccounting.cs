@@ -35,12 +35,9 @@ public sealed class BulkAccounting(
     public bool TryCountFromRecentOutcomes(ScheduledJob asked)
     {
         var (job, all, records) = asked;
-        if (
-            records > JobState.MaxLastOutcomes
-            || all is null
-            || job.QuarantineReason is not null
-            || job.Definition.Schedule is Schedules.AfterSchedule
-        )
+        if (records > JobState.MaxLastOutcomes || all is null)
+            return false;
+        if (job.QuarantineReason is not null || job.Definition.Schedule is Schedules.AfterSchedule)
             return false;
         var scheduled = GetDueTimesAfter(all, job.CreatedAt);
         if ((job.UpdatedAt >= window.From && job.UpdatedAt != job.CreatedAt) || HasOpenExecution(job))
@@ -79,12 +76,8 @@ public sealed class BulkAccounting(
         var trimmed = others.TrimmedThrough is { } mark
             ? CountDueTimesThrough(CollectionsMarshal.AsSpan(dueTimesWithoutSuccess), GetEffectiveTrimCutoff(job, mark))
             : 0;
-        if (
-            trimmed < dueTimesWithoutSuccess.Count
-            || !others.Executions.IsEmpty
-            || !others.Skips.IsEmpty
-            || HasOpenExecution(job)
-        )
+        var hasOtherRecords = !others.Executions.IsEmpty || !others.Skips.IsEmpty;
+        if (trimmed < dueTimesWithoutSuccess.Count || hasOtherRecords || HasOpenExecution(job))
         {
             if (ClassifyDueTimes(job, others, dueTimesWithoutSuccess[trimmed..]) is not { } fates)
                 return false;
@@ -161,9 +154,7 @@ public sealed class BulkAccounting(
                 succeededDueTimes.Insert(~at, id.Due.ToUnixTimeSeconds());
             }
             else if (!(id.Due <= others.TrimmedThrough))
-            {
                 return false;
-            }
         }
 
         return true;
@@ -219,16 +210,10 @@ public sealed class BulkAccounting(
     {
         try
         {
+            var dueTimes = scheduled.Select(DateTimeOffset.FromUnixTimeSeconds);
             // A recorded success overrides a skip of its due time, but not an open execution.
             var entries = Accounting
-                .BuildEntries(
-                    job,
-                    others,
-                    windowStartExclusive,
-                    windowEndInclusive,
-                    now,
-                    scheduled: scheduled.Select(DateTimeOffset.FromUnixTimeSeconds)
-                )
+                .BuildEntries(job, others, windowStartExclusive, windowEndInclusive, now, scheduled: dueTimes)
                 .Where(entry =>
                     entry.Outcome == DueTimeOutcome.Open
                     || entry.Suffix.Length > 0

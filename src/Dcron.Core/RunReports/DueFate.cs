@@ -81,9 +81,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         }
     }
 
-    /// <summary>
-    /// The job's state in a workflow run started manually or by a backfill, or null if the job is not part of it.
-    /// </summary>
+    /// <summary>The job's state in a manual or backfill workflow run, or null if the job is not part of it.</summary>
     /// <param name="runs">The job's executions of that due time, open ones first.</param>
     public static DueFate? ForWorkflowRun(
         JobView job,
@@ -101,22 +99,13 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         var latest = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))
             .MaxBy(run => (run.Outcome is null, run.Outcome != Outcome.Skipped || IsMark(run), TimeOf(run)))!;
         var node = RunComparison.FindDecidingAttempt(latest)?.Id.Node;
-        var entry = new AccountingEntry(
-            latest.Id.Due,
-            (DueTimeOutcome?)latest.Outcome ?? DueTimeOutcome.Open,
-            latest.Reason,
-            node is "" ? null : node,
-            latest.Id
-        );
-        return FromEntry(
-            job,
-            entry with
-            {
-                Suffix = suffix,
-                StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt),
-            },
-            now
-        );
+        var outcome = (DueTimeOutcome?)latest.Outcome ?? DueTimeOutcome.Open;
+        var entry = new AccountingEntry(latest.Id.Due, outcome, latest.Reason, node is "" ? null : node, latest.Id)
+        {
+            Suffix = suffix,
+            StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt),
+        };
+        return FromEntry(job, entry, now);
 
         static bool IsMark(ExecutionView run) => StoredReason.IsMarkedSucceeded(run.Outcome, run.Reason);
 
@@ -128,18 +117,10 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     {
         if (entry.Outcome == DueTimeOutcome.Pending && job.Pause is { } pause && entry.Due > pause.At)
         {
-            var reason =
-                "paused"
-                + (pause.By.Length > 0 ? $" by {pause.By}" : "")
-                + (pause.Reason.Length > 0 ? $": {pause.Reason}" : "");
-            return new DueFate(
-                job.Definition.Name,
-                pause.IsAutomatic ? Fate.NeverRan : Fate.LeftOut,
-                entry with
-                {
-                    Reason = reason,
-                }
-            );
+            var author = pause.By.Length > 0 ? $" by {pause.By}" : "";
+            var reason = pause.Reason.Length > 0 ? $": {pause.Reason}" : "";
+            var paused = entry with { Reason = $"paused{author}{reason}" };
+            return new DueFate(job.Definition.Name, pause.IsAutomatic ? Fate.NeverRan : Fate.LeftOut, paused);
         }
 
         var fate = entry.Outcome switch

@@ -34,8 +34,7 @@ public sealed class JobChains(Func<JobId, JobView?> findJob)
             .ToList();
     }
 
-    /// <summary>The latest due time that the job or an upstream job has reached, or null if there is none
-    /// yet.</summary>
+    /// <summary>The latest due time that the job or an upstream job has reached, if any.</summary>
     public DateTimeOffset? GetLatestDueTime(JobId job, DateTimeOffset now) =>
         GetAncestors([job])
             .Append(job)
@@ -59,13 +58,13 @@ public sealed class JobChains(Func<JobId, JobView?> findJob)
             .Select(step => new WorkflowStep(step, GetDependencyDepth(step), null)
             {
                 Parents = [.. GetVisibleParents(step)],
-                HiddenParentCount = (findJob(step)?.Definition.Schedule as AfterSchedule)?.Jobs.Count(parent =>
-                    !IsVisible(parent)
-                )
-                    ?? 0,
+                HiddenParentCount = CountHiddenParents(step),
             });
         return new WorkflowRun([.. steps], all.Count - kept.Count);
     }
+
+    private int CountHiddenParents(JobId job) =>
+        findJob(job)?.Definition.Schedule is AfterSchedule after ? after.Jobs.Count(parent => !IsVisible(parent)) : 0;
 
     /// <summary>Removes the name of an upstream job that the user cannot see from a recorded reason.</summary>
     public string Redact(string reason) =>
@@ -77,18 +76,11 @@ public sealed class JobChains(Func<JobId, JobView?> findJob)
         run with
         {
             Reason = Redact(run.Reason),
-            Attempts =
-            [
-                .. run.Attempts.Select(one =>
-                    one.Result is { } result
-                        ? one with
-                        {
-                            Result = result with { Reason = Redact(result.Reason) },
-                        }
-                        : one
-                ),
-            ],
+            Attempts = [.. run.Attempts.Select(RedactAttempt)],
         };
+
+    private AttemptView RedactAttempt(AttemptView one) =>
+        one.Result is { } result ? one with { Result = result with { Reason = Redact(result.Reason) } } : one;
 
     /// <summary>The length of the longest dependency path to the job.</summary>
     public int GetDependencyDepth(JobId job)

@@ -4,10 +4,8 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.RunReports;
 
-/// <summary>
-/// Alerts of one kind and cause that the outcomes in a run report do not show, such as a missed deadline of a run that
-/// succeeded.
-/// </summary>
+/// <summary>Alerts of one kind and cause that the outcomes in a run report do not show, such as a missed deadline of a
+/// run that succeeded.</summary>
 /// <param name="IsFiring">False if the alerts have since resolved.</param>
 public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, string Cause, bool IsFiring)
 {
@@ -74,10 +72,6 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
     private static IEnumerable<ReportedAlert> GroupByKindAndCause(List<Alert> alerts, bool isFiring) =>
         from ofKind in alerts.GroupBy(alert => alert.Kind).OrderBy(ofKind => ofKind.Key)
         from same in AlertWords.GroupByReason(ofKind)
-        select new ReportedAlert(
-            ofKind.Key,
-            [.. same.Select(alert => JobId.Parse(alert.Subject))],
-            same[0].Cause,
-            isFiring
-        );
+        let jobs = same.Select(alert => JobId.Parse(alert.Subject))
+        select new ReportedAlert(ofKind.Key, [.. jobs], same[0].Cause, isFiring);
 }

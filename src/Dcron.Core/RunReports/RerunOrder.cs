@@ -48,11 +48,8 @@ public static class RerunOrder
             var wanted = same.Count(end => after.On == AfterOn.Done || after.IsTriggeredBy(end.Outcome));
             if (now - at > DependentStartTimeout || wanted < (after.Join == AfterJoin.All ? same.Count() : 1))
                 continue;
-            if (
-                !job.LastOutcomes.Any(last =>
-                    last.Execution.Due == due && (last.Outcome != Outcome.Skipped || last.At >= at)
-                )
-            )
+            var results = job.LastOutcomes.Where(last => last.Execution.Due == due);
+            if (!results.Any(last => last.Outcome != Outcome.Skipped || last.At >= at))
                 return true;
         }
 

@@ -21,9 +21,7 @@ public sealed record Diagnosis(string Text, bool IsGroupableAcrossJobs)
 /// <summary>Traces blocked due times to their upstream failures, and groups failures with the same cause.</summary>
 public static class RootCauses
 {
-    /// <summary>
-    /// Failures first, ordered by the number of jobs that they block and then by the number of jobs that failed.
-    /// </summary>
+    /// <summary>Failures first, ordered by how many jobs they block and then by how many jobs failed.</summary>
     /// <param name="diagnose">Returns null if only the recorded reason is known.</param>
     public static List<RunReportGroup> GroupByCause(
         IReadOnlyList<DueFate> notable,
@@ -47,27 +45,18 @@ public static class RootCauses
             .ThenByDescending(root => root.Due)
             .ThenBy(root => root.Job)
             .GroupBy(KeyOf)
-            .Select(roots => new RunReportGroup(
-                CauseOf(roots),
-                [.. roots],
-                anyDownstream
-                    ?
-                    [
-                        .. roots
-                            .SelectMany(root => downstream[root.RerunTarget])
-                            .OrderBy(due => chains.GetDependencyDepth(due.Job))
-                            .ThenBy(due => due.Job),
-                    ]
-                    : []
-            ))
-            .Select(group => anyDownstream ? WithBlockedSteps(group, known, chains) : group);
-        return
-        [
-            .. groups
-                .OrderBy(GetSortRank)
-                .ThenByDescending(group => group.BlockedJobs.Count())
-                .ThenByDescending(group => group.Jobs.Length),
-        ];
+            .Select(roots => new RunReportGroup(CauseOf(roots), [.. roots], anyDownstream ? [.. BlockedBy(roots)] : []))
+            .Select(group => anyDownstream ? WithBlockedSteps(group, known, chains) : group)
+            .OrderBy(GetSortRank)
+            .ThenByDescending(group => group.BlockedJobs.Count())
+            .ThenByDescending(group => group.Jobs.Length);
+        return [.. groups];
+
+        IEnumerable<DueFate> BlockedBy(IEnumerable<DueFate> roots) =>
+            roots
+                .SelectMany(root => downstream[root.RerunTarget])
+                .OrderBy(due => chains.GetDependencyDepth(due.Job))
+                .ThenBy(due => due.Job);
 
         Diagnosis Diagnose(DueFate root) =>
             diagnose(root)
@@ -77,10 +66,7 @@ public static class RootCauses
                     root.Entry.StartedAt is null && !root.IsRerun ? root.Entry.Reason : "",
                     chains.IsStandalone(root.Job)
                 ),
-                Fate.Marked => new Diagnosis(
-                    StoredReason.GetMarkedSucceededNote(root.Entry.Reason),
-                    IsGroupableAcrossJobs: true
-                ),
+                Fate.Marked => new(StoredReason.GetMarkedSucceededNote(root.Entry.Reason), IsGroupableAcrossJobs: true),
                 _ => new Diagnosis(
                     root.Entry.Reason,
                     root.Entry.Outcome != DueTimeOutcome.TimedOut && !StoredReason.IsOverlap(root.Entry.Reason)
@@ -110,12 +96,8 @@ public static class RootCauses
                 shapes[(root.Job, text)] = shape = OutputLines.ToGroupingKey(
                     text.Replace($"'{root.Job}'", "", StringComparison.Ordinal)
                 );
-            return (
-                RunReportFormatter.State(root),
-                root is { Fate: Fate.Open, IsRerun: true },
-                shape,
-                isShared ? null : root.Job
-            );
+            var isBeingRerun = root is { Fate: Fate.Open, IsRerun: true };
+            return (RunReportFormatter.State(root), isBeingRerun, shape, isShared ? null : root.Job);
         }
     }
 
@@ -137,11 +119,8 @@ public static class RootCauses
     {
         var blocked = new List<DueFate>();
         var others = new List<DueFate>();
-        foreach (
-            var roots in RunReportGroup
-                .SelectLatestPerJob(group.RootFailures)
-                .GroupBy(root => root.Due, root => root.Job)
-        )
+        var latest = RunReportGroup.SelectLatestPerJob(group.RootFailures);
+        foreach (var roots in latest.GroupBy(root => root.Due, root => root.Job))
         {
             var skipped = JobChains
                 .TraverseBreadthFirst(roots, job => chains.GetVisibleDependents(job).Where(IsSkipped))
@@ -157,13 +136,9 @@ public static class RootCauses
             bool IsSkipped(JobId job) => FateOf(job) is { IsBlockedByUpstream: true };
         }
 
-        return blocked.Count == 0
-            ? group
-            : group with
-            {
-                BlockedSteps = [.. blocked],
-                OtherBlockingFailures = [.. others],
-            };
+        if (blocked.Count == 0)
+            return group;
+        return group with { BlockedSteps = [.. blocked], OtherBlockingFailures = [.. others] };
     }
 
     // The skip reason names the job that first failed. If that job has since been repaired, the root cause is another

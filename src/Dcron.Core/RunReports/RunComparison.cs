@@ -28,8 +28,7 @@ public sealed record RunComparison(
     /// <summary>Empty if the audit log does not have them.</summary>
     public ImmutableArray<string> EditAuthors { get; init; } = [];
 
-    /// <summary>When the failed run's revision was saved. Null if unknown, or if both runs have the same
-    /// revision.</summary>
+    /// <summary>When the failed run's revision was saved. Null if unknown, or if both runs share it.</summary>
     public DateTimeOffset? EditedAt { get; init; }
 
     public string Title =>
@@ -55,11 +54,8 @@ public sealed record RunComparison(
     {
         var failedAttempt = FindDecidingAttempt(failed);
         var lines = OutputLines.SplitAndSanitize(failedAttempt?.Output);
-        if (
-            failedAttempt is null
-            || good is null
-            || FindDecidingAttempt(good, failedAttempt.Id.Node) is not { } goodAttempt
-        )
+        var goodAttempt = good is null ? null : FindDecidingAttempt(good, failedAttempt?.Id.Node);
+        if (failedAttempt is null || good is null || goodAttempt is null)
             return new RunComparison(null, [], [], [.. lines.TakeLast(MaxOutputLines)]);
 
         List<Difference> all =
@@ -94,10 +90,7 @@ public sealed record RunComparison(
 
     private static string FormatOverrides(ExecutionView run) =>
         run.Request.Overrides is { IsEmpty: false } given
-            ? string.Join(
-                ' ',
-                given.Environment.Select(variable => $"{variable.Key}={variable.Value}").Concat(given.Arguments)
-            )
+            ? string.Join(' ', given.Environment.Select(one => $"{one.Key}={one.Value}").Concat(given.Arguments))
             : "job defaults";
 
     private static double? GetDurationSeconds(AttemptView attempt) =>

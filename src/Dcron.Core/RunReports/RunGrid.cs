@@ -24,10 +24,8 @@ public sealed record RunGrid(
         var cells = fates.ToLookup(fate => (fate.Job, fate.Due));
         var dueTimes = cells.Select(cell => cell.Key.Due).Distinct().OrderDescending().ToList();
         ImmutableArray<DateTimeOffset> columns = [.. dueTimes.Take(MaxColumns)];
-        var rows = jobs.Select(job => new RunGridRow(
-            job,
-            [.. columns.Select(due => cells[(job, due)].FirstOrDefault())]
-        ));
+        ImmutableArray<DueFate?> CellsOf(JobId job) => [.. columns.Select(due => cells[(job, due)].FirstOrDefault())];
+        var rows = jobs.Select(job => new RunGridRow(job, CellsOf(job)));
         return new RunGrid(columns, [.. rows], dueTimes.Count > MaxColumns);
     }
 }

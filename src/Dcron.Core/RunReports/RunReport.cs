@@ -18,8 +18,7 @@ public sealed record RunReport(
 {
     public const int MaxGroups = 50;
 
-    /// <summary>The number of problems: groups that need attention plus other alerts, including unlisted
-    /// ones.</summary>
+    /// <summary>The number of groups that need attention plus other alerts, including unlisted ones.</summary>
     public int ProblemCount { get; init; }
 
     /// <summary>How many of <see cref="ProblemCount"/> have since recovered, because their jobs succeeded or their
@@ -58,13 +57,11 @@ public sealed class RunReportCounts
     public IEnumerable<Fate> DisplayedOutcomes =>
         Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
 
-    public override string ToString() =>
-        string.Join(
-            ", ",
-            DisplayedOutcomes
-                .Select(fate => $"{this[fate]:N0} {fate.DisplayName()}")
-                .Prepend($"{TotalDueTimes:N0} scheduled")
-        );
+    public override string ToString()
+    {
+        var outcomes = DisplayedOutcomes.Select(fate => $"{this[fate]:N0} {fate.DisplayName()}");
+        return string.Join(", ", outcomes.Prepend($"{TotalDueTimes:N0} scheduled"));
+    }
 
     internal void Add(Fate fate, int count = 1) => counts[(int)fate] += count;
 }

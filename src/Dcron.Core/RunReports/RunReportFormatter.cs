@@ -45,10 +45,9 @@ public static class RunReportFormatter
                 ? State(root)
                 : $"{was} {State(root)}",
         };
+        var runs = group.RootFailures.Length;
         return $"{FormatJobNames(group.Jobs)} {verb}"
-            + (
-                group.RootFailures.Length > group.Jobs.Length ? $" ({group.RootFailures.Length:N0} scheduled runs)" : ""
-            );
+            + (runs > group.Jobs.Length ? $" ({runs:N0} scheduled runs)" : "");
     }
 
     /// <summary>Such as <c>As a result, `load` and `report` did not run.</c> Empty if no job was blocked.</summary>

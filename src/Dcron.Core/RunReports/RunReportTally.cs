@@ -28,12 +28,8 @@ public sealed class RunReportTally
         // Buckets are aligned to round times in the report's time zone.
         var first = from.AddTicks(-(TimeZoneInfo.ConvertTime(from, question.Window.Zone).Ticks % bucketSizeTicks));
         var count = 1 + (int)(Math.Max(0, (question.Window.LastIncludedSecond - first).Ticks) / bucketSizeTicks);
-        TimeBuckets =
-        [
-            .. Enumerable
-                .Range(0, count)
-                .Select(i => new RunReportBucket(first.AddTicks(i * bucketSizeTicks), new RunReportCounts())),
-        ];
+        var starts = Enumerable.Range(0, count).Select(i => first.AddTicks(i * bucketSizeTicks));
+        TimeBuckets = [.. starts.Select(start => new RunReportBucket(start, new RunReportCounts()))];
     }
 
     public RunReportCounts Counts { get; } = new();

@@ -60,12 +60,8 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
             : null;
         if (problem is not null)
             return false;
-        window = new RunReportWindow(
-            TimeRangeParser.FormatTitle(text.ToLowerInvariant()),
-            from,
-            Instants.Earlier(to, now),
-            zone
-        );
+        var title = TimeRangeParser.FormatTitle(text.ToLowerInvariant());
+        window = new RunReportWindow(title, from, Instants.Earlier(to, now), zone);
         return true;
     }
 }

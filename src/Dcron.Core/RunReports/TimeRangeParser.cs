@@ -82,14 +82,10 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
 
         if (Instants.TryParseInSafeRange(text.ToUpperInvariant(), out var instant))
             return (instant, instant);
-        if (
-            ParseDuration(
-                text.EndsWith(" ago", StringComparison.Ordinal)
-                    ? text[..^4]
-                    : RemovePrefix(RemovePrefix(text, "last "), "past ")
-            ) is
-            { } length
-        )
+        var duration = text.EndsWith(" ago", StringComparison.Ordinal)
+            ? text[..^4]
+            : RemovePrefix(RemovePrefix(text, "last "), "past ");
+        if (ParseDuration(duration) is { } length)
             return (now - length, now - length);
         if (ParseDay(text) is { } whole)
             return (ToUtc(whole), ToUtc(whole.AddDays(1)));
@@ -111,12 +107,10 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
             return today.AddDays(text == "today" ? 0 : -1);
         if (ParseWeekday(RemovePrefix(text, "last ")) is { } weekday)
             return PreviousWeekday(weekday, today);
-        return ParseDate(text)
-            ?? (
-                ParseDate($"{text} {today.Year}") is { } past && past <= today
-                    ? past
-                    : ParseDate($"{text} {today.Year - 1}")
-            );
+        if (ParseDate(text) is { } date)
+            return date;
+        var thisYear = ParseDate($"{text} {today.Year}");
+        return thisYear <= today ? thisYear : ParseDate($"{text} {today.Year - 1}");
     }
 
     private static DateOnly? ParseDate(string text) =>
@@ -133,21 +127,15 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
                 .Cast<DayOfWeek?>()
                 .FirstOrDefault();
 
-    private static TimeOnly? ParseTimeOfDay(string text) =>
-        text switch
-        {
-            "midnight" => TimeOnly.MinValue,
-            "noon" => new TimeOnly(12, 0),
-            _ => TimeOnly.TryParseExact(
-                text,
-                TimeFormats,
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.None,
-                out var time
-            )
-                ? time
-                : null,
-        };
+    private static TimeOnly? ParseTimeOfDay(string text)
+    {
+        if (text == "midnight")
+            return TimeOnly.MinValue;
+        if (text == "noon")
+            return new TimeOnly(12, 0);
+        var invariant = CultureInfo.InvariantCulture;
+        return TimeOnly.TryParseExact(text, TimeFormats, invariant, DateTimeStyles.None, out var time) ? time : null;
+    }
 
     // Caps the duration at twice the maximum, so it is still rejected but cannot cause an overflow.
     private static TimeSpan? ParseDuration(string text)

@@ -35,16 +35,10 @@ public static class WorkflowLayout
                     .OrderBy(slot => Sources(slot).Select(job => previous[job]).DefaultIfEmpty(50).Average()),
             ];
             var positions = ComputeSlotPositions(slots);
-            layers.Add(
-                new(
-                    slots,
-                    [
-                        .. slots.SelectMany(slot =>
-                            Sources(slot).Select(job => new GraphEdge(job, previous[job], positions[slot.Job]))
-                        ),
-                    ]
-                )
+            var edges = slots.SelectMany(slot =>
+                Sources(slot).Select(job => new GraphEdge(job, previous[job], positions[slot.Job]))
             );
+            layers.Add(new(slots, [.. edges]));
             previous = positions;
         }
 

@@ -40,63 +40,36 @@ internal static class CronDescriber
         if (seconds is not [var at])
             return DescribeFieldByField(second, minute, hour);
         if (minutes.Length * hours.Length <= MaxListedTimes)
-            return (
-                "at "
-                    + ScheduleDescriber.JoinList([.. hours.SelectMany(h => minutes.Select(m => FormatTime(h, m, at)))]),
-                false
-            );
-        if (at != 0)
-            return DescribeFieldByField(second, minute, hour);
-        return minutes.Length > 1 && FindUniformInterval(minutes, 60) is { } m1
-            ? DescribeMinuteInterval(ScheduleDescriber.Pluralize(m1, "minute"), minutes, hours, second, minute, hour)
-            : DescribeHourly(minutes, hours, second, minute, hour);
+        {
+            var times = hours.SelectMany(h => minutes.Select(m => FormatTime(h, m, at)));
+            return ("at " + ScheduleDescriber.JoinList([.. times]), false);
+        }
+
+        var frequency = at == 0 ? DescribeFrequency(minutes, hours) : null;
+        return frequency is null ? DescribeFieldByField(second, minute, hour) : (frequency, true);
     }
 
-    private static (string Words, bool Repeat) DescribeMinuteInterval(
-        string each,
-        int[] minutes,
-        int[] hours,
-        string second,
-        string minute,
-        string hour
-    )
+    // Null if the times have no short description.
+    private static string? DescribeFrequency(int[] minutes, int[] hours)
     {
-        if (hours.Length == 24)
-            return ($"every {each}", true);
-        return IsContiguous(hours)
-            ? (
-                $"every {each} from {FormatTime(hours[0], minutes[0], 0)} to {FormatTime(hours[^1], minutes[^1], 0)}",
-                true
-            )
-            : DescribeFieldByField(second, minute, hour);
-    }
+        var range = $"from {FormatTime(hours[0], minutes[0], 0)} to {FormatTime(hours[^1], minutes[^1], 0)}";
+        if (minutes.Length > 1 && FindUniformInterval(minutes, 60) is { } minuteInterval)
+        {
+            var every = $"every {ScheduleDescriber.Pluralize(minuteInterval, "minute")}";
+            if (hours.Length == 24)
+                return every;
+            return IsContiguous(hours) ? $"{every} {range}" : null;
+        }
 
-    private static (string Words, bool Repeat) DescribeHourly(
-        int[] minutes,
-        int[] hours,
-        string second,
-        string minute,
-        string hour
-    )
-    {
         if (minutes.Length > MaxListedTimes)
-            return DescribeFieldByField(second, minute, hour);
-        var past = minutes is [0]
-            ? ""
-            : " at "
-                + ScheduleDescriber.JoinList([
-                    .. minutes.Select(m => string.Create(CultureInfo.InvariantCulture, $":{m:00}")),
-                ]);
-        if (FindUniformInterval(hours, 24) is { } h)
-            return ($"every {ScheduleDescriber.Pluralize(h, "hour")}{past}", true);
+            return null;
+        var marks = minutes.Select(m => string.Create(CultureInfo.InvariantCulture, $":{m:00}"));
+        var past = minutes is [0] ? "" : " at " + ScheduleDescriber.JoinList([.. marks]);
+        if (FindUniformInterval(hours, 24) is { } hourInterval)
+            return $"every {ScheduleDescriber.Pluralize(hourInterval, "hour")}{past}";
         if (!IsContiguous(hours))
-            return DescribeFieldByField(second, minute, hour);
-        return minutes is [var only]
-            ? ($"every hour from {FormatTime(hours[0], only, 0)} to {FormatTime(hours[^1], only, 0)}", true)
-            : (
-                $"every hour{past} from {FormatTime(hours[0], minutes[0], 0)} to {FormatTime(hours[^1], minutes[^1], 0)}",
-                true
-            );
+            return null;
+        return minutes.Length == 1 ? $"every hour {range}" : $"every hour{past} {range}";
     }
 
     private static (string Words, bool Repeat) DescribeHashedTimes(string second, string minute, string hour) =>
@@ -129,9 +102,8 @@ internal static class CronDescriber
         {
             if (isAnyWeekday)
                 return months.Length == 0 ? "" : $"every day in {months}";
-            return months.Length == 0
-                ? DescribeWeekdays(weekday, weekdays)
-                : $"{DescribeWeekdays(weekday, weekdays)} in {months}";
+            var days = DescribeWeekdays(weekday, weekdays);
+            return months.Length == 0 ? days : $"{days} in {months}";
         }
 
         // Some date phrases already end with "of the month".

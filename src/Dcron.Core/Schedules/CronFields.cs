@@ -45,13 +45,7 @@ internal sealed class CronFields
         var given = SplitOnWhitespace(text);
         if (given.Length is not (5 or 6) || CronHints.LooksLikePlainEnglish(text))
         {
-            problems.Add(
-                new Problem(
-                    ScheduleParser.ScheduleFieldName,
-                    DescribeInvalidExpression(text, given.Length),
-                    CronSchedule.Example
-                )
-            );
+            AddProblem(DescribeInvalidExpression(text, given.Length));
             return null;
         }
 
@@ -66,16 +60,13 @@ internal sealed class CronFields
             if (ValidateField(given.Length, i, spelled.fields[i]) is not { } wrong)
                 continue;
             wrong = CronHints.ForOversizedStep(given[i], first + i) ?? wrong;
-            problems.Add(
-                new Problem(
-                    ScheduleParser.ScheduleFieldName,
-                    $"'{given[i]}' is not a valid {FieldRanges[first + i].Name}: {wrong}",
-                    CronSchedule.Example
-                )
-            );
+            AddProblem($"'{given[i]}' is not a valid {FieldRanges[first + i].Name}: {wrong}");
         }
 
         return null;
+
+        void AddProblem(string message) =>
+            problems.Add(new Problem(ScheduleParser.ScheduleFieldName, message, CronSchedule.Example));
     }
 
     // Cronos accepts neither a star inside a list nor a lower-case h. '~' is Dcron's alias for H.
@@ -90,12 +81,9 @@ internal sealed class CronFields
         if (!field.Contains(','))
             return field;
         var all = $"{FieldRanges[position].First}-{FieldRanges[position].Last}";
-        return string.Join(
-            ',',
-            field
-                .Split(',')
-                .Select(item => item == "*" || item.StartsWith("*/", StringComparison.Ordinal) ? all + item[1..] : item)
-        );
+        string ExpandStar(string item) =>
+            item == "*" || item.StartsWith("*/", StringComparison.Ordinal) ? all + item[1..] : item;
+        return string.Join(',', field.Split(',').Select(ExpandStar));
     }
 
     private static string? ValidateField(int count, int index, string field)
@@ -110,11 +98,8 @@ internal sealed class CronFields
         alone[index] = field;
         try
         {
-            CronExpression.Parse(
-                string.Join(' ', alone),
-                count == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard,
-                0
-            );
+            var format = count == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
+            CronExpression.Parse(string.Join(' ', alone), format, 0);
             return null;
         }
         catch (CronFormatException refused)

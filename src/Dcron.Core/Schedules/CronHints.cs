@@ -26,11 +26,9 @@ internal static class CronHints
     /// <param name="field">0 for the second, 1 for the minute, 2 for the hour.</param>
     public static string? ForOversizedStep(string text, int field)
     {
-        if (
-            field > 2
-            || !text.StartsWith("*/", StringComparison.Ordinal)
-            || !int.TryParse(text.AsSpan(2), NumberStyles.None, CultureInfo.InvariantCulture, out var step)
-        )
+        if (field > 2 || !text.StartsWith("*/", StringComparison.Ordinal))
+            return null;
+        if (!int.TryParse(text.AsSpan(2), NumberStyles.None, CultureInfo.InvariantCulture, out var step))
             return null;
         var (unit, count) = field switch
         {

@@ -87,13 +87,8 @@ public sealed class CronSchedule : Schedule
             : CronExpression.Parse(spelled, fields.Format);
         if (cron.GetNextOccurrence(DateTime.UnixEpoch) is null)
         {
-            problems.Add(
-                new Problem(
-                    ScheduleParser.ScheduleFieldName,
-                    $"'{text}' would never run: no date matches all of its fields",
-                    Example
-                )
-            );
+            var message = $"'{text}' would never run: no date matches all of its fields";
+            problems.Add(new Problem(ScheduleParser.ScheduleFieldName, message, Example));
             return null;
         }
 

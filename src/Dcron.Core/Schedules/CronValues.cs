@@ -82,12 +82,11 @@ internal static class CronValues
     {
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number))
             return true;
-        number = Array.IndexOf(
+        var names =
             last == SundayAsSeven ? DayNames
-                : last == 12 ? MonthNames
-                : [],
-            text.ToUpperInvariant()
-        );
+            : last == 12 ? MonthNames
+            : [];
+        number = Array.IndexOf(names, text.ToUpperInvariant());
         return number >= 0;
     }
 }

@@ -42,32 +42,28 @@ public sealed class EverySchedule : Schedule
             argument = string.Join(' ', words[..from]);
 
         if (argument.Length == 0)
-            problems.Add(
-                new Problem(ScheduleParser.ScheduleFieldName, $"{Keyword} must be followed by an interval", Example)
-            );
-        else if (DurationText.GetMissingUnitHint(argument) is { } question)
+            return Refuse($"{Keyword} must be followed by an interval");
+        if (DurationText.GetMissingUnitHint(argument) is { } question)
+        {
             problems.Add(new Problem(ScheduleParser.ScheduleFieldName, $"{Keyword} {question}"));
-        else if (!DurationText.TryParse(argument, out var period))
-            problems.Add(
-                new Problem(
-                    ScheduleParser.ScheduleFieldName,
-                    $"'{argument}' after {Keyword} is not a valid duration: expected {DurationText.FormatDescription}",
-                    Example
-                )
+            return null;
+        }
+
+        if (!DurationText.TryParse(argument, out var period))
+            return Refuse(
+                $"'{argument}' after {Keyword} is not a valid duration: expected {DurationText.FormatDescription}"
             );
-        else if (period < TimeSpan.FromSeconds(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)
-            problems.Add(
-                new Problem(
-                    ScheduleParser.ScheduleFieldName,
-                    $"the interval {argument} must be a whole number of seconds, at least 1s",
-                    Example
-                )
-            );
-        else if (from >= 0)
+        if (period < TimeSpan.FromSeconds(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)
+            return Refuse($"the interval {argument} must be a whole number of seconds, at least 1s");
+        if (from >= 0)
             return AnchoredSchedule.Parse(text, period, string.Join(' ', words[(from + 1)..]), context, problems);
-        else
-            return new EverySchedule(text, context.TimeZone, period);
-        return null;
+        return new EverySchedule(text, context.TimeZone, period);
+
+        Schedule? Refuse(string message)
+        {
+            problems.Add(new Problem(ScheduleParser.ScheduleFieldName, message, Example));
+            return null;
+        }
     }
 
     // Never negative, even before 1970.

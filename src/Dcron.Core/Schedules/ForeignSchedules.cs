@@ -9,8 +9,7 @@ internal static partial class ForeignSchedules
     private const string SystemdDescription = "a systemd OnCalendar expression";
     private const string OnCalendarPrefix = "OnCalendar=";
 
-    /// <summary>A message that names the dialect and gives the Dcron equivalent, or null if no dialect is
-    /// recognized.</summary>
+    /// <summary>A message that names the dialect and gives the Dcron equivalent. Null for no known dialect.</summary>
     public static string? ExplainForeignSyntax(string text, ScheduleParser.Context context)
     {
         if (DetectDialectAndTranslate(text, context.Zone) is not var (dialect, translation))
@@ -27,11 +26,7 @@ internal static partial class ForeignSchedules
     private static (string Dialect, Translation Translation)? DetectDialectAndTranslate(string text, ZoneClock zone)
     {
         if (AwsExpressionRegex().Match(text) is { Success: true } call)
-            return TranslateAwsExpression(
-                call.Groups["name"].Value.ToLowerInvariant(),
-                call.Groups["body"].Value,
-                zone
-            );
+            return TranslateAwsExpression(call.Groups["name"].Value, call.Groups["body"].Value, zone);
         if (ZonePrefixRegex().Match(text) is { Success: true } prefix)
             return (
                 "a cron expression with a CRON_TZ or TZ prefix",
@@ -60,28 +55,28 @@ internal static partial class ForeignSchedules
     private static (string, Translation) TranslateAwsExpression(string name, string body, ZoneClock zone)
     {
         var fields = CronFields.SplitOnWhitespace(body);
-        return name switch
+        return name.ToLowerInvariant() switch
         {
             "rate" => ("an AWS rate expression", TranslateAwsRate(string.Join(' ', fields))),
-            "at" => (
-                "an AWS one-time expression",
-                Instants.TryParseInSafeRange(body.Trim() + "Z", out var local)
-                    ? new Translation(
-                        $"{OnceSchedule.Keyword} {Instants.Format(new DateTimeOffset(zone.ToUtcTicks(local.UtcTicks), TimeSpan.Zero))}"
-                    )
-                    : Translation.Unsupported("expected a date and time, such as at(2027-01-08T06:00:00)")
-            ),
-
-            // AWS Systems Manager also accepts a leading seconds field.
-            _ => (
-                AwsCronDescription,
-                (fields.Length == 7 ? QuartzCron.TranslateQuartzFields(fields) : QuartzCron.TranslateAwsFields(fields))
-                    ?? Translation.Unsupported(
-                        "expected minute, hour, day of month, month, day of week and year, with '?' in one day field"
-                    )
-            ),
+            "at" => ("an AWS one-time expression", TranslateAwsTime(body, zone)),
+            _ => (AwsCronDescription, TranslateAwsCron(fields)),
         };
     }
+
+    private static Translation TranslateAwsTime(string body, ZoneClock zone)
+    {
+        if (!Instants.TryParseInSafeRange(body.Trim() + "Z", out var local))
+            return Translation.Unsupported("expected a date and time, such as at(2027-01-08T06:00:00)");
+        var at = new DateTimeOffset(zone.ToUtcTicks(local.UtcTicks), TimeSpan.Zero);
+        return new Translation($"{OnceSchedule.Keyword} {Instants.Format(at)}");
+    }
+
+    // AWS Systems Manager also accepts a leading seconds field.
+    private static Translation TranslateAwsCron(string[] fields) =>
+        (fields.Length == 7 ? QuartzCron.TranslateQuartzFields(fields) : QuartzCron.TranslateAwsFields(fields))
+        ?? Translation.Unsupported(
+            "expected minute, hour, day of month, month, day of week and year, with '?' in one day field"
+        );
 
     private static Translation TranslateAwsRate(string rate) =>
         AwsRateRegex().Match(rate.ToLowerInvariant()) is { Success: true } shape
@@ -102,10 +97,8 @@ internal static partial class ForeignSchedules
 
         fields[^1] = OpenEndedStepRegex().Replace(fields[^1], "${from}-6/");
         var either = fields[^3] is not ("*" or "?" or "*/1") && fields[^1] is not ("*" or "?" or "*/1");
-        return new Translation(either ? CronFields.BuildUnionOfDayFields(fields) : string.Join(' ', fields))
-        {
-            TimeZone = zone,
-        };
+        var text = either ? CronFields.BuildUnionOfDayFields(fields) : string.Join(' ', fields);
+        return new Translation(text) { TimeZone = zone };
     }
 
     private const RegexOptions CommonRegexOptions =

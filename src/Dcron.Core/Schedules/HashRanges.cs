@@ -6,9 +6,7 @@ internal static partial class HashRanges
 {
     public static bool ContainsHashRange(string field) => field.Contains("H(", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>
-    /// Replaces each hash range in the field with the job's values. Returns null if a range is invalid.
-    /// </summary>
+    /// <summary>Replaces each hash range in the field with the job's values. Null if a range is invalid.</summary>
     /// <param name="position">The field's index, from 0 (second) to 5 (day of week).</param>
     public static string? ReplaceWithJobValues(string field, int position, JobId job)
     {
@@ -26,10 +24,9 @@ internal static partial class HashRanges
     {
         if (HashRangeRegex().Match(item) is not { Success: true } shape)
             return null;
-        if (
-            !CronValues.TryParseValue(shape.Groups["from"].Value, last, out var from)
-            || !CronValues.TryParseValue(shape.Groups["to"].Value, last, out var to)
-        )
+        if (!CronValues.TryParseValue(shape.Groups["from"].Value, last, out var from))
+            return null;
+        if (!CronValues.TryParseValue(shape.Groups["to"].Value, last, out var to))
             return null;
         if (from < first || from > to || to > last)
             return null;

@@ -17,35 +17,19 @@ public sealed class OnceSchedule : Schedule
     internal static Schedule? Parse(string text, string? timeZone, string argument, List<Problem> problems)
     {
         if (argument.Length == 0)
-            problems.Add(
-                new Problem(ScheduleParser.ScheduleFieldName, $"{Keyword} must be followed by a timestamp", Example)
-            );
-        else if (!Instants.HasTimestampSyntax(argument))
-            problems.Add(
-                new Problem(
-                    ScheduleParser.ScheduleFieldName,
-                    $"'{argument}' after {Keyword} is not an RFC 3339 timestamp with an offset or Z",
-                    Example
-                )
-            );
-        else if (!Instants.TryParse(argument, out var at))
-            problems.Add(
-                new Problem(
-                    ScheduleParser.ScheduleFieldName,
-                    $"'{argument}' specifies a date or time that does not exist",
-                    Example
-                )
-            );
-        else if (at.Ticks % TimeSpan.TicksPerSecond != 0)
-            problems.Add(
-                new Problem(
-                    ScheduleParser.ScheduleFieldName,
-                    $"'{argument}' has fractional seconds; due times must be whole seconds",
-                    Example
-                )
-            );
-        else
-            return new OnceSchedule(text, timeZone, at);
-        return null;
+            return Refuse($"{Keyword} must be followed by a timestamp");
+        if (!Instants.HasTimestampSyntax(argument))
+            return Refuse($"'{argument}' after {Keyword} is not an RFC 3339 timestamp with an offset or Z");
+        if (!Instants.TryParse(argument, out var at))
+            return Refuse($"'{argument}' specifies a date or time that does not exist");
+        if (at.Ticks % TimeSpan.TicksPerSecond != 0)
+            return Refuse($"'{argument}' has fractional seconds; due times must be whole seconds");
+        return new OnceSchedule(text, timeZone, at);
+
+        Schedule? Refuse(string message)
+        {
+            problems.Add(new Problem(ScheduleParser.ScheduleFieldName, message, Example));
+            return null;
+        }
     }
 }

@@ -1,10 +1,8 @@
 namespace Dcron.Core.Schedules;
 
-/// <summary>
-/// Translates the cron expressions of Quartz (seconds first, optional year last) and AWS (no seconds, mandatory year).
-/// Both require a <c>?</c> in one day field, whose position distinguishes them. Both number the weekdays from Sunday as
-/// 1.
-/// </summary>
+/// <summary>Translates the cron expressions of Quartz (seconds first, optional year last) and AWS (no seconds,
+/// mandatory year). Both require a <c>?</c> in one day field, whose position distinguishes them. Both number the
+/// weekdays from Sunday as 1.</summary>
 internal static partial class QuartzCron
 {
     private const int SaturdayNumber = 7;
@@ -25,12 +23,9 @@ internal static partial class QuartzCron
             return null;
 
         var weekdays = fields[5].Split(',').Select(TranslateWeekdays).ToList();
-        return weekdays.Contains(null)
-            ? Translation.Unsupported($"'{fields[5]}' is not a day of week from 1 (Sunday) to 7 (Saturday)")
-            : Translation.FromFields([.. fields[..5], string.Join(',', weekdays)]) with
-            {
-                YearField = years,
-            };
+        if (weekdays.Contains(null))
+            return Translation.Unsupported($"'{fields[5]}' is not a day of week from 1 (Sunday) to 7 (Saturday)");
+        return Translation.FromFields([.. fields[..5], string.Join(',', weekdays)]) with { YearField = years };
     }
 
     // Translates to day names, which mean the same in every dialect.
@@ -45,10 +40,9 @@ internal static partial class QuartzCron
 
         var start = shape.Groups["from"].Value;
         var end = shape.Groups["to"].Value;
-        if (
-            (start is "*" or "" ? 1 : ParseDay(start)) is not { } from
-            || (end.Length == 0 ? SaturdayNumber : ParseDay(end)) is not { } to
-        )
+        if ((start is "*" or "" ? 1 : ParseDay(start)) is not { } from)
+            return null;
+        if ((end.Length == 0 ? SaturdayNumber : ParseDay(end)) is not { } to)
             return null;
         if (!shape.Groups["step"].Success)
             return DayNames[from - 1]
@@ -56,10 +50,8 @@ internal static partial class QuartzCron
 
         // List the days explicitly, because Dcron's steps would continue to Sunday as 7.
         var step = shape.Groups["step"].Value[0] - '0';
-        return string.Join(
-            ',',
-            Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => DayNames[(from - 1 + (i * step)) % 7])
-        );
+        var count = ((to - from + 7) % 7 / step) + 1;
+        return string.Join(',', Enumerable.Range(0, count).Select(i => DayNames[(from - 1 + (i * step)) % 7]));
     }
 
     private static int? ParseDay(string text)

@@ -15,9 +15,7 @@ public abstract class Schedule : IEquatable<Schedule>
     /// <summary>The IANA ID of the zone in which the text is interpreted, or null for UTC.</summary>
     public string? TimeZone { get; }
 
-    /// <summary>
-    /// The first due time strictly after <paramref name="after"/>, in UTC and whole seconds. Null if there is none.
-    /// </summary>
+    /// <summary>The first due time strictly after <paramref name="after"/>, in UTC and whole seconds, if any.</summary>
     public abstract DateTimeOffset? GetNextDueTime(DateTimeOffset after);
 
     /// <summary>The same schedule under cron's daylight-saving rules. If its minute or hour starts with a star, it

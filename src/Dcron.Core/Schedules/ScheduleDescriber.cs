@@ -23,8 +23,7 @@ public static class ScheduleDescriber
             _ => schedule.Text,
         };
 
-    /// <summary>The time zone of the times in the description. Null if it has no times or names the zone
-    /// itself.</summary>
+    /// <summary>The time zone of the description's times. Null if it has none or names the zone itself.</summary>
     public static string? GetDisplayedTimeZone(Schedule schedule) =>
         schedule is CronSchedule or UnionSchedule or AnchoredSchedule ? schedule.TimeZone ?? "UTC" : null;
 

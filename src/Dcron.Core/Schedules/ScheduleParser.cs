@@ -24,8 +24,7 @@ public static class ScheduleParser
 
     /// <param name="timeZone">An IANA ID, or null for UTC.</param>
     /// <param name="job">The job, whose name determines the value of <c>H</c>.</param>
-    /// <param name="problems">All errors, under the fields <c>schedule</c> and <c>timezone</c>. Empty on
-    /// success.</param>
+    /// <param name="problems">All errors, under the fields <c>schedule</c> and <c>timezone</c>.</param>
     public static bool TryParse(
         string? text,
         string? timeZone,
@@ -56,56 +55,47 @@ public static class ScheduleParser
 
     private static Schedule? ParseText(string text, Context context, List<Problem> problems)
     {
+        if (WhyInvalidText(text) is { } reason)
+            return Refuse(problems, reason);
+        return text.Contains(UnionSchedule.Separator)
+            ? ParseUnion(text, context, problems)
+            : ParsePart(text, context, problems);
+    }
+
+    private static string? WhyInvalidText(string text)
+    {
         if (text.Length == 0)
-            problems.Add(new Problem(ScheduleFieldName, "is empty", CronSchedule.Example));
-        else if (text.Length > MaxTextLength)
-            problems.Add(
-                new Problem(ScheduleFieldName, $"is longer than {MaxTextLength} characters", CronSchedule.Example)
-            );
-        else if (text.Any(c => char.IsControl(c) && c != '\t'))
-            problems.Add(
-                new Problem(ScheduleFieldName, "contains a control character or a line break", CronSchedule.Example)
-            );
-        else if (FindInvisibleCharacter(text) is { } at)
-            problems.Add(
-                new Problem(
-                    ScheduleFieldName,
-                    $"contains an invisible or non-standard space character (U+{(int)text[at]:X4}) after '{text[..at]}'; retype it",
-                    CronSchedule.Example
-                )
-            );
-        else if (text.Contains(UnionSchedule.Separator))
-            return ParseUnion(text, context, problems);
-        else
-            return ParsePart(text, context, problems);
+            return "is empty";
+        if (text.Length > MaxTextLength)
+            return $"is longer than {MaxTextLength} characters";
+        if (text.Any(c => char.IsControl(c) && c != '\t'))
+            return "contains a control character or a line break";
+        if (FindInvisibleCharacter(text) is not { } at)
+            return null;
+        var code = $"U+{(int)text[at]:X4}";
+        return $"contains an invisible or non-standard space character ({code}) after '{text[..at]}'; retype it";
+    }
+
+    private static Schedule? Refuse(List<Problem> problems, string message, string example = CronSchedule.Example)
+    {
+        problems.Add(new Problem(ScheduleFieldName, message, example));
         return null;
     }
 
     private static Schedule? ParseUnion(string text, Context context, List<Problem> problems)
     {
+        const string Example = "0 4 13 * * | 0 4 * * 5";
         var parts = ImmutableArray.CreateBuilder<Schedule>();
         foreach (var part in text.Split(UnionSchedule.Separator, StringSplitOptions.TrimEntries))
         {
             if (part.Length == 0)
-                problems.Add(
-                    new Problem(
-                        ScheduleFieldName,
-                        $"is missing a schedule on one side of '{UnionSchedule.Separator}'",
-                        "0 4 13 * * | 0 4 * * 5"
-                    )
-                );
+                Refuse(problems, $"is missing a schedule on one side of '{UnionSchedule.Separator}'", Example);
             else if (ParsePart(part, context, problems) is { } schedule)
                 parts.Add(schedule);
         }
 
         foreach (var part in parts.Where(part => part is ManualSchedule or ClusterStartSchedule))
-            problems.Add(
-                new Problem(
-                    ScheduleFieldName,
-                    $"{part.Text} cannot be combined with other schedules",
-                    "0 4 13 * * | 0 4 * * 5"
-                )
-            );
+            Refuse(problems, $"{part.Text} cannot be combined with other schedules", Example);
         return new UnionSchedule(text, context.TimeZone, parts.ToImmutable());
     }
 
@@ -123,24 +113,14 @@ public static class ScheduleParser
             return OnceSchedule.Parse(text, context.TimeZone, argument, problems);
 
         if (!Keywords.Contains(word))
-            problems.Add(
-                new Problem(
-                    ScheduleFieldName,
-                    $"{word} is not a known macro; {SuggestMacro(word)}",
-                    CronSchedule.Example
-                )
-            );
-        else if (argument.Length > 0)
-            problems.Add(
-                new Problem(ScheduleFieldName, $"{word} takes no argument, but is followed by '{argument}'", word)
-            );
-        else if (word is ManualSchedule.Keyword)
+            return Refuse(problems, $"{word} is not a known macro; {SuggestMacro(word)}");
+        if (argument.Length > 0)
+            return Refuse(problems, $"{word} takes no argument, but is followed by '{argument}'", word);
+        if (word is ManualSchedule.Keyword)
             return new ManualSchedule(text, context.TimeZone);
-        else if (word is ClusterStartSchedule.Keyword)
+        if (word is ClusterStartSchedule.Keyword)
             return new ClusterStartSchedule(text, context.TimeZone);
-        else
-            return CronSchedule.Parse(text, CronMacros.Expand(word), context, problems);
-        return null;
+        return CronSchedule.Parse(text, CronMacros.Expand(word), context, problems);
     }
 
     // Errors about single fields would mislead if the text is in another scheduler's syntax.

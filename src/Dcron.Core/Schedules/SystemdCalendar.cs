@@ -20,10 +20,9 @@ internal static partial class SystemdCalendar
     /// <summary>Returns null if the text is not a calendar event.</summary>
     public static Translation? Translate(string text)
     {
+        var given = CronFields.SplitOnWhitespace(text);
         var words = new Queue<string>(
-            CronFields
-                .SplitOnWhitespace(text)
-                .Select((word, i) => i == 0 ? Shorthands.GetValueOrDefault(word, word) : word)
+            given.Select((word, i) => i == 0 ? Shorthands.GetValueOrDefault(word, word) : word)
         );
         var weekdays = TakeIfMatches(WeekdaysRegex());
         var date = TakeIfMatches(DateRegex());
@@ -64,17 +63,13 @@ internal static partial class SystemdCalendar
             TranslateField(date, "month", "*"),
             TranslateRanges(weekday),
         ];
+        var years = TranslateRanges(date?.Groups["year"].Value is { Length: > 0 } year ? year : "*");
+        var isWeekly = text.StartsWith("weekly", StringComparison.OrdinalIgnoreCase);
         return Translation.FromFields(fields) with
         {
             TimeZone = zone,
-            YearField = ShortYearRegex()
-                .Replace(
-                    TranslateRanges(date?.Groups["year"].Value is { Length: > 0 } year ? year : "*"),
-                    ExpandTwoDigitYear
-                ),
-            Remark = text.StartsWith("weekly", StringComparison.OrdinalIgnoreCase)
-                ? "Dcron's @weekly runs on Sundays"
-                : null,
+            YearField = ShortYearRegex().Replace(years, ExpandTwoDigitYear),
+            Remark = isWeekly ? "Dcron's @weekly runs on Sundays" : null,
         };
 
         Match? TakeIfMatches(Regex shape) =>

@@ -10,16 +10,10 @@ public static class TimeZones
 {
     // Loaded lazily, so that the CLI starts fast.
     private static readonly Lazy<IReadOnlyList<string>> AllIds = new(() =>
-        [
-            .. (
-                OperatingSystem.IsWindows()
-                    ? BundledZones.Ids
-                    : TimeZoneInfo.GetSystemTimeZones().Select(zone => zone.Id)
-            )
-                .Where(ZoneNames.IsIana)
-                .Order(StringComparer.Ordinal),
-        ]
-    );
+    {
+        var ids = OperatingSystem.IsWindows() ? BundledZones.Ids : TimeZoneInfo.GetSystemTimeZones().Select(z => z.Id);
+        return [.. ids.Where(ZoneNames.IsIana).Order(StringComparer.Ordinal)];
+    });
 
     private static readonly ConcurrentDictionary<string, TimeZoneInfo> WindowsZonesByIanaId = new();
 

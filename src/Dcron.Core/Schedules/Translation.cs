@@ -18,13 +18,11 @@ internal sealed record Translation(string? Text)
     /// <param name="fields">Six, with seconds first.</param>
     public static Translation FromFields(string[] fields)
     {
-        var spelled = fields
-            .Select(
-                (field, i) =>
-                    field == "?" ? "*" : string.Join(',', field.Split(',').Select(item => NormalizeStep(item, i)))
-            )
-            .ToList();
+        var spelled = fields.Select(NormalizeField).ToList();
         return new Translation(string.Join(' ', spelled.Skip(spelled[0] == "0" ? 1 : 0)));
+
+        static string NormalizeField(string field, int position) =>
+            field == "?" ? "*" : string.Join(',', field.Split(',').Select(item => NormalizeStep(item, position)));
     }
 
     /// <summary>What to write instead, as in <c>write '0 12 * * *' (every day at 12:00)</c>.</summary>
@@ -50,10 +48,8 @@ internal sealed record Translation(string? Text)
             }
 
             var zone = ZoneClock.Resolve(schedule.TimeZone, [])!;
-            fields.AddRange([
-                $"startsAt: {FormatYearStart(first, zone)}",
-                $"expiresAt: {FormatYearStart(last + 1, zone)}",
-            ]);
+            fields.Add($"startsAt: {FormatYearStart(first, zone)}");
+            fields.Add($"expiresAt: {FormatYearStart(last + 1, zone)}");
         }
 
         // The description of a hash range depends on the job's name, which a warning does not know.
@@ -67,10 +63,9 @@ internal sealed record Translation(string? Text)
     // needs the range's end.
     private static string NormalizeStep(string item, int position)
     {
-        if (
-            item.Split('/') is not [var range, var by]
-            || !int.TryParse(by, NumberStyles.None, CultureInfo.InvariantCulture, out var step)
-        )
+        if (item.Split('/') is not [var range, var by])
+            return item;
+        if (!int.TryParse(by, NumberStyles.None, CultureInfo.InvariantCulture, out var step))
             return item;
         var (_, first, last) = CronFields.FieldRanges[position];
         if (range.Length == 0)

@@ -16,13 +16,9 @@ internal sealed class ZoneClock
 
     private readonly Func<long, long> offsetLookup;
     private readonly ConcurrentDictionary<int, OffsetPeriod[]> periodsByYear = new();
-    private OffsetPeriod lastUsedPeriod;
+    private OffsetPeriod lastUsedPeriod = new(0, 0, 0, 0);
 
-    private ZoneClock(Func<long, long> offsetAt)
-    {
-        offsetLookup = offsetAt;
-        lastUsedPeriod = new OffsetPeriod(0, 0, 0, 0);
-    }
+    private ZoneClock(Func<long, long> offsetAt) => offsetLookup = offsetAt;
 
     public bool IsUtc => ReferenceEquals(this, Utc);
 
@@ -106,9 +102,8 @@ internal sealed class ZoneClock
             repeats = after < before ? at + before : 0;
         }
 
-        stretches.Add(
-            new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].End, end, OffsetAt(end - 1), repeats)
-        );
+        var lastStart = stretches.Count == 0 ? start : stretches[^1].End;
+        stretches.Add(new OffsetPeriod(lastStart, end, OffsetAt(end - 1), repeats));
         return [.. stretches];
     }
 

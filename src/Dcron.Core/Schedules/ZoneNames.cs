@@ -16,35 +16,26 @@ internal static partial class ZoneNames
     public static Problem CreateUnknownZoneProblem(string id)
     {
         if (id.Length == 0)
-            return new Problem(ScheduleParser.TimeZoneFieldName, "is empty; omit it to use UTC", Example);
+            return Invalid("is empty; omit it to use UTC", Example);
         if (id.Length > 100)
-            return new Problem(ScheduleParser.TimeZoneFieldName, "is too long for a time zone", Example);
+            return Invalid("is too long for a time zone", Example);
         if (TimeZones.WindowsToIana(id) is { } iana)
-            return new Problem(
-                ScheduleParser.TimeZoneFieldName,
-                $"'{id}' is a Windows time zone name; use the IANA name {iana}",
-                iana
-            );
+            return Invalid($"'{id}' is a Windows time zone name; use the IANA name {iana}", iana);
 
+        const string NoDatabase = "this machine has no time zone database (install the tzdata package)";
         var known = TimeZones.Ids;
         if (known.Count <= 1)
-            return new Problem(
-                ScheduleParser.TimeZoneFieldName,
-                $"'{id}' cannot be looked up: this machine has no time zone database (install the tzdata package)",
-                "UTC"
-            );
+            return Invalid($"'{id}' cannot be looked up: {NoDatabase}", "UTC");
 
+        var city = GetCityName(id);
         var nearest = NearestWord.Find(id, known)
-            ?? known.FirstOrDefault(zone =>
-                GetCityName(zone).Equals(GetCityName(id), StringComparison.OrdinalIgnoreCase)
-            );
+            ?? known.FirstOrDefault(zone => GetCityName(zone).Equals(city, StringComparison.OrdinalIgnoreCase));
         return nearest is null
-            ? new Problem(ScheduleParser.TimeZoneFieldName, $"'{id}' is not an IANA time zone", Example)
-            : new Problem(
-                ScheduleParser.TimeZoneFieldName,
-                $"'{id}' is not an IANA time zone; did you mean {nearest}?",
-                nearest
-            );
+            ? Invalid($"'{id}' is not an IANA time zone", Example)
+            : Invalid($"'{id}' is not an IANA time zone; did you mean {nearest}?", nearest);
+
+        static Problem Invalid(string message, string example) =>
+            new(ScheduleParser.TimeZoneFieldName, message, example);
     }
 
     private static string GetCityName(string id) => id[(id.LastIndexOf('/') + 1)..].Replace(' ', '_');

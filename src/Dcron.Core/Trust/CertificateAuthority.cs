@@ -45,17 +45,11 @@ public sealed class CertificateAuthority
     public static CertificateAuthority Create(string name, DateTimeOffset now)
     {
         using var key = NewKey();
-        var request = CreateCaRequest(
-            CreateSubjectName($"{name} {Fingerprints.Compute(key.ExportSubjectPublicKeyInfo())}"),
-            new PublicKey(key)
-        );
-        var signed = request.Create(
-            request.SubjectName,
-            X509SignatureGenerator.CreateForECDsa(key),
-            now - BackdatePeriod,
-            now.AddYears(CaLifetimeYears),
-            NewSerialNumber()
-        );
+        var subject = CreateSubjectName($"{name} {Fingerprints.Compute(key.ExportSubjectPublicKeyInfo())}");
+        var request = CreateCaRequest(subject, new PublicKey(key));
+        var signer = X509SignatureGenerator.CreateForECDsa(key);
+        var until = now.AddYears(CaLifetimeYears);
+        var signed = request.Create(request.SubjectName, signer, now - BackdatePeriod, until, NewSerialNumber());
         return new CertificateAuthority([signed], key);
     }
 
@@ -73,26 +67,18 @@ public sealed class CertificateAuthority
     /// <summary>Exports the certificates and the private key.</summary>
     public string ToPem() => $"{Pem.Export(crossSignedChain)}{privateKeyPem}\n";
 
-    /// <summary>Creates a new CA cross-signed by this one, so that tokens with this CA's fingerprint keep
-    /// working.</summary>
+    /// <summary>Creates a CA cross-signed by this one, so that tokens with this fingerprint keep working.</summary>
     public CertificateAuthority CreateSuccessor(string name, DateTimeOffset now)
     {
         var next = Create(name, now);
-        var vouched = Sign(
-            CreateCaRequest(next.Certificate.SubjectName, next.Certificate.PublicKey),
-            now,
-            now.AddYears(CaLifetimeYears)
-        );
+        var request = CreateCaRequest(next.Certificate.SubjectName, next.Certificate.PublicKey);
+        var vouched = Sign(request, now, now.AddYears(CaLifetimeYears));
         using var nextKey = Pem.ReadPrivateKey(next.privateKeyPem);
-        return new CertificateAuthority(
-            [next.Certificate, vouched, .. crossSignedChain.Take(2 * MaxPreviousAuthorities - 1)],
-            nextKey
-        );
+        var previous = crossSignedChain.Take(2 * MaxPreviousAuthorities - 1);
+        return new CertificateAuthority([next.Certificate, vouched, .. previous], nextKey);
     }
 
-    /// <summary>
-    /// Issues a certificate for server and client authentication, which also covers the loopback addresses.
-    /// </summary>
+    /// <summary>Issues a certificate for server and client authentication. It covers loopback addresses too.</summary>
     /// <param name="hosts">Host names and IP addresses.</param>
     public X509Certificate2 Issue(
         PublicKey publicKey,
@@ -104,11 +90,10 @@ public sealed class CertificateAuthority
     {
         var names = new SubjectAlternativeNameBuilder();
         // Nodes with a shared certificate are only clients, so it must not be valid for any host.
-        foreach (
-            var host in identity.GetSharedNamePrefix() is not null
-                ? []
-                : hosts.Union(["localhost", "127.0.0.1", "::1"], StringComparer.OrdinalIgnoreCase)
-        )
+        var validHosts = identity.GetSharedNamePrefix() is not null
+            ? []
+            : hosts.Union(["localhost", "127.0.0.1", "::1"], StringComparer.OrdinalIgnoreCase);
+        foreach (var host in validHosts)
         {
             if (IPAddress.TryParse(host, out var address))
                 names.AddIpAddress(address);
@@ -118,18 +103,13 @@ public sealed class CertificateAuthority
 
         names.AddUri(new Uri(identity.ToString()));
         var request = new CertificateRequest(CreateSubjectName(identity.Name), publicKey, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(names.Build());
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
-        request.CertificateExtensions.Add(
-            new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true)
-        );
-        request.CertificateExtensions.Add(
-            new X509EnhancedKeyUsageExtension(
-                [CertificateChains.ServerAuthOid, CertificateChains.ClientAuthOid],
-                critical: false
-            )
-        );
-        request.CertificateExtensions.Add(CertificateChains.CreateEmbeddedIssuersExtension(crossSignedChain));
+        var extensions = request.CertificateExtensions;
+        extensions.Add(names.Build());
+        extensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
+        extensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
+        OidCollection usages = [CertificateChains.ServerAuthOid, CertificateChains.ClientAuthOid];
+        extensions.Add(new X509EnhancedKeyUsageExtension(usages, critical: false));
+        extensions.Add(CertificateChains.CreateEmbeddedIssuersExtension(crossSignedChain));
         return Sign(request, now, now + lifetime);
     }
 
@@ -152,13 +132,8 @@ public sealed class CertificateAuthority
                 includeIssuerAndSerial: false
             )
         );
-        return request.Create(
-            Certificate.SubjectName,
-            X509SignatureGenerator.CreateForECDsa(signing),
-            now - BackdatePeriod,
-            until,
-            NewSerialNumber()
-        );
+        var signer = X509SignatureGenerator.CreateForECDsa(signing);
+        return request.Create(Certificate.SubjectName, signer, now - BackdatePeriod, until, NewSerialNumber());
     }
 
     private static CertificateRequest CreateCaRequest(X500DistinguishedName name, PublicKey key)
