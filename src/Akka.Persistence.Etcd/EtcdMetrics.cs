@@ -104,8 +104,7 @@ internal static class EtcdMetrics
         MembersByEndpoint[member.Endpoint.GetLeftPart(UriPartial.Authority)] = member;
 
     private static IEnumerable<Measurement<long>> MeasureEachMember(Func<EtcdMember, long> size) =>
-        MembersByEndpoint.Select(m => new Measurement<long>(
-            size(m.Value),
-            new KeyValuePair<string, object?>("endpoint", m.Key)
-        ));
+        MembersByEndpoint.Select(m => new Measurement<long>(size(m.Value), EndpointTag(m.Key)));
+
+    private static KeyValuePair<string, object?> EndpointTag(string endpoint) => new("endpoint", endpoint);
 }

@@ -75,11 +75,8 @@ public sealed class EtcdPersistence : IExtension
 
             // Run housekeeping once per etcd cluster, regardless of the number of key prefixes.
             var isFirst = clustersWithHousekeeping.Add((string.Join(' ', settings.Endpoints), housekeeping));
-            return accessBySharingKey[settings.ConnectionSharingKey] = new EtcdAccess(
-                settings,
-                isFirst ? housekeeping : HousekeepingSettings.Off,
-                log
-            );
+            var access = new EtcdAccess(settings, isFirst ? housekeeping : HousekeepingSettings.Off, log);
+            return accessBySharingKey[settings.ConnectionSharingKey] = access;
         }
     }
 

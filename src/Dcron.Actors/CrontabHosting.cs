@@ -11,6 +11,8 @@ public static class CrontabHosting
 {
     private const string StuckScanMessage =
         "Reading the crontabs hangs, so changes have no effect. Check their file system and the user database";
+    private const string FailedScanMessage =
+        "The watched crontabs cannot be read, so changes have no effect. See the node's log";
 
     private static readonly TimeSpan StuckScanThreshold = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(1);
@@ -42,17 +44,8 @@ public static class CrontabHosting
                         "planner"
                     );
                     // Local jobs never move to another node, so they need no fencing and no short lease.
-                    StartExecutor(
-                        system,
-                        own with
-                        {
-                            IsOnlyScheduler = true,
-                            LeaseDuration = TimeSpan.FromDays(1),
-                        },
-                        self,
-                        crontabs,
-                        clock
-                    );
+                    var executorSettings = own with { IsOnlyScheduler = true, LeaseDuration = TimeSpan.FromDays(1) };
+                    StartExecutor(system, executorSettings, self, crontabs, clock);
                     _ = Task.Run(() => RunScanLoopAsync(watch, crontabs, system, clock));
                 }
             );
@@ -69,9 +62,8 @@ public static class CrontabHosting
         {
             using var ownership = LocalStore.AcquireLock(folder);
             var own = WithLocalPaths(settings, folder);
-            released = new[] { own.DiskFailureFallback!.FindExistingPath(), own.ShimFolder }
-                .OfType<string>()
-                .Sum(Shims.ReleaseAll);
+            string?[] folders = [own.DiskFailureFallback!.FindExistingPath(), own.ShimFolder];
+            released = folders.OfType<string>().Sum(Shims.ReleaseAll);
         });
         return released > 0;
     }
@@ -109,15 +101,8 @@ public static class CrontabHosting
     {
         try
         {
-            DcronHosting.StartExecutor(
-                system,
-                settings,
-                self,
-                new LocalPeers(crontabs.Planner),
-                traces: null,
-                clock,
-                crontabs
-            );
+            var peers = new LocalPeers(crontabs.Planner);
+            DcronHosting.StartExecutor(system, settings, self, peers, traces: null, clock, crontabs);
         }
         catch (StartLedgerException e) when (settings.StartLedgerPath is not null)
         {
@@ -143,25 +128,19 @@ public static class CrontabHosting
         {
             try
             {
-                using var stuck = clock.CreateTimer(
-                    _ => crontabs.ScanProblem = StuckScanMessage,
-                    null,
-                    StuckScanThreshold,
-                    Timeout.InfiniteTimeSpan
-                );
+                TimerCallback reportStuck = _ => crontabs.ScanProblem = StuckScanMessage;
+                using var stuck = clock.CreateTimer(reportStuck, null, StuckScanThreshold, Timeout.InfiniteTimeSpan);
                 if ((watcher ??= watch()).Scan() is { } scan)
                     crontabs.PublishScan(scan);
                 crontabs.ScanProblem = null;
             }
             catch (Exception e)
             {
+                const string CannotRead =
+                    "Cannot read the watched crontabs. The last lines that were read keep running.";
                 if (crontabs.ScanProblem is null)
-                    system.Log.Error(
-                        e,
-                        "Cannot read the watched crontabs. The last lines that were read keep running."
-                    );
-                crontabs.ScanProblem =
-                    "The watched crontabs cannot be read, so changes have no effect. See the node's log";
+                    system.Log.Error(e, CannotRead);
+                crontabs.ScanProblem = FailedScanMessage;
             }
         } while (await timer.WaitForNextTickAsync());
         watcher?.Dispose();

@@ -48,12 +48,9 @@ public static class DcronHosting
                 {
                     // Start the mediator first, or it misses messages published before it exists.
                     DistributedPubSub.Get(system);
-                    var failover = Props.Create(() =>
-                        new SingletonFailover(
-                            $"/user/{SchedulerHosting.SingletonManagerName}",
-                            $"/user/{SchedulerHosting.ProxyName}"
-                        )
-                    );
+                    var managerPath = $"/user/{SchedulerHosting.SingletonManagerName}";
+                    var proxyPath = $"/user/{SchedulerHosting.ProxyName}";
+                    var failover = Props.Create(() => new SingletonFailover(managerPath, proxyPath));
                     system.EventStream.Subscribe(system.ActorOf(failover, "succession"), typeof(MembershipMode));
                     var membership = members is null
                         ? null
@@ -66,12 +63,8 @@ public static class DcronHosting
                             Props.Create(() => new EvictionDetector(seeds, clock)),
                             ClusterPeers.MembershipName
                         );
-                    registry.Register<NodeDirectoryActor>(
-                        system.ActorOf(
-                            Props.Create(() => new NodeDirectoryActor(clock, membership)),
-                            ClusterPeers.DirectoryName
-                        )
-                    );
+                    var directory = Props.Create(() => new NodeDirectoryActor(clock, membership));
+                    registry.Register<NodeDirectoryActor>(system.ActorOf(directory, ClusterPeers.DirectoryName));
                     system.ActorOf(Props.Create(() => new ProfileAnnouncer(clock)), "profile");
                     var probe = settings.FastCrashDetection ? new PortProbe(clock) : null;
                     system.ActorOf(Props.Create(() => new CrashDetector(probe, clock)), ClusterPeers.CrashDetectorName);
@@ -90,10 +83,8 @@ public static class DcronHosting
             (system, _) =>
             {
                 store.Rule = PackingRule.ForCluster(system, settings.HistoryCompressionThreshold, formats, clock);
-                system.ActorOf(
-                    Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge)),
-                    ClusterPeers.HistoryName
-                );
+                var props = Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge));
+                system.ActorOf(props, ClusterPeers.HistoryName);
             }
         );
 
@@ -106,10 +97,8 @@ public static class DcronHosting
                 Func<string, bool> isSpokesman = new ClusterPeers(system).IsOldestSchedulerExcluding;
                 Action<Update> publish = update =>
                     mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
-                system.ActorOf(
-                    Props.Create(() => new WatchdogActor(clock, isSpokesman, publish)),
-                    ClusterPeers.WatchdogName
-                );
+                var props = Props.Create(() => new WatchdogActor(clock, isSpokesman, publish));
+                system.ActorOf(props, ClusterPeers.WatchdogName);
             }
         );
 
@@ -147,28 +136,20 @@ public static class DcronHosting
             builder
                 .AddHocon(RemotingSetup.Config, HoconAddMode.Prepend)
                 .AddSetup(new RemotingSetup(trust, clock, gateway?.Task));
-        return gateway is null
-            ? builder
-            : builder.WithActors(
-                (system, registry) =>
-                {
-                    var history = system.ActorSelection($"/user/{ClusterPeers.HistoryName}");
-                    var membership = registry.TryGet<MembershipActor>(out var own) ? own : null;
-                    var neighbours = new GatewayDependencies(
-                        registry.Get<NodeDirectoryActor>(),
-                        history,
-                        registry.Get<SchedulerProxy>(),
-                        membership,
-                        trust
-                    );
-                    gateway.SetResult(
-                        system.ActorOf(
-                            Props.Create(() => new GatewayActor(settings, neighbours, clock, new BootClock())),
-                            ClusterPeers.GatewayName
-                        )
-                    );
-                }
-            );
+        if (gateway is null)
+            return builder;
+        return builder.WithActors(
+            (system, registry) =>
+            {
+                var history = system.ActorSelection($"/user/{ClusterPeers.HistoryName}");
+                var membership = registry.TryGet<MembershipActor>(out var own) ? own : null;
+                var directory = registry.Get<NodeDirectoryActor>();
+                var scheduler = registry.Get<SchedulerProxy>();
+                var neighbours = new GatewayDependencies(directory, history, scheduler, membership, trust);
+                var props = Props.Create(() => new GatewayActor(settings, neighbours, clock, new BootClock()));
+                gateway.SetResult(system.ActorOf(props, ClusterPeers.GatewayName));
+            }
+        );
     }
 
     /// <summary>Starts the actor that maintains the read model of all jobs, on API nodes.</summary>
@@ -191,15 +172,13 @@ public static class DcronHosting
         DcronSettings settings,
         TimeProvider clock,
         JobProjection? projection = null
-    ) =>
-        new DcronClient(
-            registry.Get<SchedulerProxy>(),
-            registry.Get<NodeDirectoryActor>(),
-            new ClusterPeers(system),
-            settings.ClientTimeout,
-            clock,
-            projection
-        );
+    )
+    {
+        var scheduler = registry.Get<SchedulerProxy>();
+        var directory = registry.Get<NodeDirectoryActor>();
+        var peers = new ClusterPeers(system);
+        return new DcronClient(scheduler, directory, peers, settings.ClientTimeout, clock, projection);
+    }
 
     private static IActorRef StartMembership(
         ActorSystem system,
@@ -210,34 +189,22 @@ public static class DcronHosting
     )
     {
         var cluster = Cluster.Get(system);
-        var self = new ListedNode(
-            new Incarnation(cluster.SelfUniqueAddress.Uid),
-            settings.NodeName,
-            ClusterMembers.AddressOf(cluster.SelfAddress)
-        );
+        var incarnation = new Incarnation(cluster.SelfUniqueAddress.Uid);
+        var self = new ListedNode(incarnation, settings.NodeName, ClusterMembers.AddressOf(cluster.SelfAddress));
         var mayPause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause");
-        var coordinator = new MembershipCoordinator(
-            self,
-            settings.ClusterName,
-            contact.FindSeeds(),
-            () => Guid.NewGuid().ToString("n"),
-            mayPause
-        )
+        var createId = () => Guid.NewGuid().ToString("n");
+        var coordinator = new MembershipCoordinator(self, settings.ClusterName, contact.FindSeeds(), createId, mayPause)
         {
             ChecksRevocations = contact.Trust is not null,
         };
         var effects = new MembershipEffects(system, contact.Trust, settings.RollbackFile, clock);
         var stableAfter = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
-        system.EventStream.Subscribe(
-            system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up"),
-            typeof(MemberList)
+        var warmUp = system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up");
+        system.EventStream.Subscribe(warmUp, typeof(MemberList));
+        var props = Props.Create(() =>
+            new MembershipActor(self, coordinator, store, effects, stableAfter, clock, new BootClock())
         );
-        var membership = system.ActorOf(
-            Props.Create(() =>
-                new MembershipActor(self, coordinator, store, effects, stableAfter, clock, new BootClock())
-            ),
-            ClusterPeers.MembershipName
-        );
+        var membership = system.ActorOf(props, ClusterPeers.MembershipName);
 
         // Deregister on graceful shutdown, so the next node to start need not wait for a timeout.
         var shutdown = CoordinatedShutdown.Get(system);
@@ -281,22 +248,16 @@ public static class DcronHosting
         var connectors = peers.IsLocalPlannerOnly
             ? []
             : ConnectorFolder.GetOrLoadConnectors(system.Settings.Config.GetString(ConnectorFolder.SettingKey));
-        var runners = RunnerSet.CreateWithAllRunners(
-            rules,
-            connectors,
-            settings.ShimCommandLine.IsEmpty ? null : OpenShims(system, settings, incarnation, clock)
-        );
+        var shims = settings.ShimCommandLine.IsEmpty ? null : OpenShims(system, settings, incarnation, clock);
+        var runners = RunnerSet.CreateWithAllRunners(rules, connectors, shims);
         starts.Dispose();
-        ReloadedSettings
-            .For(system)
-            .Runners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : CreateRules(reloaded));
+        var reloadedRunners = ReloadedSettings.For(system).Runners;
+        reloadedRunners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : CreateRules(reloaded));
         _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimitBytes, clock));
-        var executor = system.ActorOf(
-            Props.Create(() =>
-                new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)
-            ),
-            ClusterPeers.ExecutorName
+        var props = Props.Create(() =>
+            new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)
         );
+        var executor = system.ActorOf(props, ClusterPeers.ExecutorName);
         Draining.RegisterShutdownTask(system, executor, settings, clock);
         return executor;
 
@@ -305,17 +266,12 @@ public static class DcronHosting
     }
 
     // Runs before the executor is created, because adoption must be complete when a scheduler requests the ledger.
-    private static Shims OpenShims(
-        ActorSystem system,
-        DcronSettings settings,
-        Incarnation incarnation,
-        TimeProvider clock
-    )
+    private static Shims OpenShims(ActorSystem system, DcronSettings settings, Incarnation self, TimeProvider clock)
     {
         var options = new ShimOptions(
             settings.ShimCommandLine,
             settings.NodeName,
-            incarnation,
+            self,
             settings.ShimFolder,
             settings.IsAdoptionEnabled
         )

@@ -28,10 +28,9 @@ public static class ExecutorShutdown
         await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // Exclude per-node lines, which belong to another actor system.
         var lines = (crontabs?.UnfinishedLocalAttempts ?? []).Select(line => line.Id).ToHashSet();
-        if (
-            !asked.IsCompletedSuccessfully
-            || (await asked).Items.Any(one => one.State == AttemptState.Running && !lines.Contains(one.Id))
-        )
+        if (!asked.IsCompletedSuccessfully)
+            return;
+        if ((await asked).Items.Any(one => one.State == AttemptState.Running && !lines.Contains(one.Id)))
             return;
         _ = CoordinatedShutdown.Get(system).Run(GetShutdownReason(isRestart), CoordinatedShutdown.PhaseServiceUnbind);
     }
@@ -48,13 +47,8 @@ public static class ExecutorShutdown
     )
     {
         Task ended = CoordinatedShutdown.Get(system).Run(GetShutdownReason(isRestart));
-        foreach (
-            var (wait, order) in new (TimeSpan, object)[]
-            {
-                (timeout, EndAll.Instance),
-                (KillGracePeriod, KillAll.Instance),
-            }
-        )
+        (TimeSpan, object)[] steps = [(timeout, EndAll.Instance), (KillGracePeriod, KillAll.Instance)];
+        foreach (var (wait, order) in steps)
         {
             await ended.WaitAsync(wait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (ended.IsCompleted)

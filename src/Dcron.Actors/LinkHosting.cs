@@ -59,17 +59,10 @@ public static class LinkHosting
                         clock,
                         node.Crontabs
                     );
-                    var served = new Uplink(
-                        executor,
-                        peers,
-                        node.OnReady,
-                        reason => _ = shutdown.Run(reason),
-                        node.ApplyTrust
-                    );
-                    var uplink = system.ActorOf(
-                        Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.PortNumber), served, clock),
-                        "uplink"
-                    );
+                    Action<CoordinatedShutdown.Reason> shutDown = reason => _ = shutdown.Run(reason);
+                    var served = new Uplink(executor, peers, node.OnReady, shutDown, node.ApplyTrust);
+                    var call = new LinkCall(self, 0, port.PortNumber);
+                    var uplink = system.ActorOf(Props.Create<UplinkActor>(node.Contact, call, served, clock), "uplink");
                     Draining.RegisterStopTimeReport(system, executor, stoppedBy =>
                         uplink.Ask<Done>(new LinkShutdown(stoppedBy))
                     );
@@ -78,9 +71,7 @@ public static class LinkHosting
                 }
             );
 
-    /// <summary>
-    /// Asks the seed nodes whether their cluster accepts links, and retries until one gives a definite answer.
-    /// </summary>
+    /// <summary>Asks the seed nodes whether their cluster accepts links, until one gives a definite answer.</summary>
     /// <param name="reportWaiting">Called periodically with the reason for the wait.</param>
     /// <returns>The reason that links are not accepted, as a clause, or null if they are.</returns>
     public static async Task<string?> FindLinkRefusalReasonAsync(
@@ -95,10 +86,10 @@ public static class LinkHosting
             List<GatewayConnectResult> answers = [];
             await foreach (var asked in Task.WhenEach(contact.FindSeeds().Select(AskAsync).ToList()))
             {
-                answers.Add(await asked);
+                var answer = await asked;
+                answers.Add(answer);
                 if (
-                    answers[^1]
-                    is not GatewayConnectResult.Answered { GatewayView.Offer: not LinkOffer.Later and var offer }
+                    answer is not GatewayConnectResult.Answered { GatewayView.Offer: not LinkOffer.Later and var offer }
                 )
                     continue;
                 return offer == LinkOffer.Open
@@ -112,15 +103,11 @@ public static class LinkHosting
             if (clock.GetElapsedTime(reportedAt) < ProgressReportInterval)
                 continue;
             reportedAt = clock.GetTimestamp();
-            reportWaiting(
-                string.Join(
-                    "; ",
-                    answers.Select(a =>
-                        $"{a.Address}: {(a as GatewayConnectResult.Failed)?.Reason ?? "it has not joined a cluster yet"}"
-                    )
-                )
-            );
+            reportWaiting(string.Join("; ", answers.Select(DescribeWait)));
         }
+
+        static string DescribeWait(GatewayConnectResult result) =>
+            $"{result.Address}: {(result as GatewayConnectResult.Failed)?.Reason ?? "it has not joined a cluster yet"}";
 
         async Task<GatewayConnectResult> AskAsync(string seed)
         {

@@ -20,10 +20,8 @@ internal static class ClientCertificate
         }
         catch (CryptographicException e)
         {
-            throw new ConfigurationException(
-                $"akka.persistence.etcd.tls: '{tls.CertificateFile}' and '{tls.KeyFile}' are not a valid PEM certificate and key pair: {e.Message}",
-                e
-            );
+            var problem = $"'{tls.CertificateFile}' and '{tls.KeyFile}' are not a valid PEM certificate and key pair";
+            throw new ConfigurationException($"akka.persistence.etcd.tls: {problem}: {e.Message}", e);
         }
     }
 

@@ -8,9 +8,8 @@ internal static class ConfigCheck
     /// <param name="known">The allowed keys. An empty object allows any content.</param>
     public static void RejectUnknownSettings(Config config, string section, params Config[] known)
     {
-        for (var layer = config; layer is not null; layer = layer.Fallback)
-            if (layer.Root is { } root && root.IsObject())
-                RejectUnknownSettings(root.GetObject(), section, [.. known.SelectMany(GetRootObjects)]);
+        foreach (var root in GetRootObjects(config))
+            RejectUnknownSettings(root, section, [.. known.SelectMany(GetRootObjects)]);
     }
 
     public static int GetIntInRange(Config config, string section, string key, int min, int max)

@@ -31,10 +31,8 @@ internal sealed class EndpointList : IDisposable
     public void Dispose()
     {
         lock (gate)
-        {
             foreach (var endpoint in endpointsByAddress.Values)
                 endpoint.Dispose();
-        }
     }
 
     private EndpointSet OpenEndpoints(IReadOnlyList<Uri> addresses)

@@ -30,21 +30,19 @@ internal static class EtcdChannels
         if (settings.Tls.IsSet)
             handler.SslOptions = CreateSslOptions(settings.Tls);
         settings.Client.ConfigureHandler?.Invoke(handler);
-        return GrpcChannel.ForAddress(
-            address,
-            new GrpcChannelOptions
-            {
-                HttpHandler = handler,
-                DisposeHttpClient = true,
-                MaxReceiveMessageSize = null,
-                MaxSendMessageSize = null,
-                // EtcdConnection counts and retries failures across endpoints, so the channel must not hide them.
-                MaxRetryAttempts = 1,
-                // gRPC's default backoff grows to two minutes during a long outage of a member.
-                InitialReconnectBackoff = InitialBackoff,
-                MaxReconnectBackoff = MaxBackoff,
-            }
-        );
+        var options = new GrpcChannelOptions
+        {
+            HttpHandler = handler,
+            DisposeHttpClient = true,
+            MaxReceiveMessageSize = null,
+            MaxSendMessageSize = null,
+            // EtcdConnection counts and retries failures across endpoints, so the channel must not hide them.
+            MaxRetryAttempts = 1,
+            // gRPC's default backoff grows to two minutes during a long outage of a member.
+            InitialReconnectBackoff = InitialBackoff,
+            MaxReconnectBackoff = MaxBackoff,
+        };
+        return GrpcChannel.ForAddress(address, options);
     }
 
     private static SslClientAuthenticationOptions CreateSslOptions(TlsSettings tls)

@@ -113,24 +113,17 @@ public sealed class EtcdConnection : IDisposable
                 else if (EtcdFaults.IsTransient(e))
                     Suspect(endpoint);
                 else
-                    throw EtcdFaults.CreateException(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
+                    throw Describe(what, endpoint, e);
 
                 // Tokens expire in normal operation, so retry the first rejection immediately.
                 var pause = isStaleToken && refusedTokens++ == 0 ? TimeSpan.Zero : GetBackoff(attempt);
                 if (time.GetElapsedTime(began) + pause >= settings.Deadline)
                 {
                     // If the overall deadline caused this timeout, the previous error is more useful.
-                    var reported =
-                        isCutShort && EtcdFaults.Classify(e) == EtcdFault.TimedOut && previousError is not null
-                            ? previousError
-                            : e;
-                    throw EtcdFaults.CreateException(
-                        EtcdFaults.Classify(reported),
-                        what,
-                        DescribeAttempts(attempt),
-                        reported,
-                        settings
-                    );
+                    var hitDeadline = isCutShort && EtcdFaults.Classify(e) == EtcdFault.TimedOut;
+                    var reported = hitDeadline ? previousError ?? e : e;
+                    var fault = EtcdFaults.Classify(reported);
+                    throw EtcdFaults.CreateException(fault, what, DescribeAttempts(attempt), reported, settings);
                 }
 
                 previousError = e;
@@ -221,11 +214,8 @@ public sealed class EtcdConnection : IDisposable
     public void Suspect(EtcdEndpoint endpoint)
     {
         var present = endpoints.Current;
-        Interlocked.CompareExchange(
-            ref currentEndpoint,
-            present[(Array.IndexOf(present, endpoint) + 1) % present.Length],
-            endpoint
-        );
+        var next = present[(Array.IndexOf(present, endpoint) + 1) % present.Length];
+        Interlocked.CompareExchange(ref currentEndpoint, next, endpoint);
     }
 
     /// <summary>Discards a token that etcd rejected, so that the next call authenticates again.</summary>

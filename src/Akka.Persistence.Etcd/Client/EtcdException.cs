@@ -40,12 +40,8 @@ public enum EtcdFault
 }
 
 /// <summary>A failed call to etcd. The message names the endpoint, the operation and the remedy.</summary>
-public sealed class EtcdException : Exception
+public sealed class EtcdException(EtcdFault fault, string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>Creates an exception with a fault category and a message.</summary>
-    public EtcdException(EtcdFault fault, string message, Exception? inner = null)
-        : base(message, inner) => Fault = fault;
-
     /// <summary>The category of the failure.</summary>
-    public EtcdFault Fault { get; }
+    public EtcdFault Fault { get; } = fault;
 }

@@ -39,11 +39,8 @@ internal static class EtcdFaults
             : e.Status.Detail;
         if (detail.Length == 0)
             detail = e.StatusCode.ToString();
-        return new EtcdException(
-            fault,
-            $"{what} failed: etcd at {where}: {detail.TrimEnd('.')}. {EtcdErrors.Classify(e).Remedy ?? GetDefaultRemedy(fault, settings)}",
-            e
-        );
+        var remedy = EtcdErrors.Classify(e).Remedy ?? GetDefaultRemedy(fault, settings);
+        return new EtcdException(fault, $"{what} failed: etcd at {where}: {detail.TrimEnd('.')}. {remedy}", e);
     }
 
     private static string GetDefaultRemedy(EtcdFault fault, EtcdSettings settings) =>

@@ -90,26 +90,19 @@ public sealed record EtcdSettings
     private void Validate()
     {
         if (Endpoints.Count == 0)
-            throw InvalidSetting(ConfigPath, "endpoints is empty: list the client address of every etcd member.");
+            throw Invalid("endpoints is empty: list the client address of every etcd member.");
         if (Endpoints.Any(e => e.Scheme != Endpoints[0].Scheme))
-            throw InvalidSetting(
-                ConfigPath,
-                "endpoints mixes http:// and https://: use the same scheme for all endpoints."
-            );
+            throw Invalid("endpoints mixes http:// and https://: use the same scheme for all endpoints.");
         if (KeyPrefix.Length == 0)
-            throw InvalidSetting(
-                ConfigPath,
-                "key-prefix is empty: give this Akka cluster's keys a prefix such as \"akka/\"."
-            );
+            throw Invalid("key-prefix is empty: give this Akka cluster's keys a prefix such as \"akka/\".");
         if (Username.Length == 0 != (Password.Length == 0))
-            throw InvalidSetting(ConfigPath, "username and password must be set together, or both be empty.");
+            throw Invalid("username and password must be set together, or both be empty.");
         if (Tls.IsSet && Endpoints[0].Scheme != Uri.UriSchemeHttps)
-            throw InvalidSetting(ConfigPath, "tls is set, but the endpoints are http://: use https://.");
+            throw Invalid("tls is set, but the endpoints are http://: use https://.");
         if (Deadline < AttemptTimeout)
-            throw InvalidSetting(
-                ConfigPath,
-                $"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout})."
-            );
+            throw Invalid($"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout}).");
+
+        ConfigurationException Invalid(string what) => InvalidSetting(ConfigPath, what);
     }
 
     private static Uri ParseEndpoint(string text, string path) =>
@@ -137,11 +130,8 @@ public sealed record TlsSettings(string CaFile, string CertificateFile, string K
 
     internal static TlsSettings From(Config config, string path)
     {
-        var tls = new TlsSettings(
-            config.GetString("ca-file"),
-            config.GetString("certificate-file"),
-            config.GetString("key-file")
-        );
+        var caFile = config.GetString("ca-file");
+        var tls = new TlsSettings(caFile, config.GetString("certificate-file"), config.GetString("key-file"));
         if (tls.CertificateFile.Length == 0 != (tls.KeyFile.Length == 0))
             throw new ConfigurationException($"{path}: certificate-file and key-file must be set together.");
         foreach (var file in (string[])[tls.CaFile, tls.CertificateFile, tls.KeyFile])

@@ -21,9 +21,8 @@ internal static class EtcdStreams
         catch (Exception e) when (EtcdFaults.IsConnectionLost(e))
         {
             await DrainResponsesAsync(call.ResponseStream, stop);
-            throw new RpcException(
-                new Status(StatusCode.Unavailable, "the connection was lost while sending a request", e)
-            );
+            var status = new Status(StatusCode.Unavailable, "the connection was lost while sending a request", e);
+            throw new RpcException(status);
         }
     }
 

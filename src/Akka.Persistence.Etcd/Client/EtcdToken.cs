@@ -58,11 +58,8 @@ internal sealed class EtcdToken(EtcdSettings settings)
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            throw new EtcdException(
-                EtcdFault.Credentials,
-                $"Cannot get credentials for {settings}: EtcdClientOptions.Credentials failed: {e.Message}",
-                e
-            );
+            var message = $"Cannot get credentials for {settings}: EtcdClientOptions.Credentials failed: {e.Message}";
+            throw new EtcdException(EtcdFault.Credentials, message, e);
         }
     }
 }

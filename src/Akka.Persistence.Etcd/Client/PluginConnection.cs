@@ -33,13 +33,10 @@ internal static class PluginConnection
         var common = code.FindClientOptions(EtcdSettings.Section);
         var connection = own is not null && own.HasPath(SectionName) ? own.GetConfig(SectionName) : null;
         if (connection is null || connection.IsEmpty)
-            return (
-                EtcdSettings.From(shared) with
-                {
-                    Client = code.FindClientOptions(path) ?? common ?? EtcdClientOptions.None,
-                },
-                shared
-            );
+        {
+            var sharedClient = code.FindClientOptions(path) ?? common ?? EtcdClientOptions.None;
+            return (EtcdSettings.From(shared) with { Client = sharedClient }, shared);
+        }
 
         var hasOwnEndpoints =
             connection.HasPath("endpoints")

@@ -29,13 +29,11 @@ public static class EtcdPersistenceHosting
     )
     {
         var connection = new EtcdConnectionOptions { Endpoints = endpoints, KeyPrefix = keyPrefix };
-        return builder.WithEtcdPersistence(
-            connection,
-            mode == PersistenceMode.SnapshotStore ? null : new EtcdJournalOptions(isDefaultPlugin, pluginIdentifier),
-            mode == PersistenceMode.Journal ? null : new EtcdSnapshotOptions(isDefaultPlugin, pluginIdentifier),
-            journalBuilder,
-            snapshotBuilder
-        );
+        var journal =
+            mode == PersistenceMode.SnapshotStore ? null : new EtcdJournalOptions(isDefaultPlugin, pluginIdentifier);
+        var snapshots =
+            mode == PersistenceMode.Journal ? null : new EtcdSnapshotOptions(isDefaultPlugin, pluginIdentifier);
+        return builder.WithEtcdPersistence(connection, journal, snapshots, journalBuilder, snapshotBuilder);
     }
 
     /// <summary>Adds the journal, the snapshot store or both, with the given options.</summary>

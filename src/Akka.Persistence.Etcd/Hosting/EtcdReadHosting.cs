@@ -11,9 +11,7 @@ namespace Akka.Persistence.Etcd.Hosting;
 /// a fallback.</summary>
 public static class EtcdReadHosting
 {
-    /// <summary>
-    /// Registers the read journal as <see cref="EtcdReadJournal.Identifier"/>. It uses the write journal's connection.
-    /// </summary>
+    /// <summary>Registers <see cref="EtcdReadJournal.Identifier"/>, which uses the journal's connection.</summary>
     /// <param name="builder">The actor system's configuration builder.</param>
     /// <param name="writePlugin">The path of the journal whose event adapters apply. Defaults to
     /// <c>akka.persistence.journal.etcd</c>.</param>
@@ -64,9 +62,7 @@ public static class EtcdReadHosting
         return builder.WithDefaults();
     }
 
-    /// <summary>
-    /// Enables periodic compaction. It affects the whole etcd cluster, including other applications' keys.
-    /// </summary>
+    /// <summary>Enables periodic compaction of the whole etcd cluster, including other applications' keys.</summary>
     /// <param name="builder">The actor system's configuration builder.</param>
     /// <param name="interval">The time between compactions. Each one discards the revisions from before the previous
     /// interval.</param>
@@ -78,9 +74,7 @@ public static class EtcdReadHosting
             .SetHoconValue($"{EtcdSettings.Section}.compaction.interval", FormatMilliseconds(interval))
             .WithDefaults();
 
-    /// <summary>
-    /// Adds a health check that reports unreachable, leaderless and full members. See <see cref="EtcdHealth"/>.
-    /// </summary>
+    /// <summary>Adds a check for unreachable, leaderless and full members. See <see cref="EtcdHealth"/>.</summary>
     /// <param name="builder">The actor system's configuration builder.</param>
     /// <param name="name">The name of the check.</param>
     /// <param name="tags">Tags for filtering. Defaults to "etcd" and "persistence".</param>

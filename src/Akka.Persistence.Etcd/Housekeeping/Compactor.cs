@@ -27,18 +27,10 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         try
         {
             var last = lastReadRevision;
-            lastReadRevision = (
-                await connection.RangeAsync(
-                    "Reading the current revision",
-                    new RangeRequest { Key = keys.PersistenceIdsPrefix, KeysOnly = true },
-                    stop
-                )
-            )
-                .Header
-                .Revision;
-            SetAndLogFailure(
-                last <= compactedRevision || await TryCompactAsync(last, stop) ? null : PermissionDeniedMessage
-            );
+            var current = await connection.RangeAsync("Reading the current revision", CreateProbe(revision: 0), stop);
+            lastReadRevision = current.Header.Revision;
+            var isCompacted = last <= compactedRevision || await TryCompactAsync(last, stop);
+            SetAndLogFailure(isCompacted ? null : PermissionDeniedMessage);
         }
         catch (EtcdException e)
         {
@@ -50,11 +42,8 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
     {
         try
         {
-            await connection.CallAsync(
-                "Compaction",
-                (e, o) => e.Kv.CompactAsync(new CompactionRequest { Revision = last }, o),
-                stop
-            );
+            var request = new CompactionRequest { Revision = last };
+            await connection.CallAsync("Compaction", (e, o) => e.Kv.CompactAsync(request, o), stop);
             EtcdMetrics.Compactions.Add(1);
         }
         catch (EtcdException e) when (e.Fault == EtcdFault.Compacted)
@@ -88,16 +77,7 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
     {
         try
         {
-            await connection.RangeAsync(
-                "Reading an old revision",
-                new RangeRequest
-                {
-                    Key = keys.PersistenceIdsPrefix,
-                    KeysOnly = true,
-                    Revision = at,
-                },
-                stop
-            );
+            await connection.RangeAsync("Reading an old revision", CreateProbe(at), stop);
             return false;
         }
         catch (EtcdException e)
@@ -105,6 +85,14 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
             return e.Fault == EtcdFault.Compacted;
         }
     }
+
+    private RangeRequest CreateProbe(long revision) =>
+        new()
+        {
+            Key = keys.PersistenceIdsPrefix,
+            KeysOnly = true,
+            Revision = revision,
+        };
 
     private void SetAndLogFailure(string? problem)
     {

@@ -45,23 +45,16 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
             ? "etcd reports its database size only to root, so this client cannot warn before it fills up. "
                 + $"Grant {settings.UserDescription} the root role (etcdctl user grant-role), or monitor etcd's metric etcd_mvcc_db_total_size_in_bytes."
             : "";
-        return new EtcdHealth(
-            condition,
-            problems.Count > 0 ? string.Join(' ', problems) : DescribeHealthyCluster(members),
-            members
-        )
-        {
-            Hint = hint,
-        };
+        var description = problems.Count > 0 ? string.Join(' ', problems) : DescribeHealthyCluster(members);
+        return new EtcdHealth(condition, description, members) { Hint = hint };
     }
 
     /// <summary>Returns the failure of a quorum read, or null if the read succeeds.</summary>
     public async Task<EtcdException?> CheckQuorumReadAsync(string what, CancellationToken stop)
     {
         var read = new RangeRequest { Key = keys.PersistenceIdsPrefix, KeysOnly = true };
-        return (
-            await connection.TryCallAnyEndpointAsync(what, timeout, (e, o) => e.Kv.RangeAsync(read, o), stop)
-        ).Failure;
+        var result = await connection.TryCallAnyEndpointAsync(what, timeout, (e, o) => e.Kv.RangeAsync(read, o), stop);
+        return result.Failure;
     }
 
     private async Task<MemberState> GetMemberStateAsync(EtcdEndpoint endpoint, CancellationToken stop)
@@ -76,35 +69,24 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
 
         // Some releases show their status only to root. A permission error proves the member is up.
         if (failure?.Fault == EtcdFault.Permission)
-            return new MemberState(
-                new EtcdMember(endpoint.Address, "", IsLeader: false, "", 0, 0),
-                0,
-                IsServing: true,
-                IsStatusPermissionDenied: true
-            );
+            return new(UnknownMember(problem: ""), 0, IsServing: true, IsStatusPermissionDenied: true);
         if (status is null)
-            return new MemberState(
-                new EtcdMember(endpoint.Address, "", IsLeader: false, failure!.Message, 0, 0),
-                0,
-                IsServing: false,
-                IsStatusPermissionDenied: false
-            );
+            return new(UnknownMember(failure!.Message), 0, IsServing: false, IsStatusPermissionDenied: false);
 
         var unable = GetUnavailabilityReason(endpoint, status);
+        var isLeader = status.Leader == status.Header.MemberId;
+        var warning = unable ?? GetQuotaWarning(endpoint, status) ?? "";
         var member = new EtcdMember(
             endpoint.Address,
             status.Version,
-            status.Leader == status.Header.MemberId,
-            unable ?? GetQuotaWarning(endpoint, status) ?? "",
+            isLeader,
+            warning,
             status.DbSize,
             status.DbSizeInUse
         );
-        return new MemberState(
-            member,
-            status.Header.MemberId,
-            IsServing: unable is null,
-            IsStatusPermissionDenied: false
-        );
+        return new(member, status.Header.MemberId, IsServing: unable is null, IsStatusPermissionDenied: false);
+
+        EtcdMember UnknownMember(string problem) => new(endpoint.Address, "", IsLeader: false, problem, 0, 0);
     }
 
     private static string? GetUnavailabilityReason(EtcdEndpoint endpoint, StatusResponse status)

@@ -45,16 +45,9 @@ internal sealed class Housekeeper : IDisposable
     {
         if (compactor.FailureMessage is not { } problem)
             return found;
-        return found.Condition == EtcdCondition.Healthy
-            ? found with
-            {
-                Condition = EtcdCondition.Degraded,
-                Description = problem,
-            }
-            : found with
-            {
-                Description = $"{found.Description} {problem}",
-            };
+        if (found.Condition == EtcdCondition.Healthy)
+            return found with { Condition = EtcdCondition.Degraded, Description = problem };
+        return found with { Description = $"{found.Description} {problem}" };
     }
 
     // Logs only when a problem appears, changes or is resolved.

@@ -17,13 +17,12 @@ internal sealed record HousekeepingSettings(TimeSpan? CompactionInterval, TimeSp
 
     private static TimeSpan? ReadInterval(Config config, string path, string key)
     {
-        if (config.GetString(key) is "off" or "false" or "no")
+        var text = config.GetString(key);
+        if (text is "off" or "false" or "no")
             return null;
         var interval = config.GetTimeSpan(key, allowInfinite: false);
-        return interval >= MinInterval
-            ? interval
-            : throw new ConfigurationException(
-                $"{path}.{key} is '{config.GetString(key)}': it must be off, or at least 1s."
-            );
+        if (interval < MinInterval)
+            throw new ConfigurationException($"{path}.{key} is '{text}': it must be off, or at least 1s.");
+        return interval;
     }
 }

@@ -61,10 +61,8 @@ internal sealed class Commit(
 
     private async Task<bool> TryCommitAsync(IReadOnlyList<Part> parts)
     {
-        var answer = await connection.TxnAsync(
-            DescribeOperation(parts),
-            Transaction.BuildRequest(parts, keys, tagMarks)
-        );
+        var what = DescribeOperation(parts);
+        var answer = await connection.TxnAsync(what, Transaction.BuildRequest(parts, keys, tagMarks));
         if (answer.Succeeded)
             foreach (var part in parts)
                 tagMarks.Add(part.Write.PersistenceId, Transaction.GetTags(part));
@@ -74,24 +72,22 @@ internal sealed class Commit(
     // Detects a false conflict: after a lost response, the retry finds this writer's own keys.
     private async Task<bool> IsStoredAsync(Part part)
     {
-        var stored = await connection.RangeAsync(
-            DescribeOperation([part]),
-            new RangeRequest
-            {
-                Key = part.FirstRecord.Key,
-                RangeEnd = keys.EventsRangeEnd(part.Write.PersistenceId),
-                Limit = part.RecordCount + 1,
-            }
-        );
+        var request = new RangeRequest
+        {
+            Key = part.FirstRecord.Key,
+            RangeEnd = keys.EventsRangeEnd(part.Write.PersistenceId),
+            Limit = part.RecordCount + 1,
+        };
+        var stored = await connection.RangeAsync(DescribeOperation([part]), request);
         if (stored.Kvs.Count != part.RecordCount)
             return false;
 
         for (var i = 0; i < part.RecordCount; i++)
-            if (
-                stored.Kvs[i].Key != part.Write.Records[part.StartIndex + i].Key
-                || stored.Kvs[i].Value != part.Write.Records[part.StartIndex + i].Value
-            )
+        {
+            var record = part.Write.Records[part.StartIndex + i];
+            if (stored.Kvs[i].Key != record.Key || stored.Kvs[i].Value != record.Value)
                 return false;
+        }
         return true;
     }
 

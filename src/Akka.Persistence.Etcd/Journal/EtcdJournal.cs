@@ -29,12 +29,8 @@ public sealed class EtcdJournal : AsyncWriteJournal
         settings = JournalSettings.From(config, Self.Path.Name);
         var connection = etcd.Connection;
         var keys = etcd.Keys;
-        serializer = new EventSerializer(
-            (ExtendedActorSystem)Context.System,
-            keys,
-            settings.Serializer,
-            TimeProvider.System
-        );
+        var system = (ExtendedActorSystem)Context.System;
+        serializer = new EventSerializer(system, keys, settings.Serializer, TimeProvider.System);
 
         var marks = new TagMarks();
         var chunks = new ChunkStore(connection, settings.MaxTransactionsInFlight);

@@ -53,40 +53,29 @@ internal sealed class EventDeletion(
         var request = BuildDeleteRequest(persistenceId, tags, bound, all);
         if (FindPartlyDeletedLargeWrite(beyond, bound) is not { } large)
         {
-            AddDelete(
-                request,
-                keys.EventChunksPrefix(persistenceId, 0),
-                keys.EventChunksPrefix(persistenceId, bound + 1)
-            );
+            AddDelete(request, ChunksOf(0), ChunksOf(bound + 1));
             await connection.TxnAsync(what, request, stop);
             return;
         }
 
-        AddDelete(
-            request,
-            keys.EventChunksPrefix(persistenceId, 0),
-            keys.EventChunksPrefix(persistenceId, large.First)
-        );
-        AddDelete(
-            request,
-            keys.EventChunksPrefix(persistenceId, large.First + 1),
-            keys.EventChunksPrefix(persistenceId, bound + 1)
-        );
+        AddDelete(request, ChunksOf(0), ChunksOf(large.First));
+        AddDelete(request, ChunksOf(large.First + 1), ChunksOf(bound + 1));
         large.DeletedTo = Math.Max(large.DeletedTo, bound);
         Transaction.AddPut(request, beyond!.Key, new Proto.Entry { Large = large }.ToByteString());
-        request.Compare.Add(
-            new Compare
-            {
-                Key = beyond.Key,
-                Target = Compare.Types.CompareTarget.Mod,
-                Result = Compare.Types.CompareResult.Equal,
-                ModRevision = beyond.ModRevision,
-            }
-        );
+        var unchanged = new Compare
+        {
+            Key = beyond.Key,
+            Target = Compare.Types.CompareTarget.Mod,
+            Result = Compare.Types.CompareResult.Equal,
+            ModRevision = beyond.ModRevision,
+        };
+        request.Compare.Add(unchanged);
         var answer = await connection.TxnAsync(what, request, stop);
         // A concurrent deletion changed the entry, so start again.
         if (!answer.Succeeded)
             await DeleteAsync(persistenceId, bound, stop);
+
+        ByteString ChunksOf(long sequenceNr) => keys.EventChunksPrefix(persistenceId, sequenceNr);
     }
 
     private async Task<(KeyValue? First, KeyValue? Beyond, IReadOnlyList<string> Tags)> ReadBoundsAndTagsAsync(
@@ -99,35 +88,10 @@ internal sealed class EventDeletion(
         var end = keys.EventsRangeEnd(persistenceId);
         var marks = keys.TagMarkersPrefix(persistenceId);
         var request = new TxnRequest();
-        AddRead(
-            request,
-            new RangeRequest
-            {
-                Key = keys.EventKey(persistenceId, 0),
-                RangeEnd = end,
-                Limit = 1,
-                KeysOnly = true,
-            }
-        );
-        AddRead(
-            request,
-            new RangeRequest
-            {
-                Key = marks,
-                RangeEnd = EtcdKeys.GetPrefixRangeEnd(marks),
-                KeysOnly = true,
-            }
-        );
+        AddRead(request, keys.EventKey(persistenceId, 0), end, limit: 1, keysOnly: true);
+        AddRead(request, marks, EtcdKeys.GetPrefixRangeEnd(marks), limit: 0, keysOnly: true);
         if (to < long.MaxValue)
-            AddRead(
-                request,
-                new RangeRequest
-                {
-                    Key = keys.EventKey(persistenceId, to + 1),
-                    RangeEnd = end,
-                    Limit = 1,
-                }
-            );
+            AddRead(request, keys.EventKey(persistenceId, to + 1), end, limit: 1, keysOnly: false);
 
         var answer = await connection.TxnAsync(what, request, stop);
         var first = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
@@ -147,11 +111,10 @@ internal sealed class EventDeletion(
         var request = new TxnRequest();
         AddDelete(request, keys.EventKey(persistenceId, 0), keys.EventKey(persistenceId, tombstone ? to : to + 1));
         if (tombstone)
-            Transaction.AddPut(
-                request,
-                keys.EventKey(persistenceId, to),
-                new Proto.Entry { Tombstone = new Proto.Tombstone() }.ToByteString()
-            );
+        {
+            var entry = new Proto.Entry { Tombstone = new Proto.Tombstone() };
+            Transaction.AddPut(request, keys.EventKey(persistenceId, to), entry.ToByteString());
+        }
         foreach (var tag in tags)
             AddDelete(request, keys.TagIndexKey(tag, persistenceId, 0), keys.TagIndexKey(tag, persistenceId, to + 1));
         return request;
@@ -162,14 +125,21 @@ internal sealed class EventDeletion(
             ? large
             : null;
 
-    private static void AddRead(TxnRequest request, RangeRequest range) =>
+    private static void AddRead(TxnRequest request, ByteString from, ByteString end, int limit, bool keysOnly)
+    {
+        var range = new RangeRequest
+        {
+            Key = from,
+            RangeEnd = end,
+            Limit = limit,
+            KeysOnly = keysOnly,
+        };
         request.Success.Add(new RequestOp { RequestRange = range });
+    }
 
-    private static void AddDelete(TxnRequest request, ByteString from, ByteString end) =>
-        request.Success.Add(
-            new RequestOp
-            {
-                RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end },
-            }
-        );
+    private static void AddDelete(TxnRequest request, ByteString from, ByteString end)
+    {
+        var range = new DeleteRangeRequest { Key = from, RangeEnd = end };
+        request.Success.Add(new RequestOp { RequestDeleteRange = range });
+    }
 }

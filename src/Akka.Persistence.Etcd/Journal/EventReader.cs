@@ -39,10 +39,8 @@ internal sealed class EventReader(
             {
                 // Bound the range by sequence number: with a limit, etcd would scan to the stream's end.
                 var end = GetPageEnd(start, size, to);
-                var page = await TryAwaitPageAsync(
-                    ahead ?? ReadEntryRangeAsync(persistenceId, start, end, stopAhead.Token),
-                    size
-                );
+                var reading = ahead ?? ReadRangeAsync(persistenceId, start, end, stopAhead.Token);
+                var page = await TryAwaitPageAsync(reading, size);
                 ahead = null;
                 if (page is null)
                 {
@@ -65,7 +63,7 @@ internal sealed class EventReader(
 
                 size = GetNextPageSize(size, page);
                 if (end <= to)
-                    ahead = ReadEntryRangeAsync(persistenceId, end, GetPageEnd(end, size, to), stopAhead.Token);
+                    ahead = ReadRangeAsync(persistenceId, end, GetPageEnd(end, size, to), stopAhead.Token);
                 await foreach (var events in DecodeEntriesAsync(persistenceId, from, to, page.Kvs, stop))
                     yield return events;
 
@@ -105,16 +103,12 @@ internal sealed class EventReader(
                 if (sequenceNr >= from && sequenceNr <= to)
                     events.Add(new StoredEvent(persistenceId, sequenceNr, entry.Event, kv.ModRevision));
             }
-            else if (
-                entry.KindCase == Proto.Entry.KindOneofCase.Large
-                && entry.Large.First <= to
-                && entry.Large.Last >= from
-            )
+            else if (entry.Large is { } large && large.First <= to && large.Last >= from)
             {
                 if (events.Count > 0)
                     yield return events;
                 events = [];
-                await foreach (var some in ReadLargeWriteAsync(persistenceId, from, to, kv, entry.Large, stop))
+                await foreach (var some in ReadLargeWriteAsync(persistenceId, from, to, kv, large, stop))
                     yield return some;
             }
         }
@@ -134,25 +128,17 @@ internal sealed class EventReader(
         var parser = new LargeParser();
         var least = Math.Max(from, large.DeletedTo + 1);
         var what = $"Reading the atomic write of '{persistenceId}' (sequence numbers {large.First} to {large.Last})";
-        await foreach (
-            var chunk in chunks.ReadAsync(
-                what,
-                n => keys.EventChunkKey(persistenceId, large.First, large.Write, n),
-                large.Chunks,
-                revision: 0,
-                stop
-            )
-        )
+        ByteString ChunkKey(int number) => keys.EventChunkKey(persistenceId, large.First, large.Write, number);
+        await foreach (var chunk in chunks.ReadAsync(what, ChunkKey, large.Chunks, revision: 0, stop))
         {
             if (chunk is null)
             {
                 // Either the write was deleted after its key was read, or a chunk is lost.
                 if (!await KeyStillExistsAsync(what, kv, stop))
                     yield break;
-                throw new EtcdException(
-                    EtcdFault.Damaged,
-                    $"{what} failed: one of its {large.Chunks} chunks is missing under {keys.EventChunksPrefixForWrite(persistenceId, large.First, large.Write).ToStringUtf8()}. Restore etcd from a backup."
-                );
+                var prefix = keys.EventChunksPrefixForWrite(persistenceId, large.First, large.Write).ToStringUtf8();
+                var problem = $"one of its {large.Chunks} chunks is missing under {prefix}";
+                throw new EtcdException(EtcdFault.Damaged, $"{what} failed: {problem}. Restore etcd from a backup.");
             }
 
             var events = new List<StoredEvent>();
@@ -182,17 +168,12 @@ internal sealed class EventReader(
         return answer.Kvs.Count == 0 ? null : answer.Kvs[0];
     }
 
-    private Task<RangeResponse> ReadEntryRangeAsync(
-        string persistenceId,
-        long from,
-        long end,
-        CancellationToken stop
-    ) =>
-        connection.RangeAsync(
-            $"Replaying '{persistenceId}'",
-            new RangeRequest { Key = keys.EventKey(persistenceId, from), RangeEnd = keys.EventKey(persistenceId, end) },
-            stop
-        );
+    private Task<RangeResponse> ReadRangeAsync(string persistenceId, long from, long end, CancellationToken stop)
+    {
+        var first = keys.EventKey(persistenceId, from);
+        var request = new RangeRequest { Key = first, RangeEnd = keys.EventKey(persistenceId, end) };
+        return connection.RangeAsync($"Replaying '{persistenceId}'", request, stop);
+    }
 
     /// <returns>Null if the page may be too large to read in one request.</returns>
     private static async Task<RangeResponse?> TryAwaitPageAsync(Task<RangeResponse> page, int size)
@@ -221,12 +202,9 @@ internal sealed class EventReader(
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new EtcdException(
-                EtcdFault.Damaged,
-                $"The value of {kv.Key.ToStringUtf8()} is not a valid journal entry: {e.Message} Check whether another application "
-                    + "writes under this key-prefix.",
-                e
-            );
+            var problem = $"The value of {kv.Key.ToStringUtf8()} is not a valid journal entry: {e.Message}";
+            var message = $"{problem} Check whether another application writes under this key-prefix.";
+            throw new EtcdException(EtcdFault.Damaged, message, e);
         }
     }
 

@@ -73,12 +73,7 @@ internal sealed class EventSerializer(
         };
         entry.Tags.AddRange(tags);
         var value = new Proto.Entry { Event = entry }.ToByteString();
-        return new EventRecord(
-            representation.SequenceNr,
-            keys.EventKey(representation.PersistenceId, representation.SequenceNr),
-            value,
-            tags,
-            endsAtomicWrite
-        );
+        var key = keys.EventKey(representation.PersistenceId, representation.SequenceNr);
+        return new EventRecord(representation.SequenceNr, key, value, tags, endsAtomicWrite);
     }
 }

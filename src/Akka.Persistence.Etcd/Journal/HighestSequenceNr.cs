@@ -16,6 +16,7 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
     /// <returns>The highest sequence number, or 0 if nothing was ever written.</returns>
     public async Task<long> ReadAsync(string persistenceId, long hint, CancellationToken stop)
     {
+        var what = $"Reading the highest sequence number of '{persistenceId}'";
         var from = Math.Max(0, hint);
         for (var jumps = 0; ; jumps++)
         {
@@ -35,11 +36,7 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
                 request.SortTarget = RangeRequest.Types.SortTarget.Key;
             }
 
-            var page = await connection.RangeAsync(
-                $"Reading the highest sequence number of '{persistenceId}'",
-                request,
-                stop
-            );
+            var page = await connection.RangeAsync(what, request, stop);
             if (page.Kvs.Count == 0)
             {
                 if (from == 0)

@@ -24,12 +24,8 @@ internal sealed class LargeWrites(
         var write = Guid.NewGuid().ToString("N");
         var what =
             $"Persisting '{part.Write.PersistenceId}' (sequence numbers {part.FirstRecord.SequenceNr} to {part.LastRecord.SequenceNr} in one atomic write)";
-        var count = await chunks.PutAsync(
-            what,
-            CreateChunkKeyFactory(part, write),
-            ChunkCutter.CopyIntoChunks(EncodeRecords(part), chunkSize),
-            CancellationToken.None
-        );
+        var content = ChunkCutter.CopyIntoChunks(EncodeRecords(part), chunkSize);
+        var count = await chunks.PutAsync(what, CreateChunkKeyFactory(part, write), content, CancellationToken.None);
 
         var large = new Proto.Large
         {
@@ -61,11 +57,8 @@ internal sealed class LargeWrites(
             Transaction.AddPut(request, keys.PersistenceIdKey(id), ByteString.Empty);
         foreach (var tag in Transaction.GetTags(part))
         {
-            Transaction.AddPut(
-                request,
-                keys.TagIndexKey(tag, id, large.Last),
-                new Proto.Tagged { Large = true }.ToByteString()
-            );
+            var tagged = new Proto.Tagged { Large = true };
+            Transaction.AddPut(request, keys.TagIndexKey(tag, id, large.Last), tagged.ToByteString());
             if (!tagMarks.Contains(id, tag))
                 Transaction.AddPut(request, keys.TagMarkerKey(id, tag), ByteString.Empty);
         }
@@ -81,12 +74,8 @@ internal sealed class LargeWrites(
     private async Task DeleteChunksAsync(string what, Part part, string write)
     {
         var start = keys.EventChunksPrefixForWrite(part.Write.PersistenceId, part.FirstRecord.SequenceNr, write);
-        await connection.CallAsync(what, (e, o) =>
-            e.Kv.DeleteRangeAsync(
-                new DeleteRangeRequest { Key = start, RangeEnd = EtcdKeys.GetPrefixRangeEnd(start) },
-                o
-            )
-        );
+        var request = new DeleteRangeRequest { Key = start, RangeEnd = EtcdKeys.GetPrefixRangeEnd(start) };
+        await connection.CallAsync(what, (e, o) => e.Kv.DeleteRangeAsync(request, o));
     }
 
     private Func<int, ByteString> CreateChunkKeyFactory(Part part, string write) =>
@@ -104,9 +93,8 @@ internal sealed class LargeWrites(
 
     private static byte[] EncodeHeader(long sequenceNr, int length)
     {
-        var bytes = new byte[
-            CodedOutputStream.ComputeInt64Size(sequenceNr) + CodedOutputStream.ComputeInt32Size(length)
-        ];
+        var size = CodedOutputStream.ComputeInt64Size(sequenceNr) + CodedOutputStream.ComputeInt32Size(length);
+        var bytes = new byte[size];
         using var output = new CodedOutputStream(bytes);
         output.WriteInt64(sequenceNr);
         output.WriteInt32(length);

@@ -71,11 +71,10 @@ internal sealed class Transaction(JournalSettings settings)
                 var record = part.Write.Records[i];
                 AddPut(request, record.Key, record.Value);
                 foreach (var tag in record.Tags)
-                    AddPut(
-                        request,
-                        keys.TagIndexKey(tag, part.Write.PersistenceId, record.SequenceNr),
-                        new Proto.Tagged { Index = index }.ToByteString()
-                    );
+                {
+                    var key = keys.TagIndexKey(tag, part.Write.PersistenceId, record.SequenceNr);
+                    AddPut(request, key, new Proto.Tagged { Index = index }.ToByteString());
+                }
             }
             foreach (var tag in GetTags(part).Where(t => !marks.Contains(part.Write.PersistenceId, t)))
                 AddPut(request, keys.TagMarkerKey(part.Write.PersistenceId, tag), ByteString.Empty);
@@ -105,13 +104,11 @@ internal sealed class Transaction(JournalSettings settings)
         return tags ?? (IEnumerable<string>)[];
     }
 
-    public static void AddPut(TxnRequest request, ByteString key, ByteString value) =>
-        request.Success.Add(
-            new RequestOp
-            {
-                RequestPut = new PutRequest { Key = key, Value = value },
-            }
-        );
+    public static void AddPut(TxnRequest request, ByteString key, ByteString value)
+    {
+        var put = new PutRequest { Key = key, Value = value };
+        request.Success.Add(new RequestOp { RequestPut = put });
+    }
 
     private static (int End, int Operations, long Bytes) MeasureAtomicWrite(Write write, int from)
     {

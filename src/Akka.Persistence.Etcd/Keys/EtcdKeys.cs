@@ -82,9 +82,7 @@ internal sealed class EtcdKeys(string prefix)
     /// <summary>l/{lease name}: holds the owner's name while the lease is alive.</summary>
     public ByteString LeaseKey(string name) => EncodeKey($"{prefix}l/{Escape(name)}");
 
-    /// <summary>
-    /// The end of the range of all keys that begin with <paramref name="start"/>, which ends with '/'.
-    /// </summary>
+    /// <summary>The range end of all keys that begin with <paramref name="start"/>, which ends with '/'.</summary>
     public static ByteString GetPrefixRangeEnd(ByteString start)
     {
         var end = start.ToByteArray();

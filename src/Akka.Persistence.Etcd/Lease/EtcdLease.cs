@@ -47,12 +47,8 @@ public sealed class EtcdLease : Coordination.Lease
                 nameof(settings)
             );
         var access = etcd.GetAccess(ConfigPath, settings.LeaseConfig);
-        leaseCalls = new LeaseCalls(
-            access.Connection,
-            access.Keys.LeaseKey(settings.LeaseName),
-            settings.LeaseName,
-            settings.OwnerName
-        );
+        var key = access.Keys.LeaseKey(settings.LeaseName);
+        leaseCalls = new LeaseCalls(access.Connection, key, settings.LeaseName, settings.OwnerName);
         this.log = log;
         this.clock = clock;
     }
@@ -150,12 +146,8 @@ public sealed class EtcdLease : Coordination.Lease
     {
         if (Interlocked.CompareExchange(ref heldLease, null, lost) != lost)
             return;
-        log.Warning(
-            "Lease '{0}' held by '{1}' was lost. {2}",
-            Settings.LeaseName,
-            Settings.OwnerName,
-            cause?.Message ?? "It expired or was revoked in etcd, or another owner acquired it."
-        );
+        var reason = cause?.Message ?? "It expired or was revoked in etcd, or another owner acquired it.";
+        log.Warning("Lease '{0}' held by '{1}' was lost. {2}", Settings.LeaseName, Settings.OwnerName, reason);
         EtcdMetrics.LostLeases.Add(1);
         try
         {

@@ -12,15 +12,12 @@ internal sealed class HeldLease(
     Action<HeldLease, Exception?> lost
 ) : IDisposable
 {
-    private readonly LeaseCalls leaseCalls = calls;
-    private readonly LeaseValidity validity = time;
-    private readonly Action<HeldLease, Exception?> onLeaseLost = lost;
     private readonly CancellationTokenSource renewalCancellation = new();
 
     /// <summary>The id of the etcd lease.</summary>
     public long Id { get; } = id;
 
-    public bool IsValid => !renewalCancellation.IsCancellationRequested && !validity.IsExpired;
+    public bool IsValid => !renewalCancellation.IsCancellationRequested && !time.IsExpired;
 
     public void StartRenewing() => _ = KeepAliveAsync(renewalCancellation.Token);
 
@@ -32,7 +29,7 @@ internal sealed class HeldLease(
         {
             var cause = await RenewUntilLostAsync(stop);
             renewalCancellation.Cancel();
-            onLeaseLost(this, cause);
+            lost(this, cause);
         }
         catch (Exception) when (stop.IsCancellationRequested)
         {
@@ -42,30 +39,26 @@ internal sealed class HeldLease(
 
     private async Task<Exception?> RenewUntilLostAsync(CancellationToken stop)
     {
-        var renewalInterval = validity.TimeToLive / 3;
-        var retryInterval = validity.TimeToLive / 15;
+        const string Suspended =
+            "this process was suspended, or the machine slept, for longer than the lease's time-to-live";
+        var renewalInterval = time.TimeToLive / 3;
+        var retryInterval = time.TimeToLive / 15;
         var pause = renewalInterval;
         Exception? cause = null;
         while (true)
         {
-            await Task.Delay(ClampToZero(Min(pause, validity.RemainingTime)), clock, stop);
-            if (validity.IsExpired)
-                return cause
-                    ?? new TimeoutException(
-                        "this process was suspended, or the machine slept, for longer than the lease's time-to-live"
-                    );
+            await Task.Delay(LimitToRemainingTime(pause), clock, stop);
+            if (time.IsExpired)
+                return cause ?? new TimeoutException(Suspended);
 
             var asked = LeaseValidity.GetCurrentInstant(clock);
-            using var late = new CancellationTokenSource(
-                ClampToZero(Min(renewalInterval / 2, validity.RemainingTime)),
-                clock
-            );
+            using var late = new CancellationTokenSource(LimitToRemainingTime(renewalInterval / 2), clock);
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
             try
             {
-                if (!await leaseCalls.KeepAliveAsync(Id, attempt.Token))
+                if (!await calls.KeepAliveAsync(Id, attempt.Token))
                     return null;
-                validity.RecordRenewal(asked);
+                time.RecordRenewal(asked);
                 pause = renewalInterval;
                 cause = null;
             }
@@ -73,14 +66,13 @@ internal sealed class HeldLease(
             {
                 // Catch everything: the owner must be notified of the loss when the time runs out.
                 if (cause is null)
-                    log.Warning("{0} Retrying for {1:0.0} s.", e.Message, validity.RemainingTime.TotalSeconds);
+                    log.Warning("{0} Retrying for {1:0.0} s.", e.Message, time.RemainingTime.TotalSeconds);
                 pause = retryInterval;
                 cause = e;
             }
         }
     }
 
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
-
-    private static TimeSpan ClampToZero(TimeSpan time) => time > TimeSpan.Zero ? time : TimeSpan.Zero;
+    private TimeSpan LimitToRemainingTime(TimeSpan duration) =>
+        TimeSpan.FromTicks(Math.Max(0, Math.Min(duration.Ticks, time.RemainingTime.Ticks)));
 }

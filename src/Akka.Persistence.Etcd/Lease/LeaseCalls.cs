@@ -21,45 +21,34 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
 
     public bool IsHeldByThisOwner(KeyValue holder) => holder.Value == ownerBytes;
 
-    public Task<LeaseGrantResponse> GrantAsync(TimeSpan timeToLive, CancellationToken stop) =>
-        connection.CallAsync(
-            DescribeCall("Acquire"),
-            (e, o) =>
-                e.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) }, o),
-            stop
-        );
+    public Task<LeaseGrantResponse> GrantAsync(TimeSpan timeToLive, CancellationToken stop)
+    {
+        var request = new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) };
+        return connection.CallAsync(DescribeCall("Acquire"), (e, o) => e.Lease.LeaseGrantAsync(request, o), stop);
+    }
 
-    /// <summary>
-    /// Writes the owner to the key if it is unchanged since <paramref name="seen"/> (compare-and-swap).
-    /// </summary>
+    /// <summary>Writes the owner to the key if it is unchanged since <paramref name="seen"/>.</summary>
     /// <param name="seen">The previously read entry, or null if there was none.</param>
     /// <returns>Null on success. Otherwise the current entry, which is empty if the key does not exist.</returns>
     public async Task<KeyValue?> CompareAndSwapOwnerAsync(KeyValue? seen, long leaseId, CancellationToken stop)
     {
+        var unchanged = new Compare
+        {
+            Key = key,
+            Target = Compare.Types.CompareTarget.Mod,
+            Result = Compare.Types.CompareResult.Equal,
+            ModRevision = seen?.ModRevision ?? 0,
+        };
+        var put = new PutRequest
+        {
+            Key = key,
+            Value = ownerBytes,
+            Lease = leaseId,
+        };
         var request = new TxnRequest
         {
-            Compare =
-            {
-                new Compare
-                {
-                    Key = key,
-                    Target = Compare.Types.CompareTarget.Mod,
-                    Result = Compare.Types.CompareResult.Equal,
-                    ModRevision = seen?.ModRevision ?? 0,
-                },
-            },
-            Success =
-            {
-                new RequestOp
-                {
-                    RequestPut = new PutRequest
-                    {
-                        Key = key,
-                        Value = ownerBytes,
-                        Lease = leaseId,
-                    },
-                },
-            },
+            Compare = { unchanged },
+            Success = { new RequestOp { RequestPut = put } },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
         };
         var answer = await connection.TxnAsync(DescribeCall("Acquire"), request, stop);
@@ -78,11 +67,8 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
     {
         try
         {
-            await connection.CallAsync(
-                DescribeCall(verb),
-                (e, o) => e.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leaseId }, o),
-                stop
-            );
+            var request = new LeaseRevokeRequest { ID = leaseId };
+            await connection.CallAsync(DescribeCall(verb), (e, o) => e.Lease.LeaseRevokeAsync(request, o), stop);
         }
         catch (EtcdException e) when (e.InnerException is RpcException { StatusCode: StatusCode.NotFound })
         {
@@ -122,11 +108,9 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
         catch (OperationCanceledException e)
         {
             connection.Suspect(endpoint);
-            throw new EtcdException(
-                EtcdFault.TimedOut,
-                $"{DescribeCall("Keep-alive")} failed: etcd at {endpoint} timed out. Check that a majority of the etcd members are running.",
-                e
-            );
+            var problem = $"{DescribeCall("Keep-alive")} failed: etcd at {endpoint} timed out.";
+            var message = $"{problem} Check that a majority of the etcd members are running.";
+            throw new EtcdException(EtcdFault.TimedOut, message, e);
         }
     }
 }

@@ -50,22 +50,14 @@ internal sealed class AllEvents(
             }
 
             after = Math.Max(after, TagEntry.GetLastOffsetInRevision(through));
-            using var watch = new KeyWatch(
-                connection,
-                "Watching all events",
-                keys.EventsPrefix,
-                EtcdKeys.GetPrefixRangeEnd(keys.EventsPrefix),
-                through + 1,
-                log,
-                clock
-            );
+            var start = keys.EventsPrefix;
+            var end = EtcdKeys.GetPrefixRangeEnd(start);
+            using var watch = new KeyWatch(connection, "Watching all events", start, end, through + 1, log, clock);
             while (await watch.ReadNextNotificationAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
-                foreach (
-                    var (entry, value) in JournalEntry
-                        .FromWatchedPuts(news.WrittenKeys)
-                        .Where(e => e.Entry.Offset > after)
-                )
+                foreach (var (entry, value) in JournalEntry.FromWatchedPuts(news.WrittenKeys))
                 {
+                    if (entry.Offset <= after)
+                        continue;
                     await foreach (var envelope in CreateEnvelopesAsync(entry, [value], after, stop))
                         yield return envelope;
                     after = entry.Offset;
@@ -74,11 +66,7 @@ internal sealed class AllEvents(
     }
 
     private ValueTask<long> ResolveOffsetAsync(Offset offset, CancellationToken stop) =>
-        Offsets.ResolveAsync(
-            offset,
-            count => index.FindOffsetFromEndAsync(count, stop),
-            settings.MaxBufferedIndexEntries
-        );
+        Offsets.ResolveAsync(offset, n => index.FindOffsetFromEndAsync(n, stop), settings.MaxBufferedIndexEntries);
 
     /// <summary>Yields the existing events with the revision they were read at. The last item has only the
     /// revision.</summary>
@@ -92,13 +80,8 @@ internal sealed class AllEvents(
         while (!isAll)
         {
             (var entries, through, isAll) = await index.ReadNextAsync(after, through, stop);
-            await foreach (
-                var (i, found) in entryReader.ReadAsync(
-                    OperationName,
-                    [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))],
-                    stop
-                )
-            )
+            var positions = entries.Select(e => (e.PersistenceId, e.SequenceNr)).ToList();
+            await foreach (var (i, found) in entryReader.ReadAsync(OperationName, positions, stop))
             await foreach (var envelope in CreateEnvelopesAsync(entries[i], found, after, stop))
                 yield return (envelope, through);
             if (entries.Count > 0)

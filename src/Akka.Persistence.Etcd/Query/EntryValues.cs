@@ -32,11 +32,8 @@ internal sealed class EntryValues(EtcdConnection connection, EtcdKeys keys, Read
                 yield return (at + i, answer.Responses[i].ResponseRange.Kvs);
 
             at += answer.Responses.Count;
-            step = Math.Clamp(
-                settings.PageBytes / Math.Max(1, answer.CalculateSize() / answer.Responses.Count),
-                1,
-                settings.MaxOperations
-            );
+            var entryBytes = Math.Max(1, answer.CalculateSize() / answer.Responses.Count);
+            step = Math.Clamp(settings.PageBytes / entryBytes, 1, settings.MaxOperations);
         }
     }
 }

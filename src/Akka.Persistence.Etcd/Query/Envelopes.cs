@@ -11,19 +11,9 @@ internal sealed class Envelopes(EventSerializer serializer, EventAdapters adapte
     {
         var representation = serializer.ToRepresentation(stored);
         var tags = stored.Event.Tags.ToArray();
-        foreach (
-            var adapted in adapters
-                .Get(representation.Payload.GetType())
-                .FromJournal(representation.Payload, representation.Manifest)
-                .Events
-        )
-            yield return new EventEnvelope(
-                new Sequence(offset),
-                stored.PersistenceId,
-                stored.SequenceNr,
-                adapted,
-                stored.Event.Timestamp,
-                tags
-            );
+        var timestamp = stored.Event.Timestamp;
+        var adapter = adapters.Get(representation.Payload.GetType());
+        foreach (var adapted in adapter.FromJournal(representation.Payload, representation.Manifest).Events)
+            yield return new(new Sequence(offset), stored.PersistenceId, stored.SequenceNr, adapted, timestamp, tags);
     }
 }

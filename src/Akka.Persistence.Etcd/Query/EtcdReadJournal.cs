@@ -44,25 +44,13 @@ public sealed class EtcdReadJournal
         var connection = etcd.Connection;
         var keys = etcd.Keys;
         var clock = TimeProvider.System;
-        var reader = new EventReader(
-            connection,
-            keys,
-            new ChunkStore(connection, MaxConcurrentChunkReads),
-            settings.MaxPageEvents,
-            settings.PageBytes
-        );
+        var chunks = new ChunkStore(connection, MaxConcurrentChunkReads);
+        var reader = new EventReader(connection, keys, chunks, settings.MaxPageEvents, settings.PageBytes);
         var serializer = new EventSerializer(system, keys, defaultSerializer: "", clock);
         var envelopes = new Envelopes(serializer, Persistence.Instance.Apply(system).AdaptersFor(settings.WritePlugin));
         persistenceIdsQuery = new PersistenceIds(connection, keys, log, clock);
-        eventsByIdQuery = new EventsById(
-            connection,
-            keys,
-            reader,
-            new HighestSequenceNr(connection, keys),
-            envelopes,
-            log,
-            clock
-        );
+        var highestSequenceNr = new HighestSequenceNr(connection, keys);
+        eventsByIdQuery = new EventsById(connection, keys, reader, highestSequenceNr, envelopes, log, clock);
         eventsByTagQuery = new EventsByTag(connection, keys, reader, envelopes, settings, log, clock);
         allEventsQuery = new AllEvents(connection, keys, reader, envelopes, settings, log, clock);
     }
@@ -116,14 +104,11 @@ public sealed class EtcdReadJournal
     private static EtcdAccess GetAccess(ExtendedActorSystem system, Config own, string writePlugin)
     {
         var hasOwn = own.HasPath(PluginConnection.SectionName) && !own.GetConfig(PluginConnection.SectionName).IsEmpty;
-        return hasOwn
-            ? EtcdPersistence.Get(system).GetAccess(Identifier, own)
-            : EtcdPersistence
-                .Get(system)
-                .GetAccess(
-                    writePlugin,
-                    system.Settings.Config.HasPath(writePlugin) ? system.Settings.Config.GetConfig(writePlugin) : null
-                );
+        var persistence = EtcdPersistence.Get(system);
+        if (hasOwn)
+            return persistence.GetAccess(Identifier, own);
+        var config = system.Settings.Config;
+        return persistence.GetAccess(writePlugin, config.HasPath(writePlugin) ? config.GetConfig(writePlugin) : null);
     }
 }
 

@@ -45,15 +45,8 @@ internal sealed class EventsById(
             yield break;
         var start = keys.EventKey(persistenceId, 0);
         var end = keys.EventsRangeEnd(persistenceId);
-        using var watch = new KeyWatch(
-            connection,
-            $"Watching the events of '{persistenceId}'",
-            start,
-            end,
-            startRevision: 0,
-            log,
-            clock
-        );
+        var what = $"Watching the events of '{persistenceId}'";
+        using var watch = new KeyWatch(connection, what, start, end, startRevision: 0, log, clock);
         for (var next = Math.Max(1, from); next <= to; )
         {
             // A deletion rewrites a key, so the last put may not have the highest sequence number.

@@ -52,22 +52,14 @@ internal sealed class EventsByTag(
             }
 
             after = Math.Max(after, TagEntry.GetLastOffsetInRevision(through));
-            using var watch = new KeyWatch(
-                connection,
-                $"Watching events with tag '{tag}'",
-                keys.TagIndexPrefix(tag),
-                EtcdKeys.GetPrefixRangeEnd(keys.TagIndexPrefix(tag)),
-                through + 1,
-                log,
-                clock
-            );
+            var what = $"Watching events with tag '{tag}'";
+            var start = keys.TagIndexPrefix(tag);
+            var end = EtcdKeys.GetPrefixRangeEnd(start);
+            using var watch = new KeyWatch(connection, what, start, end, through + 1, log, clock);
             while (await watch.ReadNextNotificationAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
             {
-                var entries = news
-                    .WrittenKeys.Select(TagEntry.Parse)
-                    .Where(e => e.LastOffset > after)
-                    .OrderBy(e => e.Offset)
-                    .ToList();
+                var written = news.WrittenKeys.Select(TagEntry.Parse);
+                var entries = written.Where(e => e.LastOffset > after).OrderBy(e => e.Offset).ToList();
                 await foreach (var envelope in ReadEventsAsync(entries, tag, after, stop))
                     yield return envelope;
                 if (entries.Count > 0)
@@ -77,11 +69,7 @@ internal sealed class EventsByTag(
     }
 
     private ValueTask<long> ResolveOffsetAsync(TagIndex index, Offset offset, CancellationToken stop) =>
-        Offsets.ResolveAsync(
-            offset,
-            count => index.FindOffsetFromEndAsync(count, stop),
-            settings.MaxBufferedIndexEntries
-        );
+        Offsets.ResolveAsync(offset, n => index.FindOffsetFromEndAsync(n, stop), settings.MaxBufferedIndexEntries);
 
     /// <summary>Yields the existing events with the revision they were read at. The last item has only the
     /// revision.</summary>
@@ -113,13 +101,8 @@ internal sealed class EventsByTag(
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        await foreach (
-            var (i, found) in entryReader.ReadAsync(
-                $"Reading events with tag '{tag}'",
-                [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))],
-                stop
-            )
-        )
+        var positions = entries.Select(e => (e.PersistenceId, e.SequenceNr)).ToList();
+        await foreach (var (i, found) in entryReader.ReadAsync($"Reading events with tag '{tag}'", positions, stop))
         await foreach (var envelope in CreateEnvelopesAsync(entries[i], found, tag, after, stop))
             yield return envelope;
     }
@@ -140,10 +123,8 @@ internal sealed class EventsByTag(
             {
                 if (first == 0)
                     first = entry.IsLargeWrite ? GetFirstSequenceNr(found) : stored.SequenceNr;
-                var offset = TagEntry.ComputeOffset(
-                    entry.Revision,
-                    entry.IndexInTransaction + stored.SequenceNr - first
-                );
+                var indexInTransaction = entry.IndexInTransaction + stored.SequenceNr - first;
+                var offset = TagEntry.ComputeOffset(entry.Revision, indexInTransaction);
                 if (offset <= after || !stored.Event.Tags.Contains(tag))
                     continue;
                 foreach (var envelope in envelopeFactory.Create(stored, offset))

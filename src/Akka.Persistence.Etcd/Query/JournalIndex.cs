@@ -29,11 +29,8 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
                 through = page.Header.Revision;
             foreach (var kv in page.Kvs)
             {
-                if (
-                    kv.CreateRevision > through
-                    || kv.CreateRevision >= bound
-                    || TagEntry.GetLastOffsetInRevision(kv.CreateRevision) <= after
-                )
+                var revision = kv.CreateRevision;
+                if (revision > through || revision >= bound || TagEntry.GetLastOffsetInRevision(revision) <= after)
                     continue;
                 count += AddKeyToTransaction(picked, kv);
                 while (count > maxBufferedEntries && picked.Count > 1)
@@ -49,9 +46,7 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
         return ([.. ToEntries(picked).Where(e => e.Offset > after)], through, bound == long.MaxValue);
     }
 
-    /// <summary>
-    /// Finds the offset just before the last <paramref name="count"/> events. A large write counts as one.
-    /// </summary>
+    /// <summary>Finds the offset before the last <paramref name="count"/> events (a large write is one).</summary>
     public async Task<long> FindOffsetFromEndAsync(int count, CancellationToken stop)
     {
         var last = new SortedDictionary<long, List<ByteString>>();

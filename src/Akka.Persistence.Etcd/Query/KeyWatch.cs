@@ -42,11 +42,6 @@ internal sealed class KeyWatch(
     private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(2);
 
-    private static readonly WatchCreateRequest.Types.FilterType[] PutsOnlyFilter =
-    [
-        WatchCreateRequest.Types.FilterType.Nodelete,
-    ];
-
     private long nextRevision = startRevision;
     private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? watchStream;
     private EtcdEndpoint endpoint = connection.Current;
@@ -104,7 +99,7 @@ internal sealed class KeyWatch(
                 StartRevision = nextRevision,
                 ProgressNotify = true,
             };
-            create.Filters.Add(PutsOnlyFilter);
+            create.Filters.Add(WatchCreateRequest.Types.FilterType.Nodelete);
             await opened.SendAsync(new WatchRequest { CreateRequest = create }, stop);
             return opened;
         }
@@ -121,7 +116,8 @@ internal sealed class KeyWatch(
             return new WatchNotification(WatchNotification.Kind.Compacted, []);
         if (response.Canceled)
             throw new RpcException(new Status(GetStatusCode(response.CancelReason), response.CancelReason));
-        LogRecovery();
+        if (isInterrupted)
+            log.Info("{0} resumed on etcd at {1}", operationName, endpoint);
         backoff = InitialBackoff;
         isInterrupted = false;
         isTokenNew = false;
@@ -135,12 +131,6 @@ internal sealed class KeyWatch(
         if (response.Events.Count == 0)
             return null;
         return new WatchNotification(WatchNotification.Kind.Changed, [.. response.Events.Select(e => e.Kv)]);
-    }
-
-    private void LogRecovery()
-    {
-        if (isInterrupted)
-            log.Info("{0} resumed on etcd at {1}", operationName, endpoint);
     }
 
     private async Task HandleFailureAsync(RpcException e, CancellationToken stop)

@@ -31,15 +31,9 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
             }
 
             seen = through;
-            using var watch = new KeyWatch(
-                connection,
-                "Watching persistence ids",
-                keys.PersistenceIdsPrefix,
-                EtcdKeys.GetPrefixRangeEnd(keys.PersistenceIdsPrefix),
-                seen + 1,
-                log,
-                clock
-            );
+            var start = keys.PersistenceIdsPrefix;
+            var end = EtcdKeys.GetPrefixRangeEnd(start);
+            using var watch = new KeyWatch(connection, "Watching persistence ids", start, end, seen + 1, log, clock);
             while (await watch.ReadNextNotificationAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
             {
                 foreach (var kv in news.WrittenKeys.Where(kv => kv.Version == 1))
@@ -58,25 +52,14 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
     )
     {
         var through = 0L;
-        var pages = connection.ReadPagesAsync(
-            "Reading persistence ids",
-            keys.PersistenceIdsPrefix,
-            PageSize,
-            keysOnly: true,
-            stop
-        );
+        var prefix = keys.PersistenceIdsPrefix;
+        var pages = connection.ReadPagesAsync("Reading persistence ids", prefix, PageSize, keysOnly: true, stop);
         await foreach (var page in pages)
         {
             if (through == 0)
                 through = page.Header.Revision;
-            yield return (
-                [
-                    .. page
-                        .Kvs.Where(kv => kv.CreateRevision > after && kv.CreateRevision <= through)
-                        .Select(kv => keys.ParsePersistenceId(kv.Key)),
-                ],
-                through
-            );
+            var created = page.Kvs.Where(kv => kv.CreateRevision > after && kv.CreateRevision <= through);
+            yield return ([.. created.Select(kv => keys.ParsePersistenceId(kv.Key))], through);
         }
     }
 }

@@ -33,21 +33,14 @@ internal readonly record struct TagEntry(
         try
         {
             var value = Tagged.Parser.ParseFrom(kv.Value);
-            return new TagEntry(
-                kv.ModRevision,
-                value.Index,
-                value.Large,
-                EtcdKeys.ParseEventPersistenceId(kv.Key),
-                EtcdKeys.ParseSequenceNr(kv.Key)
-            );
+            var id = EtcdKeys.ParseEventPersistenceId(kv.Key);
+            return new TagEntry(kv.ModRevision, value.Index, value.Large, id, EtcdKeys.ParseSequenceNr(kv.Key));
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or FormatException)
         {
-            throw new EtcdException(
-                EtcdFault.Damaged,
-                $"{kv.Key.ToStringUtf8()} is not a valid tag index entry: {e.Message} Check whether another application writes under this key-prefix.",
-                e
-            );
+            var problem = $"{kv.Key.ToStringUtf8()} is not a valid tag index entry: {e.Message}";
+            var message = $"{problem} Check whether another application writes under this key-prefix.";
+            throw new EtcdException(EtcdFault.Damaged, message, e);
         }
     }
 }

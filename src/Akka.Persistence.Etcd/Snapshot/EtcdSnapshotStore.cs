@@ -78,11 +78,8 @@ public sealed class EtcdSnapshotStore : SnapshotStore
         if (metadata.Timestamp == DateTime.MinValue)
             return writeQueue.RunAsync(id, () => writer.DeleteRangeAsync(id, number, number, cancellationToken));
 
-        return DeleteAsync(
-            id,
-            new SnapshotSelectionCriteria(number, metadata.Timestamp, number, metadata.Timestamp),
-            cancellationToken
-        );
+        var criteria = new SnapshotSelectionCriteria(number, metadata.Timestamp, number, metadata.Timestamp);
+        return DeleteAsync(id, criteria, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -92,21 +89,15 @@ public sealed class EtcdSnapshotStore : SnapshotStore
         CancellationToken cancellationToken
     ) => writeQueue.RunAsync(persistenceId, async () =>
         {
-            if (
-                criteria.MaxTimeStamp == DateTime.MaxValue
-                && (criteria.MinTimestamp ?? DateTime.MinValue) == DateTime.MinValue
-            )
-                await writer.DeleteRangeAsync(
-                    persistenceId,
-                    Math.Max(0, criteria.MinSequenceNr),
-                    criteria.MaxSequenceNr,
-                    cancellationToken
-                );
-            else
-                await writer.DeleteAsync(
-                    await index.FindAllAsync(persistenceId, criteria, cancellationToken),
-                    cancellationToken
-                );
+            var minTimestamp = criteria.MinTimestamp ?? DateTime.MinValue;
+            if (criteria.MaxTimeStamp == DateTime.MaxValue && minTimestamp == DateTime.MinValue)
+            {
+                var from = Math.Max(0, criteria.MinSequenceNr);
+                await writer.DeleteRangeAsync(persistenceId, from, criteria.MaxSequenceNr, cancellationToken);
+                return;
+            }
+            var matches = await index.FindAllAsync(persistenceId, criteria, cancellationToken);
+            await writer.DeleteAsync(matches, cancellationToken);
         });
 
     /// <summary>Healthy while a quorum read from etcd succeeds.</summary>

@@ -44,29 +44,19 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
         string persistenceId,
         SnapshotSelectionCriteria criteria,
         CancellationToken stop
-    ) =>
-        [
-            .. (await ReadEntriesAsync(persistenceId, BuildRangeRequest(persistenceId, criteria), stop)).Where(s =>
-                s.Matches(criteria)
-            ),
-        ];
-
-    private async Task<IReadOnlyList<IndexedSnapshot>> ReadEntriesAsync(
-        string persistenceId,
-        RangeRequest request,
-        CancellationToken stop
     )
     {
-        var answer = await connection.RangeAsync($"Listing the snapshots of '{persistenceId}'", request, stop);
-        return
-        [
-            .. answer.Kvs.Select(kv => new IndexedSnapshot(
-                persistenceId,
-                EtcdKeys.ParseSequenceNr(kv.Key),
-                Parse(kv),
-                answer.Header.Revision
-            )),
-        ];
+        var entries = await ReadEntriesAsync(persistenceId, BuildRangeRequest(persistenceId, criteria), stop);
+        return [.. entries.Where(s => s.Matches(criteria))];
+    }
+
+    private async Task<List<IndexedSnapshot>> ReadEntriesAsync(string id, RangeRequest request, CancellationToken stop)
+    {
+        var answer = await connection.RangeAsync($"Listing the snapshots of '{id}'", request, stop);
+        return [.. answer.Kvs.Select(ToSnapshot)];
+
+        IndexedSnapshot ToSnapshot(Mvccpb.KeyValue kv) =>
+            new(id, EtcdKeys.ParseSequenceNr(kv.Key), Parse(kv), answer.Header.Revision);
     }
 
     private RangeRequest BuildRangeRequest(string persistenceId, SnapshotSelectionCriteria criteria) =>
@@ -87,12 +77,9 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new EtcdException(
-                EtcdFault.Damaged,
-                $"The value of {kv.Key.ToStringUtf8()} is not a valid snapshot index entry: {e.Message} Check whether another application "
-                    + "writes under this key-prefix.",
-                e
-            );
+            var problem = $"The value of {kv.Key.ToStringUtf8()} is not a valid snapshot index entry: {e.Message}";
+            var message = $"{problem} Check whether another application writes under this key-prefix.";
+            throw new EtcdException(EtcdFault.Damaged, message, e);
         }
     }
 }

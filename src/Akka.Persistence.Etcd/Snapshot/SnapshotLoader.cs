@@ -41,15 +41,8 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
         var what = $"Loading the snapshot of '{id}' at {sequenceNr}";
         var bytes = new byte[entry.Size];
         var at = 0;
-        await foreach (
-            var chunk in chunks.ReadAsync(
-                what,
-                n => keys.SnapshotChunkKey(id, sequenceNr, entry.Write, n),
-                entry.Chunks,
-                snapshot.Revision,
-                stop
-            )
-        )
+        var chunkKey = (int number) => keys.SnapshotChunkKey(id, sequenceNr, entry.Write, number);
+        await foreach (var chunk in chunks.ReadAsync(what, chunkKey, entry.Chunks, snapshot.Revision, stop))
         {
             if (chunk is null || chunk.Length > bytes.Length - at)
                 throw ChunkMismatchError();

@@ -21,14 +21,10 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         var id = metadata.PersistenceId;
         var sequenceNr = metadata.SequenceNr;
         var small = bytes.Length <= chunkSize;
+        ByteString ChunkKey(int number) => keys.SnapshotChunkKey(id, sequenceNr, index.Write, number);
         index.Chunks = small
             ? 1
-            : await chunks.PutAsync(
-                what,
-                n => keys.SnapshotChunkKey(id, sequenceNr, index.Write, n),
-                ChunkCutter.SliceIntoChunks(bytes, chunkSize),
-                stop
-            );
+            : await chunks.PutAsync(what, ChunkKey, ChunkCutter.SliceIntoChunks(bytes, chunkSize), stop);
         await PutIndexAsync(what, id, sequenceNr, index, small ? UnsafeByteOperations.UnsafeWrap(bytes) : null, stop);
     }
 
@@ -74,11 +70,8 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         var revision = 0L;
         while (true)
         {
-            var answer = await connection.TxnAsync(
-                what,
-                BuildPutIndexRequest(id, sequenceNr, index, onlyChunk, replaced, revision),
-                stop
-            );
+            var request = BuildPutIndexRequest(id, sequenceNr, index, onlyChunk, replaced, revision);
+            var answer = await connection.TxnAsync(what, request, stop);
             if (answer.Succeeded)
                 return;
 
@@ -108,16 +101,14 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
     {
         var key = keys.SnapshotKey(id, sequenceNr);
         var firstChunk = keys.SnapshotChunkKey(id, sequenceNr, index.Write, 0);
-        var request = new TxnRequest();
-        request.Compare.Add(
-            new Compare
-            {
-                Key = key,
-                Target = Compare.Types.CompareTarget.Mod,
-                Result = Compare.Types.CompareResult.Equal,
-                ModRevision = revision,
-            }
-        );
+        var unchanged = new Compare
+        {
+            Key = key,
+            Target = Compare.Types.CompareTarget.Mod,
+            Result = Compare.Types.CompareResult.Equal,
+            ModRevision = revision,
+        };
+        var request = new TxnRequest { Compare = { unchanged } };
         Transaction.AddPut(request, key, index.ToByteString());
         if (onlyChunk is not null)
             Transaction.AddPut(request, firstChunk, onlyChunk);
@@ -137,20 +128,14 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
             AddDelete(request, old, EtcdKeys.GetPrefixRangeEnd(old));
         }
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
-        request.Failure.Add(
-            new RequestOp
-            {
-                RequestRange = new RangeRequest { Key = firstChunk, KeysOnly = true },
-            }
-        );
+        var readFirstChunk = new RangeRequest { Key = firstChunk, KeysOnly = true };
+        request.Failure.Add(new RequestOp { RequestRange = readFirstChunk });
         return request;
     }
 
-    private static void AddDelete(TxnRequest request, ByteString from, ByteString end) =>
-        request.Success.Add(
-            new RequestOp
-            {
-                RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end },
-            }
-        );
+    private static void AddDelete(TxnRequest request, ByteString from, ByteString end)
+    {
+        var range = new DeleteRangeRequest { Key = from, RangeEnd = end };
+        request.Success.Add(new RequestOp { RequestDeleteRange = range });
+    }
 }

@@ -26,20 +26,17 @@ internal sealed class TokenActor(
     private long version;
 
     public static SchedulerFeature Feature { get; } =
-        new(
-            "tokens",
-            term =>
-            {
-                Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.ListAll(term.System);
-                return Props
-                    .Create(() => new TokenActor(term.Number, term.Scheduler, apiNodes, term.Clock))
-                    .WithBackoffSupervisor();
-            },
-            message => message is TokenCommand or FollowTokens or OnBehalf
-        )
+        new("tokens", CreateProps, message => message is TokenCommand or FollowTokens or OnBehalf)
         {
             StartsOnDemand = true,
         };
+
+    private static Props CreateProps(SchedulerTerm term)
+    {
+        Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.ListAll(term.System);
+        var props = Props.Create(() => new TokenActor(term.Number, term.Scheduler, apiNodes, term.Clock));
+        return props.WithBackoffSupervisor();
+    }
 
     protected override bool TryApplyStoredEntry(object entry)
     {
@@ -105,13 +102,11 @@ internal sealed class TokenActor(
                 Apply(entry);
                 version = LastSequenceNr;
                 foreach (var token in entry.Kept.Where(token => token.Use == TokenUse.Api))
-                    Log.Info(
-                        "Token {0} ({1}, {2}) was {3}.",
-                        token.Holder.Name,
-                        token.Id,
-                        token.Holder.RoleDescription,
-                        token.RevokedAt is null ? "created" : "revoked"
-                    );
+                {
+                    var holder = token.Holder;
+                    var change = token.RevokedAt is null ? "created" : "revoked";
+                    Log.Info("Token {0} ({1}, {2}) was {3}.", holder.Name, token.Id, holder.RoleDescription, change);
+                }
                 BroadcastThenReply(asker, answer);
             });
         }
@@ -130,12 +125,9 @@ internal sealed class TokenActor(
         var shown = follow.Used.Select(tokens.Find).OfType<AccessToken>().ToList();
         foreach (var token in shown)
             lastUsedAtByTokenId[token.Id] = now;
-        ImmutableArray<AccessToken> due =
-        [
-            .. shown.Where(token => !(now - token.LastUsedAt < LastUseWriteInterval)).Select(WithLastUse),
-        ];
-        if (!due.IsEmpty)
-            Persist(new TokenEntry(due, []), Apply);
+        var due = shown.FindAll(token => !(now - token.LastUsedAt < LastUseWriteInterval));
+        if (due.Count > 0)
+            Persist(new TokenEntry([.. due.Select(WithLastUse)], []), Apply);
     }
 
     private void Apply(TokenEntry entry)
@@ -164,19 +156,13 @@ internal sealed class TokenActor(
     private void SendConfirmedOrTimedOutReplies()
     {
         var now = Clock.Now();
-        foreach (
-            var over in pendingReplies.FindAll(one =>
-                one.UnconfirmedNodes.Count == 0 || now.HasReached(one.Deadline, ConfirmationTimeout)
-            )
-        )
+        bool IsDue(PendingReply reply) =>
+            reply.UnconfirmedNodes.Count == 0 || now.HasReached(reply.Deadline, ConfirmationTimeout);
+        foreach (var over in pendingReplies.FindAll(IsDue))
         {
             pendingReplies.Remove(over);
-            over.ReplyTo.Tell(
-                over.Answer with
-                {
-                    Unreached = [.. over.UnconfirmedNodes.Select(node => node.Name).Order(StringComparer.Ordinal)],
-                }
-            );
+            var unreached = over.UnconfirmedNodes.Select(node => node.Name).Order(StringComparer.Ordinal);
+            over.ReplyTo.Tell(over.Answer with { Unreached = [.. unreached] });
         }
         Timer.WakeAt(pendingReplies.FirstOrDefault()?.Deadline);
     }

@@ -18,14 +18,11 @@ public sealed class TokenClient(IActorRef scheduler, TokenCopy tokenReplica, Tim
     public Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel) =>
         AskAsync<TokenAnswer>(command, "The request may or may not have been applied: check the token list.", cancel);
 
-    public async Task RefreshAsync(CancellationToken cancel) =>
-        tokenReplica.TryApply(
-            await AskAsync<TokensUpdate>(
-                tokenReplica.CreateSyncRequest(),
-                "This node cannot validate tokens without one. Try again, or use another node.",
-                cancel
-            )
-        );
+    public async Task RefreshAsync(CancellationToken cancel)
+    {
+        const string Advice = "This node cannot validate tokens without one. Try again, or use another node.";
+        tokenReplica.TryApply(await AskAsync<TokensUpdate>(tokenReplica.CreateSyncRequest(), Advice, cancel));
+    }
 
     private async Task<T> AskAsync<T>(object message, string advice, CancellationToken cancel)
     {
@@ -35,10 +32,8 @@ public sealed class TokenClient(IActorRef scheduler, TokenCopy tokenReplica, Tim
         }
         catch (AskTimeoutException e)
         {
-            throw new SchedulerUnavailableException(
-                $"No scheduler responded within {timeout.TotalSeconds:0} s. {advice}",
-                e
-            );
+            var reason = $"No scheduler responded within {timeout.TotalSeconds:0} s. {advice}";
+            throw new SchedulerUnavailableException(reason, e);
         }
     }
 }

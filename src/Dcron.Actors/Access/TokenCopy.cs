@@ -17,7 +17,7 @@ public sealed class TokenCopy(TimeProvider clock)
 
     public TokenState Tokens => replica?.Tokens ?? TokenState.Empty;
 
-    public bool IsFresh => replica is { } last && clock.GetElapsedTime(last.UpdatedTimestamp) < MaxAge;
+    public bool IsFresh => replica is { } last && clock.GetElapsedTime(last.Timestamp) < MaxAge;
 
     /// <summary>See <see cref="TokensUpdate.SharedKey"/>. Empty before the first update.</summary>
     public ImmutableArray<byte> SharedKey => replica?.SharedKey ?? [];
@@ -34,27 +34,17 @@ public sealed class TokenCopy(TimeProvider clock)
         lock (gate)
         {
             // An expired replica accepts an older version, because the journal must have been restored.
-            if (
-                (update.Version < replica?.Version && IsFresh)
-                || (update.All is null && update.Version != replica?.Version)
-            )
+            if (update.Version < replica?.Version && IsFresh)
                 return false;
-            replica = new Replica(
-                update.Version,
-                update.All is null ? Tokens : TokenState.Empty.Apply(update.All),
-                update.SharedKey,
-                clock.GetTimestamp()
-            );
+            if (update.All is null && update.Version != replica?.Version)
+                return false;
+            var tokens = update.All is null ? Tokens : TokenState.Empty.Apply(update.All);
+            replica = new Replica(update.Version, tokens, update.SharedKey, clock.GetTimestamp());
         }
         if (update.All is not null)
             Changed?.Invoke(this, EventArgs.Empty);
         return true;
     }
 
-    private sealed record Replica(
-        long Version,
-        TokenState Tokens,
-        ImmutableArray<byte> SharedKey,
-        long UpdatedTimestamp
-    );
+    private sealed record Replica(long Version, TokenState Tokens, ImmutableArray<byte> SharedKey, long Timestamp);
 }

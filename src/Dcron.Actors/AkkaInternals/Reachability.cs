@@ -28,15 +28,11 @@ internal static class Reachability
     {
         if (!ChangedEventType.IsInstanceOfType(e))
             return null;
-        return
-        [
-            .. from record in ((IEnumerable)RecordsProperty.GetValue(ReachabilityProperty.GetValue(e))!).Cast<object>()
-            where StatusProperty.GetValue(record)!.ToString() != "Reachable"
-            select new UnreachablePair(
-                (UniqueAddress)ObserverProperty.GetValue(record)!,
-                (UniqueAddress)SubjectProperty.GetValue(record)!
-            ),
-        ];
+        var records = (IEnumerable)RecordsProperty.GetValue(ReachabilityProperty.GetValue(e))!;
+        var unreachable = records.Cast<object>().Where(r => StatusProperty.GetValue(r)!.ToString() != "Reachable");
+        return [.. unreachable.Select(r => new UnreachablePair(Read(ObserverProperty, r), Read(SubjectProperty, r)))];
+
+        static UniqueAddress Read(PropertyInfo property, object record) => (UniqueAddress)property.GetValue(record)!;
     }
 
     private static PropertyInfo GetRequiredProperty(Type type, string name) =>

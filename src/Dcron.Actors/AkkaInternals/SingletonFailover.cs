@@ -20,11 +20,7 @@ internal sealed class SingletonFailover(string managerPath, string proxyPath) : 
     private bool usesMembershipTable;
 
     protected override void PreStart() =>
-        cluster.Subscribe(
-            Self,
-            ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
-            typeof(ClusterEvent.MemberDowned)
-        );
+        cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.MemberDowned));
 
     protected override void PostStop() => cluster.Unsubscribe(Self);
 

@@ -38,17 +38,15 @@ internal sealed class AlertActor(
     private AlertPolicy Policy => alerting.Policy;
 
     public static SchedulerFeature CreateFeature(Alerting alerting) =>
-        new(
-            "alerts",
-            term => CreateProps(term, alerting),
-            message =>
-                message
-                    is AlertQuestion
-                        or ReadBackup { Part: BackupPart.Troubles }
-                        or JobsToEvaluate
-                        or StallsEvaluated
-                        or PartitionUp
-        );
+        new("alerts", term => CreateProps(term, alerting), IsAlertMessage);
+
+    private static bool IsAlertMessage(object message) =>
+        message
+            is AlertQuestion
+                or ReadBackup { Part: BackupPart.Troubles }
+                or JobsToEvaluate
+                or StallsEvaluated
+                or PartitionUp;
 
     private static Props CreateProps(SchedulerTerm term, Alerting alerting)
     {
@@ -111,10 +109,8 @@ internal sealed class AlertActor(
                 PersistAndReply(Routing.CreateTestDeliveries(state, m, Policy, Clock.Now()), Sender);
                 break;
             case RecordAlerts m:
-                PersistAndReply(
-                    new AlertEntry { Alerts = m.Alerts, Deliveries = m.Deliveries.RemoveAll(d => !d.IsOver) },
-                    Sender
-                );
+                var finished = m.Deliveries.RemoveAll(d => !d.IsOver);
+                PersistAndReply(new AlertEntry { Alerts = m.Alerts, Deliveries = finished }, Sender);
                 break;
             case AcknowledgeAlerts m:
                 PersistDecisionAndReply(AlertControls.DecideAcknowledgement(state, m), Sender);
@@ -136,10 +132,8 @@ internal sealed class AlertActor(
                 Sender.Tell(BackupPages.BuildIncidentPage(state, m.AfterJob));
                 break;
             case RestoreIncidents m:
-                PersistAndReply(
-                    new AlertEntry { Watches = m.Incidents.RemoveAll(w => state.StatesBySubject.ContainsKey(w.Key)) },
-                    Sender
-                );
+                var missing = m.Incidents.RemoveAll(w => state.StatesBySubject.ContainsKey(w.Key));
+                PersistAndReply(new AlertEntry { Watches = missing }, Sender);
                 break;
             default:
                 return false;
@@ -167,10 +161,8 @@ internal sealed class AlertActor(
         var isDue = Clock.Now().HasReached(nextReminderCheckAt, ReminderCheckInterval);
         if (isDue)
             nextReminderCheckAt = Clock.Now() + ReminderCheckInterval;
-        PersistAndContinue(
-            isDue ? Reminders.EnqueueDueNotifications(state, Policy, Clock.Now()) : new AlertEntry(),
-            RaiseStallAlerts
-        );
+        var reminders = isDue ? Reminders.EnqueueDueNotifications(state, Policy, Clock.Now()) : new AlertEntry();
+        PersistAndContinue(reminders, RaiseStallAlerts);
     }
 
     // Bypasses the evaluator, which could block on the stalled partitions.
@@ -209,20 +201,14 @@ internal sealed class AlertActor(
         var floor = state.EvaluationWatermark ?? termStartedAt;
         var cancel = shutdownSource.Token;
         _ = Task.Run(() => evaluator.EvaluateAsync(watches, floor, cancel), cancel)
-            .PipeTo(
-                Self,
-                Self,
-                success: found => new EvaluationFinished(found, null),
-                failure: e => new EvaluationFinished(new AlertEntry(), e)
-            );
+            .PipeTo(Self, Self, found => new EvaluationFinished(found, null), e => new EvaluationFinished(new(), e));
     }
 
     private void HandleEvaluationResult(EvaluationFinished result)
     {
-        if (
-            result.Failure
-            is not (null or AskTimeoutException or SchedulerUnavailableException or OperationCanceledException)
-        )
+        var isExpected =
+            result.Failure is AskTimeoutException or SchedulerUnavailableException or OperationCanceledException;
+        if (result.Failure is not null && !isExpected)
             Log.Error(result.Failure, "Could not evaluate alerts for jobs; will retry.");
         PersistAndContinue(Routing.RouteAlerts(state, result.AlertChanges, Policy, Clock.Now()), () =>
         {
@@ -235,11 +221,11 @@ internal sealed class AlertActor(
         });
     }
 
-    private void ProcessNotificationQueue() =>
-        PersistAndContinue(
-            NotificationQueue.ConsolidatePendingDeliveries(state, Policy, deliveriesInFlight, Clock.Now()),
-            SendDueNotifications
-        );
+    private void ProcessNotificationQueue()
+    {
+        var entry = NotificationQueue.ConsolidatePendingDeliveries(state, Policy, deliveriesInFlight, Clock.Now());
+        PersistAndContinue(entry, SendDueNotifications);
+    }
 
     private void SendDueNotifications()
     {
@@ -251,13 +237,12 @@ internal sealed class AlertActor(
                 deliveriesInFlight.Add(delivery.Id);
                 var message = state.GetMessage(delivery);
                 var cancel = shutdownSource.Token;
+                var interrupted = new DeliveryAttempted(
+                    delivery,
+                    new Receipt(DeliveryState.Sending, "it was interrupted")
+                );
                 _ = Task.Run(() => alerting.GetSender().SendAsync(message, cancel), cancel)
-                    .PipeTo(
-                        Self,
-                        Self,
-                        receipt => new DeliveryAttempted(delivery, receipt),
-                        _ => new DeliveryAttempted(delivery, new Receipt(DeliveryState.Sending, "it was interrupted"))
-                    );
+                    .PipeTo(Self, Self, receipt => new DeliveryAttempted(delivery, receipt), _ => interrupted);
             }
         });
     }

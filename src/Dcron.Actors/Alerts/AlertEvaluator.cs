@@ -69,24 +69,13 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         }
 
         var now = clock.Now();
-        var found = await EvaluateJobsAsync(
-            [.. changedJobs.Take(MaxChangedJobsPerEvaluation).Union(periodicJobs.Take(MaxPeriodicJobsPerEvaluation))],
-            watches,
-            floor,
-            now,
-            cancel
-        );
+        var jobs = changedJobs.Take(MaxChangedJobsPerEvaluation).Union(periodicJobs.Take(MaxPeriodicJobsPerEvaluation));
+        var found = await EvaluateJobsAsync([.. jobs], watches, floor, now, cancel);
         if (now.HasReached(nextNodeCheckAt, NodeCheckInterval))
         {
             nextNodeCheckAt = now + NodeCheckInterval;
-            found.Add(
-                clusterIncidents.EvaluateNodes(
-                    watches,
-                    await alerting.GetClient().ListNodesAsync(cancel),
-                    alerting.Policy.NodeDownGracePeriod,
-                    now
-                )
-            );
+            var nodes = await alerting.GetClient().ListNodesAsync(cancel);
+            found.Add(clusterIncidents.EvaluateNodes(watches, nodes, alerting.Policy.NodeDownGracePeriod, now));
         }
 
         var entry = AlertEntry.Merge(found);
@@ -141,24 +130,16 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         var gone = names.FindAll(name => !facts.ContainsKey(name));
         gone.ForEach(slaJobs.RemoveJob);
         jobsCatchingUp.ExceptWith(gone);
-        List<AlertEntry> found =
-        [
-            .. gone.Select(name => watches.GetValueOrDefault(name.Value))
-                .OfType<Watch>()
-                .Select(watch => JobIncidents.CloseForDeletedJob(watch, now)),
-        ];
+        var goneWatches = gone.Select(name => watches.GetValueOrDefault(name.Value)).OfType<Watch>();
+        List<AlertEntry> found = [.. goneWatches.Select(watch => JobIncidents.CloseForDeletedJob(watch, now))];
         foreach (var jobFacts in facts.Values)
         {
-            var job = await slaJobs.AddSlaFactsAsync(jobFacts, now, cancel) with
-            {
-                RecentFailures = pendingFailuresByJob.GetValueOrDefault(jobFacts.Name, []),
-            };
+            var job = await slaJobs.AddSlaFactsAsync(jobFacts, now, cancel);
+            job = job with { RecentFailures = pendingFailuresByJob.GetValueOrDefault(jobFacts.Name, []) };
             if (shortNames.TryGetValue(job.Name, out var shortName))
                 job = job with { ShortName = shortName.Value };
-            if (
-                !now.HasReached(executorReportsExpectedBy, ExecutorReportGracePeriod)
-                && jobFacts.RunTimings.Any(run => run.Duration is null && run.StartDelay > TimeSpan.Zero)
-            )
+            var awaitsReports = !now.HasReached(executorReportsExpectedBy, ExecutorReportGracePeriod);
+            if (awaitsReports && jobFacts.RunTimings.Any(run => run.Duration is null && run.StartDelay > TimeSpan.Zero))
                 job = job with { RunTimings = [] };
             if (job.HasReportBacklog(now))
                 jobsCatchingUp.Add(job.Name);
@@ -201,15 +182,8 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         // Only the output of a command that exited explains the failure. Output cut off by a timeout, or an HTTP
         // response, does not.
         var hasExited = attempt.Result?.Outcome == Outcome.Failed && shellJobs.Contains(run.Id.Job);
-        return AlertWords.WithOutput(
-            alert with
-            {
-                Node = attempt.Id.Node,
-            },
-            output,
-            alerting.Policy.MaxOutputLines,
-            hasExited
-        );
+        var withNode = alert with { Node = attempt.Id.Node };
+        return AlertWords.WithOutput(withNode, output, alerting.Policy.MaxOutputLines, hasExited);
     }
 
     private async Task RunHistoryReadsAsync(IEnumerable<Func<CancellationToken, Task>> reads, CancellationToken cancel)

@@ -44,11 +44,8 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
             job = await ApplyUpstreamTimeZoneAsync(job, known, now, cancel);
         if (ExpectationRules.FindLastDeadline(job.Definition, now) is { } deadline && deadline != known.LastSlaDeadline)
         {
-            known.DueTimeRequiredByDeadline = ExpectationRules.FindRequiredDueTime(
-                job,
-                deadline,
-                await ReadUpstreamJobsAsync(job, cancel)
-            );
+            var upstream = await ReadUpstreamAsync(job, cancel);
+            known.DueTimeRequiredByDeadline = ExpectationRules.FindRequiredDueTime(job, deadline, upstream);
             known.LastSlaDeadline = deadline;
         }
         var ended = known.LatestResultAtHistoryRead == job.LastOutcomes.FirstOrDefault() ? known.FinishedRuns : [];
@@ -68,18 +65,11 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
     {
         if (known.TimeZoneReadAt <= job.UpdatedAt || (now - known.TimeZoneReadAt).Duration() >= TimeZoneRefreshInterval)
         {
-            known.UpstreamTimeZone = ExpectationRules.FindCommonTimeZone(
-                (await ReadUpstreamJobsAsync(job, cancel)).Values
-            );
+            known.UpstreamTimeZone = ExpectationRules.FindCommonTimeZone((await ReadUpstreamAsync(job, cancel)).Values);
             known.TimeZoneReadAt = now;
         }
-        return job with
-        {
-            Definition = job.Definition with
-            {
-                Expect = job.Definition.Expect with { TimeZone = known.UpstreamTimeZone },
-            },
-        };
+        var expect = job.Definition.Expect with { TimeZone = known.UpstreamTimeZone };
+        return job with { Definition = job.Definition with { Expect = expect } };
     }
 
     private JobCache GetOrAddCache(JobId job) =>
@@ -89,36 +79,21 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
     {
         known.HistoryReadAt = now;
         // Read extra items: the list begins with open executions, and may contain failures.
-        var page = await getClient()
-            .ListExecutionsAsync(
-                job.Name,
-                null,
-                job.RunTimings.Length + (2 * ExpectationRules.MaxBaselineRuns),
-                cancel
-            );
+        var limit = job.RunTimings.Length + (2 * ExpectationRules.MaxBaselineRuns);
+        var page = await getClient().ListExecutionsAsync(job.Name, null, limit, cancel);
         var ended = page.Items.Where(run => run.Outcome is not null && run.BelongsToJobCreatedAt(job.CreatedAt));
         known.FinishedRuns = [.. ended.Select(run => RunTimes.FromExecution(run, job.Definition, now))];
         known.LatestResultAtHistoryRead = job.LastOutcomes.FirstOrDefault();
     }
 
-    private async Task<Dictionary<JobId, JobAlertFacts>> ReadUpstreamJobsAsync(
-        JobAlertFacts job,
-        CancellationToken cancel
-    )
+    private async Task<Dictionary<JobId, JobAlertFacts>> ReadUpstreamAsync(JobAlertFacts job, CancellationToken cancel)
     {
         Dictionary<JobId, JobAlertFacts> found = [];
         for (List<JobAlertFacts> level = [job]; level.Count > 0; )
         {
-            var parents = level
-                .Select(step => step.Definition.Schedule)
-                .OfType<AfterSchedule>()
-                .SelectMany(after => after.Jobs);
-            level =
-            [
-                .. (await partitions.ReadAsync(parents, cancel)).Values.Where(parent =>
-                    found.TryAdd(parent.Name, parent)
-                ),
-            ];
+            var schedules = level.Select(step => step.Definition.Schedule).OfType<AfterSchedule>();
+            var parents = await partitions.ReadAsync(schedules.SelectMany(after => after.Jobs), cancel);
+            level = [.. parents.Values.Where(parent => found.TryAdd(parent.Name, parent))];
         }
 
         return found;

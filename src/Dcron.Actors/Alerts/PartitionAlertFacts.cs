@@ -16,22 +16,15 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     /// <summary>Reads the facts of the given jobs, including open runs. Omits jobs that do not exist.</summary>
     public async Task<Dictionary<JobId, JobAlertFacts>> ReadAsync(IEnumerable<JobId> jobs, CancellationToken cancel)
     {
-        var parts = await Task.WhenAll(
-            jobs.Distinct()
-                .GroupBy(job => job.GetPartition(partitions.Count))
-                .Select(part =>
-                    QueryPartitionAsync(
-                        part.Key,
-                        (partition, now) =>
-                            part.Select(partition.Jobs.Find)
-                                .Where(job => job is { Deleted: false })
-                                .Select(job => CreateFacts(job!, partition, now))
-                                .ToList(),
-                        cancel
-                    )
-                )
-        );
-        return parts.SelectMany(part => part).ToDictionary(job => job.Name);
+        var groups = jobs.Distinct().GroupBy(job => job.GetPartition(partitions.Count));
+        var reads = groups.Select(part => QueryAsync(part.Key, (partition, now) => Read(part, partition, now), cancel));
+        return (await Task.WhenAll(reads)).SelectMany(part => part).ToDictionary(job => job.Name);
+
+        static List<JobAlertFacts> Read(IEnumerable<JobId> names, Partition partition, DateTimeOffset now)
+        {
+            var existing = names.Select(partition.Jobs.Find).Where(job => job is { Deleted: false });
+            return [.. existing.Select(job => CreateFacts(job!, partition, now))];
+        }
     }
 
     /// <summary>Lists a partition's jobs that have an SLA, or a problem since the given time.</summary>
@@ -40,7 +33,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
         List<JobId> found = [];
         for (JobId? after = null; ; )
         {
-            var jobs = await QueryPartitionAsync(
+            var jobs = await QueryAsync(
                 index,
                 (partition, _) => partition.Jobs.ListAfter(after, ScanBatchSize).ToList(),
                 cancel
@@ -65,10 +58,8 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     /// <summary>Finds jobs with problems that raise no event: not running at all, or running far too long.</summary>
     public async Task<IEnumerable<JobId>> FindStuckJobsAsync(CancellationToken cancel)
     {
-        var parts = await Task.WhenAll(
-            Enumerable.Range(0, partitions.Count).Select(index => QueryPartitionAsync(index, FindStuckJobs, cancel))
-        );
-        return parts.SelectMany(part => part);
+        var reads = Enumerable.Range(0, partitions.Count).Select(index => QueryAsync(index, FindStuckJobs, cancel));
+        return (await Task.WhenAll(reads)).SelectMany(part => part);
 
         static List<JobId> FindStuckJobs(Partition partition, DateTimeOffset now) =>
             [
@@ -77,13 +68,9 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
                 where now - started.Value > DefaultDurationLimit.MinLimit
                 let job = partition.Jobs.Find(started.Key.Execution.Job)
                 where job is { Deleted: false } && partition.Quarantine.GetQuarantineReason(job.Name) is null
+                let durations = GetBaselineDurations(job, partition)
                 where
-                    DefaultDurationLimit.GetBreachReason(
-                        job.Definition,
-                        GetBaselineDurations(job, partition),
-                        now - started.Value,
-                        now
-                    )
+                    DefaultDurationLimit.GetBreachReason(job.Definition, durations, now - started.Value, now)
                         is not null
                 select job.Name,
             ];
@@ -131,16 +118,14 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             DurationStatistics = durations,
             CurrentProblem = partition.OutcomeMonitor.GetCurrentProblem(job, now),
             IsProblemDetectionComplete = partition.OutcomeMonitor.IsWarmUpOver,
-            RunTimings = needsRuns
-                ?
-                [
-                    .. JobViews
-                        .CreateOpenExecutionViews(job, partition, now)
-                        .Where(open => !job.IsOrphan(open.Id))
-                        .Select(open => RunTimes.FromExecution(open, job.Definition, now)),
-                ]
-                : [],
+            RunTimings = needsRuns ? [.. GetOpenRunTimes(job, partition, now)] : [],
         };
+    }
+
+    private static IEnumerable<RunTimes> GetOpenRunTimes(JobState job, Partition partition, DateTimeOffset now)
+    {
+        var runs = JobViews.CreateOpenExecutionViews(job, partition, now).Where(open => !job.IsOrphan(open.Id));
+        return runs.Select(open => RunTimes.FromExecution(open, job.Definition, now));
     }
 
     private static ImmutableArray<string> FindDownstreamJobs(JobId job, Partition partition)
@@ -149,20 +134,14 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             return [];
         List<JobId> found = [job];
         for (var i = 0; i < found.Count; i++)
-            found.AddRange([
-                .. partition
-                    .Dependents.GetValueOrDefault(found[i], [])
-                    .Except(found)
-                    .Take(MaxDownstreamJobs + 1 - found.Count),
-            ]);
+        {
+            var unseen = partition.Dependents.GetValueOrDefault(found[i], []).Except(found);
+            found.AddRange([.. unseen.Take(MaxDownstreamJobs + 1 - found.Count)]);
+        }
         return [.. found.Skip(1).Select(name => name.Value)];
     }
 
-    private async Task<T> QueryPartitionAsync<T>(
-        int index,
-        Func<Partition, DateTimeOffset, T> read,
-        CancellationToken cancel
-    )
+    private async Task<T> QueryAsync<T>(int index, Func<Partition, DateTimeOffset, T> read, CancellationToken cancel)
     {
         Func<IActorRef, object> query = asker => new PartitionQuery(
             (partition, now) => new Answer<T>(read(partition, now)),

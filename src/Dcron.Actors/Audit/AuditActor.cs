@@ -39,10 +39,9 @@ public sealed class AuditActor(IAuditStore store, TimeSpan retentionPeriod, Time
     private void ReplyAndTrimIfDue(Func<Task<AuditAnswer>> work)
     {
         _ = Task.Run(work).PipeTo(Sender, Self, failure: fault => new AuditAnswer([], Failure: fault.Message));
-        if (
-            retentionPeriod == TimeSpan.Zero
-            || (lastTrimTimestamp is { } last && clock.GetElapsedTime(last) < TrimInterval)
-        )
+        if (retentionPeriod == TimeSpan.Zero)
+            return;
+        if (lastTrimTimestamp is { } last && clock.GetElapsedTime(last) < TrimInterval)
             return;
         lastTrimTimestamp = clock.GetTimestamp();
         _ = Task.Run(DeleteExpiredEntriesAsync);

@@ -48,13 +48,8 @@ public sealed class AuditLog : IAudit, IDisposable
         catch (SchedulerUnavailableException fault)
         {
             BufferEntry(entry.WithOutcome(AuditOutcome.Failed, "the audit log was unavailable"));
-            throw new SchedulerUnavailableException(
-                $"Nothing was changed because the request could not be audited; it is safe to retry. {fault.Message}",
-                fault
-            )
-            {
-                WasNeverSent = true,
-            };
+            const string Reason = "Nothing was changed because the request could not be audited; it is safe to retry.";
+            throw new SchedulerUnavailableException($"{Reason} {fault.Message}", fault) { WasNeverSent = true };
         }
 
         try

@@ -72,10 +72,8 @@ public sealed record BackupFile(
         try
         {
             // Reject a newer release even in the same format, because unknown job fields would be dropped silently.
-            if (
-                JsonSerializer.Deserialize<Header>(bytes, JsonOptions) is { } head
-                && (head.DcronBackup > CurrentFormatVersion || head.Release > CurrentRelease)
-            )
+            var head = JsonSerializer.Deserialize<Header>(bytes, JsonOptions);
+            if (head is not null && (head.DcronBackup > CurrentFormatVersion || head.Release > CurrentRelease))
                 throw new InvalidDataException(
                     $"The backup was created by a newer Dcron ({head.Release}); this node runs {CurrentRelease}. Upgrade the cluster first."
                 );
@@ -102,26 +100,24 @@ public sealed record BackupFile(
     internal IEnumerable<BackupPage> ReadPages()
     {
         var plain = GC.AllocateUninitializedArray<byte>(MaxPageBytes);
-        return Pages.Select(
-            (page, i) =>
+        return Pages.Select(ReadPage);
+
+        BackupPage ReadPage(ReadOnlyMemory<byte> page, int i)
+        {
+            try
             {
-                try
-                {
-                    using var zip = new ZLibStream(new MemoryStream(page.ToArray()), CompressionMode.Decompress);
-                    var length = zip.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false);
-                    return length < plain.Length
-                        ? (BackupPage)PageWireType.Deserialize(plain[..length])
-                        : throw new InvalidDataException("It is too large.");
-                }
-                catch (Exception e)
-                {
-                    throw new InvalidDataException(
-                        $"Page {i + 1} of the backup cannot be read on this node: {e.Message}",
-                        e
-                    );
-                }
+                using var zip = new ZLibStream(new MemoryStream(page.ToArray()), CompressionMode.Decompress);
+                var length = zip.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false);
+                return length < plain.Length
+                    ? (BackupPage)PageWireType.Deserialize(plain[..length])
+                    : throw new InvalidDataException("It is too large.");
             }
-        );
+            catch (Exception e)
+            {
+                var reason = $"Page {i + 1} of the backup cannot be read on this node: {e.Message}";
+                throw new InvalidDataException(reason, e);
+            }
+        }
     }
 
     internal static InvalidDataException CreateNotABackupException() =>

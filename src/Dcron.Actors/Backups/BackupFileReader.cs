@@ -43,8 +43,8 @@ internal sealed class BackupFileReader(long maxTotalPageBytes)
             var count = Math.Min(bytes.Length, unparsedBuffer.Length - unparsedLength);
             bytes[..count].CopyTo(unparsedBuffer.AsSpan(unparsedLength));
             bytes = bytes[count..];
-            unparsedLength = unparsedLength + count;
-            receivedBytes = receivedBytes + count;
+            unparsedLength += count;
+            receivedBytes += count;
         }
     }
 
@@ -73,6 +73,9 @@ internal sealed class BackupFileReader(long maxTotalPageBytes)
     private InvalidDataException GetErrorOrNotABackup(InvalidDataException problem) =>
         HasBackupMarker ? problem : BackupFile.CreateNotABackupException();
 
+    private InvalidDataException Damaged(string how) =>
+        GetErrorOrNotABackup(BackupFile.CreateCorruptBackupException(how));
+
     private void ParseBufferedBytes()
     {
         var bytes = unparsedBuffer.AsSpan(0, unparsedLength);
@@ -91,11 +94,7 @@ internal sealed class BackupFileReader(long maxTotalPageBytes)
         }
         catch (JsonException e)
         {
-            throw GetErrorOrNotABackup(
-                BackupFile.CreateCorruptBackupException(
-                    $"it cannot be read at byte {e.BytePositionInLine} of line {e.LineNumber + 1}"
-                )
-            );
+            throw Damaged($"it cannot be read at byte {e.BytePositionInLine} of line {e.LineNumber + 1}");
         }
 
         var rest = bytes[(int)reader.BytesConsumed..];
@@ -103,9 +102,7 @@ internal sealed class BackupFileReader(long maxTotalPageBytes)
         jsonReaderState = reader.CurrentState;
         unparsedLength = rest.Length;
         if (receivedBytes - encodedPageBytes > MaxNonPageBytes)
-            throw GetErrorOrNotABackup(
-                BackupFile.CreateCorruptBackupException($"more than {MaxNonPageBytes >> 20} MiB of it is not page data")
-            );
+            throw Damaged($"more than {MaxNonPageBytes >> 20} MiB of it is not page data");
     }
 
     /// <param name="text">The token, with the separator before it.</param>
@@ -122,11 +119,8 @@ internal sealed class BackupFileReader(long maxTotalPageBytes)
 
     private void AddPage(ref Utf8JsonReader reader)
     {
-        var page = DecodeBase64Page(ref reader)
-            ?? throw GetErrorOrNotABackup(
-                BackupFile.CreateCorruptBackupException($"page {pages.Count + 1} is not Base64 text")
-            );
-        encodedPageBytes = encodedPageBytes + reader.ValueSpan.Length;
+        var page = DecodeBase64Page(ref reader) ?? throw Damaged($"page {pages.Count + 1} is not Base64 text");
+        encodedPageBytes += reader.ValueSpan.Length;
         pageMemoryBytes = pageMemoryBytes + page.Length + PageOverheadBytes;
         if (pageMemoryBytes > maxTotalPageBytes)
             throw new InvalidDataException(

@@ -15,13 +15,11 @@ internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, T
     {
         var cluster = await client.GetClusterStatusAsync(cancel);
         var own = BackupFile.CurrentRelease.ToString();
-        return
-            cluster.Members.FirstOrDefault(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Version != own)
-                is { } other
-            ? throw new BackupRefusedException(
-                $"Scheduler node {other.Name} runs release {other.Version}, but this node runs {own}. Finish the upgrade first."
-            )
-            : cluster;
+        var schedulers = cluster.Members.Where(node => node.Roles.Contains(NodeRoles.Scheduler));
+        if (schedulers.FirstOrDefault(node => node.Version != own) is not { } other)
+            return cluster;
+        var mismatch = $"Scheduler node {other.Name} runs release {other.Version}, but this node runs {own}.";
+        throw new BackupRefusedException($"{mismatch} Finish the upgrade first.");
     }
 
     // Asks the pause actor, because the scheduler's own copy is empty just after a failover.
@@ -50,11 +48,9 @@ internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, T
             }
             catch (Exception e) when (e is AskTimeoutException or SchedulerUnavailableException)
             {
+                var seconds = MaxAttempts * timeout.TotalSeconds;
                 if (tried == MaxAttempts)
-                    throw new SchedulerUnavailableException(
-                        $"No scheduler responded within {MaxAttempts * timeout.TotalSeconds:0} s.",
-                        e
-                    );
+                    throw new SchedulerUnavailableException($"No scheduler responded within {seconds:0} s.", e);
             }
         }
     }

@@ -50,11 +50,8 @@ internal sealed class BackupRestorer(
             finalPause = ToSetPause(pauseOfAll);
         else if (wish.KeepJobsPaused)
             finalPause = new SetPause(null, $"restored from the backup of {createdAt}", By: "", Until: null);
-        List<string> notes =
-        [
-            $"Runs due since {createdAt} "
-                + (wish.CatchUpMissedRuns ? "follow each job's misfire policy." : "are recorded as skipped."),
-        ];
+        var missedRuns = wish.CatchUpMissedRuns ? "follow each job's misfire policy." : "are recorded as skipped.";
+        List<string> notes = [$"Runs due since {createdAt} {missedRuns}"];
         if (isResuming)
             notes.Add("This continues an incomplete restore.");
         if (underWay.Count > 0)
@@ -119,11 +116,8 @@ internal sealed class BackupRestorer(
     private async Task<List<string>> CheckChannelsAsync(List<ManagedChannel> channels, CancellationToken cancel)
     {
         var present = (await requests.AskAsync<BackupPage>(new ReadBackup(BackupPart.Channels), cancel)).Channels;
-        var (entry, refusal) = ChannelRules.EvaluateCommand(
-            present,
-            new ChannelCommand.Restore([.. channels]),
-            version: 0
-        );
+        var restore = new ChannelCommand.Restore([.. channels]);
+        var (entry, refusal) = ChannelRules.EvaluateCommand(present, restore, version: 0);
         if (refusal.Length > 0)
             throw new BackupRefusedException(refusal);
 
@@ -132,20 +126,12 @@ internal sealed class BackupRestorer(
         if (channels.Select(one => one.Name).Except(entry.Saved.Select(one => one.Name)).ToList() is [_, ..] kept)
             notes.Add($"Channels that already exist are left unchanged: {string.Join(", ", kept)}.");
         // List every name instead of a summary, because each channel needs attention.
-        if (
-            entry
-                .ApplyTo(present)
-                .Where(one => ChannelKey.DecryptCredentials(one, keys) is null)
-                .Select(one => one.Name)
-                .ToList()
-            is [_, ..] locked
-        )
-        {
+        var undecryptable = entry.ApplyTo(present).Where(one => ChannelKey.DecryptCredentials(one, keys) is null);
+        if (undecryptable.Select(one => one.Name).ToList() is [_, ..] locked)
             notes.Add(
                 $"These channels cannot send, because this cluster lacks the key of their credentials: {string.Join(", ", locked)}. "
                     + "Enter their credentials again with 'dcron alert channel set', or copy the source cluster's key files into dcron.alerts.key-dir."
             );
-        }
 
         return notes;
     }
@@ -153,9 +139,8 @@ internal sealed class BackupRestorer(
     private async Task CheckTokenCapacityAsync(List<AccessToken> tokens, CancellationToken cancel)
     {
         var book = TokenState.Empty.Apply(new TokenEntry(await requests.ReadTokensAsync(cancel), []));
-        if (
-            TokenRules.DecideCommand(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why
-        )
+        var restore = new TokenCommand.Restore([.. tokens]);
+        if (TokenRules.DecideCommand(book, restore, clock.Now()).Answer.Refusal is { } why)
             throw new BackupRefusedException(why);
     }
 
@@ -172,20 +157,13 @@ internal sealed class BackupRestorer(
         var kept = new List<string>();
         try
         {
-            await requests.RetryAsync(() =>
-                client.PauseJobsAsync(
-                    new SetPause(null, pauseReason, ClusterFindings.RestorePauseAuthor, Until: null),
-                    cancel
-                )
-            );
+            var restorePause = new SetPause(null, pauseReason, ClusterFindings.RestorePauseAuthor, Until: null);
+            await requests.RetryAsync(() => client.PauseJobsAsync(restorePause, cancel));
             foreach (var page in backup.ReadPages())
             {
                 await RestoreClusterStateAsync(page, cancel);
-                kept.AddRange(
-                    (
-                        await Task.WhenAll(page.Jobs.Select(job => RestoreJobAsync(job, request, cancel)))
-                    ).OfType<string>()
-                );
+                var existing = await Task.WhenAll(page.Jobs.Select(job => RestoreJobAsync(job, request, cancel)));
+                kept.AddRange(existing.OfType<string>());
                 if (!page.Troubles.IsEmpty)
                     await requests.AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel);
             }
@@ -212,36 +190,30 @@ internal sealed class BackupRestorer(
 
     private async Task RestoreClusterStateAsync(BackupPage page, CancellationToken cancel)
     {
-        foreach (var drain in page.Drains)
-            await requests.AskAsync<DrainAnswer>(
-                new DrainNode(drain.Node, drain.Reason, drain.By) { At = drain.At },
-                cancel
-            );
+        foreach (var drain in page.Drains.Select(d => new DrainNode(d.Node, d.Reason, d.By) { At = d.At }))
+            await requests.AskAsync<DrainAnswer>(drain, cancel);
         foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && IsPauseActive(pause)))
             await requests.AskAsync<PauseAnswer>(ToSetPause(pause), cancel);
         foreach (var calendar in page.Calendars)
         {
-            if (
-                await requests.AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel)
-                is CalendarReply.Refused refused
-            )
-                throw new BackupRefusedException(
-                    $"Calendar '{calendar.Name}': {refused.Reason}. {IncompleteRestoreAdvice}"
-                );
+            var reply = await requests.AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel);
+            if (reply is CalendarReply.Refused refused)
+                throw IncompleteRestore($"Calendar '{calendar.Name}': {refused.Reason}.");
         }
 
-        if (
-            !page.Channels.IsEmpty
-            && await requests.AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel)
-                is { Refusal: [_, ..] refusal }
-        )
-            throw new BackupRefusedException($"{refusal} {IncompleteRestoreAdvice}");
-        if (
-            !page.Tokens.IsEmpty
-            && (await requests.AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why
-        )
-            throw new BackupRefusedException($"{why} {IncompleteRestoreAdvice}");
+        if (!page.Channels.IsEmpty)
+        {
+            var answer = await requests.AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel);
+            if (answer is { Refusal: [_, ..] refusal })
+                throw IncompleteRestore(refusal);
+        }
+        if (page.Tokens.IsEmpty)
+            return;
+        if ((await requests.AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why)
+            throw IncompleteRestore(why);
     }
+
+    private static BackupRefusedException IncompleteRestore(string why) => new($"{why} {IncompleteRestoreAdvice}");
 
     /// <summary>Restores only the pause of a crontab job that its node has already declared again.</summary>
     /// <returns>The job's name if the pause could not be set, otherwise null.</returns>
@@ -265,27 +237,19 @@ internal sealed class BackupRestorer(
         var put = new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = request.CatchUpMissedRuns };
         try
         {
-            return await requests.AskAsync<JobReply>(put, cancel) switch
-            {
-                JobReply.Refused refused => throw new BackupRefusedException(
-                    $"Job '{job.Name}': {refused.Reason}. {IncompleteRestoreAdvice}"
-                ),
-                JobReply.Accepted { Change: JobChange.None }
-                    when job is { Deleted: false, Definition.Crontab: not null } => await RestoreJobPauseAsync(
-                    job,
-                    cancel
-                ),
-                JobReply.Accepted { Change: JobChange.None } when !job.Deleted => job.Name.Value,
-                _ => null,
-            };
+            var reply = await requests.AskAsync<JobReply>(put, cancel);
+            if (reply is JobReply.Refused refused)
+                throw IncompleteRestore($"Job '{job.Name}': {refused.Reason}.");
+            if (reply is not JobReply.Accepted { Change: JobChange.None } || job.Deleted)
+                return null;
+            return job.Definition.Crontab is null ? job.Name.Value : await RestoreJobPauseAsync(job, cancel);
         }
         // Check the size only after a failure: it does not matter if the scheduler is local, and the proxy does not
         // reveal where it is.
         catch (SchedulerUnavailableException) when (MessageSize.OfMessage(put) > MessageSize.MaxBytes)
         {
-            throw new BackupRefusedException(
-                $"Job '{job.Name}' is too large for a message between nodes: send the restore to the node of the active scheduler. {IncompleteRestoreAdvice}"
-            );
+            const string Advice = "send the restore to the node of the active scheduler.";
+            throw IncompleteRestore($"Job '{job.Name}' is too large for a message between nodes: {Advice}");
         }
     }
 }

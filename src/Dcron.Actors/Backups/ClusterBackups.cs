@@ -67,15 +67,9 @@ public sealed class ClusterBackups(
     // Gives tokens created by a session the session's parent, so that revocation still cascades.
     private static ImmutableArray<AccessToken> WithoutSessions(ImmutableArray<AccessToken> tokens)
     {
-        var sessions = tokens
-            .Where(token => token.Use != TokenUse.Api)
-            .ToDictionary(session => session.Id, session => session.Parent);
-        return
-        [
-            .. tokens
-                .Where(token => token.Use == TokenUse.Api)
-                .Select(token => token with { Parent = FindNonSessionAncestor(token.Parent) }),
-        ];
+        var sessions = tokens.Where(token => token.Use != TokenUse.Api).ToDictionary(s => s.Id, s => s.Parent);
+        var apiTokens = tokens.Where(token => token.Use == TokenUse.Api);
+        return [.. apiTokens.Select(token => token with { Parent = FindNonSessionAncestor(token.Parent) })];
 
         string? FindNonSessionAncestor(string? id) =>
             id is not null && sessions.TryGetValue(id, out var parent) ? FindNonSessionAncestor(parent) : id;

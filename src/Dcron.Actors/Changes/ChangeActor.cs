@@ -18,19 +18,15 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribeToMember
     private long journalBytesSinceSnapshot;
 
     // Starts in every term, because a term missing from the journal counts as unrecorded changes.
-    public static SchedulerFeature Feature { get; } =
-        new(
-            "changes",
-            term =>
-            {
-                Action<IActorRef> subscribe = actor =>
-                    Cluster
-                        .Get(term.System)
-                        .Subscribe(actor, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-                return Props.Create(() => new ChangeActor(term.Number, subscribe, term.Clock)).WithBackoffSupervisor();
-            },
-            message => message is ChangeQuestion
-        );
+    public static SchedulerFeature Feature { get; } = new("changes", CreateProps, message => message is ChangeQuestion);
+
+    private static Props CreateProps(SchedulerTerm term)
+    {
+        var memberEvent = typeof(ClusterEvent.IMemberEvent);
+        Action<IActorRef> subscribe = actor =>
+            Cluster.Get(term.System).Subscribe(actor, ClusterEvent.InitialStateAsEvents, memberEvent);
+        return Props.Create(() => new ChangeActor(term.Number, subscribe, term.Clock)).WithBackoffSupervisor();
+    }
 
     protected override bool TryApplyStoredEntry(object entry)
     {
@@ -61,9 +57,8 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribeToMember
                 Sender.Tell(TruncateToMessageSize(history.List(m, Clock.Now())));
                 return true;
             case ClusterEvent.IMemberEvent m:
-                return TryHandleMessage(
-                    new MemberSeen(m.Member.UniqueAddress, m.Member.Roles, m is ClusterEvent.MemberRemoved)
-                );
+                var seen = new MemberSeen(m.Member.UniqueAddress, m.Member.Roles, m is ClusterEvent.MemberRemoved);
+                return TryHandleMessage(seen);
             case MemberSeen m:
                 TrackMemberWithoutChangeLog(m);
                 return true;
@@ -85,31 +80,25 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribeToMember
     {
         if (!member.Roles.Contains(NodeRoles.Api) || NodeRoles.SupportsChangeLog(member.Roles))
             return;
-        if (
-            member.IsRemoved
-                ? membersWithoutChangeLog.Remove(member.Address)
-                : membersWithoutChangeLog.Add(member.Address)
-        )
+        var address = member.Address;
+        if (member.IsRemoved ? membersWithoutChangeLog.Remove(address) : membersWithoutChangeLog.Add(address))
             PersistChanges(new RecordChanges([], HasGap: true), ActorRefs.Nobody);
     }
 
-    private void PersistChanges(RecordChanges asked, IActorRef asker) =>
-        Persist(
-            new ChangeEntry(Term, Clock.Now(), asked.Updates, asked.HasGap || membersWithoutChangeLog.Count > 0),
-            entry =>
-            {
-                Apply(entry);
-                asker.Tell(new ChangeAnswer([]));
-                // A snapshot can be megabytes, so wait until the journal that it replaces is at least as large.
-                if (
-                    journalBytesSinceSnapshot < MinJournalBytesForSnapshot
-                    || journalBytesSinceSnapshot < history.TotalBytes
-                )
-                    return;
-                journalBytesSinceSnapshot = 0;
-                SaveStateSnapshot(history.CreateSnapshot());
-            }
-        );
+    private void PersistChanges(RecordChanges asked, IActorRef asker)
+    {
+        var hasGap = asked.HasGap || membersWithoutChangeLog.Count > 0;
+        Persist(new ChangeEntry(Term, Clock.Now(), asked.Updates, hasGap), entry =>
+        {
+            Apply(entry);
+            asker.Tell(new ChangeAnswer([]));
+            // A snapshot can be megabytes, so wait until the journal that it replaces is at least as large.
+            if (journalBytesSinceSnapshot < Math.Max(MinJournalBytesForSnapshot, history.TotalBytes))
+                return;
+            journalBytesSinceSnapshot = 0;
+            SaveStateSnapshot(history.CreateSnapshot());
+        });
+    }
 
     private void Apply(ChangeEntry entry)
     {

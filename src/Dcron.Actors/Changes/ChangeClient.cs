@@ -21,9 +21,7 @@ public sealed class ChangeClient(ActorSystem system, IActorRef scheduler, TimeSp
     private readonly Cluster cluster = Cluster.Get(system);
 
     public bool IsSupported =>
-        cluster.State.Members.All(member =>
-            !member.HasRole(NodeRoles.Scheduler) || NodeRoles.SupportsChangeLog(member.Roles)
-        );
+        cluster.State.Members.All(m => !m.HasRole(NodeRoles.Scheduler) || NodeRoles.SupportsChangeLog(m.Roles));
 
     public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)
     {
@@ -34,10 +32,9 @@ public sealed class ChangeClient(ActorSystem system, IActorRef scheduler, TimeSp
         }
         catch (AskTimeoutException e)
         {
-            throw new SchedulerUnavailableException(
-                $"The change log did not respond within {limit.TotalSeconds:0} s. A failover may be in progress, or the journal may be unavailable.",
-                e
-            );
+            const string Cause = "A failover may be in progress, or the journal may be unavailable.";
+            var reason = $"The change log did not respond within {limit.TotalSeconds:0} s. {Cause}";
+            throw new SchedulerUnavailableException(reason, e);
         }
     }
 }

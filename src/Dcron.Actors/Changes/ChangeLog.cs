@@ -61,10 +61,9 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
         }
         catch (TimeoutException e)
         {
-            throw new SchedulerUnavailableException(
-                "This node's latest changes are not in the change log yet, which is not responding. Try again.",
-                e
-            );
+            var reason =
+                "This node's latest changes are not in the change log yet, which is not responding. Try again.";
+            throw new SchedulerUnavailableException(reason, e);
         }
 
         return await store.AskAsync(question, cancel);
@@ -103,17 +102,17 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     {
         var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         queue.Enqueue((update, bytes, stored));
-        queuedBytes = queuedBytes + bytes;
+        queuedBytes += bytes;
         lastWrite = stored.Task;
     }
 
     private void MarkUpdatesDiscarded(bool isSupported)
     {
         hasDiscardedUpdates = true;
-        log.LogWarning(
-            "Changes are not recorded and cannot be undone, because {Reason}.",
-            isSupported ? "the change log is not responding" : "a scheduler node runs release 0.2.0 or earlier"
-        );
+        var reason = isSupported
+            ? "the change log is not responding"
+            : "a scheduler node runs release 0.2.0 or earlier";
+        log.LogWarning("Changes are not recorded and cannot be undone, because {Reason}.", reason);
     }
 
     private async Task SendAllAsync()
@@ -150,23 +149,15 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
             isSending = !isDisposed && (queue.Count > 0 || hasDiscardedUpdates);
             if (!isSending)
                 return null;
-            var taken = MessageBudget.TakeWhileFits(
-                queue.Take(MaxUpdatesPerBatch),
-                queued => queued.Bytes,
-                MessageSize.TargetBatchBytes
-            );
+            var oldest = queue.Take(MaxUpdatesPerBatch);
+            var taken = MessageBudget.TakeWhileFits(oldest, queued => queued.Bytes, MessageSize.TargetBatchBytes);
             // Undo updates are never merged, because one undo's claim could overwrite another's result.
             var groups = taken
                 .Select(queued => queued.Update)
                 .Index()
                 .GroupBy(one => (one.Item.Header.Id, one.Item.Undoing is null ? -1 : one.Index), one => one.Item);
-            return (
-                new RecordChanges(
-                    [.. groups.Select(group => group.Count() == 1 ? group.First() : Merge(group))],
-                    hasDiscardedUpdates
-                ),
-                taken.Length
-            );
+            var merged = groups.Select(group => group.Count() == 1 ? group.First() : Merge(group));
+            return (new RecordChanges([.. merged], hasDiscardedUpdates), taken.Length);
         }
     }
 

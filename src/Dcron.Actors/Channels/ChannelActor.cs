@@ -30,25 +30,19 @@ internal sealed class ChannelActor(
     private long version;
 
     public static SchedulerFeature Feature { get; } =
-        new(
-            "channels",
-            term =>
-            {
-                Func<IReadOnlyList<ChannelNode>> nodes = () => ChannelNode.ListAll(term.System);
-                return Props
-                    .Create(() => new ChannelActor(term.Number, nodes, term.StoreFormatGate, term.Clock))
-                    .WithBackoffSupervisor();
-            },
-            message => message is ChannelCommand or ReadBackup { Part: BackupPart.Channels }
-        );
+        new("channels", CreateProps, message => message is ChannelCommand or ReadBackup { Part: BackupPart.Channels });
+
+    private static Props CreateProps(SchedulerTerm term)
+    {
+        Func<IReadOnlyList<ChannelNode>> nodes = () => ChannelNode.ListAll(term.System);
+        var props = Props.Create(() => new ChannelActor(term.Number, nodes, term.StoreFormatGate, term.Clock));
+        return props.WithBackoffSupervisor();
+    }
 
     // Nodes of release 0.2.0 cannot read an update. A scheduler node of that release does not start on a store that has
     // channels.
     private List<ChannelNode> Recipients =>
-        [
-            .. listChannelNodes()
-                .Where(node => node.SupportsChannelUpdates || (hasPersistedChannels && node.IsScheduler)),
-        ];
+        [.. listChannelNodes().Where(n => n.SupportsChannelUpdates || (hasPersistedChannels && n.IsScheduler))];
 
     protected override bool TryApplyStoredEntry(object entry)
     {
@@ -104,20 +98,15 @@ internal sealed class ChannelActor(
             || hasPersistedChannels
             || ChannelRules.EvaluateCommand(channels, command, version).Entry.Saved is not [var first, ..]
         )
+        {
             HandleCommand(command, asker);
-        else
-            _ = formatGate
-                .EnableAsync(StoreFormat.V3)
-                .PipeTo(Self, success: passed => new FormatChecked(
-                    command,
-                    asker,
-                    passed
-                        ? null
-                        : ChannelClient.DescribeBlockedFormatUpgrade(
-                            first.Name,
-                            formatGate.GetBlockingNodes(StoreFormat.V3)
-                        )
-                ));
+            return;
+        }
+
+        var whyBlocked = () =>
+            ChannelClient.DescribeBlockedFormatUpgrade(first.Name, formatGate.GetBlockingNodes(StoreFormat.V3));
+        var upgrade = formatGate.EnableAsync(StoreFormat.V3);
+        _ = upgrade.PipeTo(Self, success: passed => new FormatChecked(command, asker, passed ? null : whyBlocked()));
     }
 
     private void HandleCommand(ChannelCommand command, IActorRef asker)
@@ -162,16 +151,14 @@ internal sealed class ChannelActor(
         var recipients = Recipients;
         foreach (var gone in confirmationsByNodeId.Keys.Except(recipients.Select(node => node.Id)).ToList())
             confirmationsByNodeId.Remove(gone);
-        foreach (
-            var node in recipients.Where(node =>
-                !IsNodeUpToDate(node)
-                || (hasPersistedChannels && Clock.GetElapsedTime(confirmationsByNodeId[node.Id].At) >= ResendInterval)
-            )
-        )
+        foreach (var node in recipients.Where(node => !IsNodeUpToDate(node) || IsResendDue(node)))
             node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. encryptionKeys]), Self);
         SendConfirmedOrTimedOutReplies(recipients);
         Timer.WakeAt(Clock.Now() + CheckInterval);
     }
+
+    private bool IsResendDue(ChannelNode node) =>
+        hasPersistedChannels && Clock.GetElapsedTime(confirmationsByNodeId[node.Id].At) >= ResendInterval;
 
     private bool IsNodeUpToDate(ChannelNode node) =>
         confirmationsByNodeId.TryGetValue(node.Id, out var last)
@@ -180,15 +167,10 @@ internal sealed class ChannelActor(
 
     private void SendConfirmedOrTimedOutReplies(List<ChannelNode> recipients)
     {
-        ImmutableArray<string> behind =
-        [
-            .. recipients.Where(node => !IsNodeUpToDate(node)).Select(node => node.Name).Order(StringComparer.Ordinal),
-        ];
-        foreach (
-            var one in pendingReplies.FindAll(one =>
-                behind.IsEmpty || Clock.GetElapsedTime(one.Since) >= ConfirmationTimeout
-            )
-        )
+        var outdated = recipients.Where(node => !IsNodeUpToDate(node));
+        ImmutableArray<string> behind = [.. outdated.Select(node => node.Name).Order(StringComparer.Ordinal)];
+        var due = pendingReplies.FindAll(r => behind.IsEmpty || Clock.GetElapsedTime(r.Since) >= ConfirmationTimeout);
+        foreach (var one in due)
         {
             pendingReplies.Remove(one);
             one.Asker.Tell(one.Answer with { Unreached = behind });

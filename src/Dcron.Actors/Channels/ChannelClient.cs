@@ -35,10 +35,8 @@ public sealed class ChannelClient(
         }
         catch (TimeoutException e)
         {
-            throw new SchedulerUnavailableException(
-                $"No scheduler sent the notification channels to this node within {timeout.TotalSeconds:0} s.",
-                e
-            );
+            var reason = $"No scheduler sent the notification channels to this node within {timeout.TotalSeconds:0} s.";
+            throw new SchedulerUnavailableException(reason, e);
         }
     }
 
@@ -57,10 +55,8 @@ public sealed class ChannelClient(
         }
         catch (AskTimeoutException e)
         {
-            throw new SchedulerUnavailableException(
-                "No scheduler responded in time. The change may or may not have been applied: check the channel list.",
-                e
-            );
+            const string Advice = "The change may or may not have been applied: check the channel list.";
+            throw new SchedulerUnavailableException($"No scheduler responded in time. {Advice}", e);
         }
     }
 

@@ -15,47 +15,31 @@ public sealed class ChannelFiles(string dataDir, Func<string> getKeyDirectory, I
 
     private string CachePath => Path.Combine(dataDir, "channels.cache");
 
-    internal ImmutableArray<ManagedChannel> ReadChannels() =>
-        TryFileOperation(
-            CachePath,
-            () =>
-                File.Exists(CachePath)
-                    ? ((ChannelEntry)CacheWireType.Deserialize(File.ReadAllBytes(CachePath))).Saved
-                    : [],
-            []
-        );
+    internal ImmutableArray<ManagedChannel> ReadChannels() => TryFileOperation(CachePath, ReadCache, []);
 
     internal void SaveChannels(ImmutableArray<ManagedChannel> channels) =>
-        TryFileOperation(
-            CachePath,
-            () =>
-            {
-                if (!channels.IsEmpty)
-                    PrivateFile.Write(CachePath, CacheWireType.Serialize(new ChannelEntry(channels, [])));
-                else if (File.Exists(CachePath))
-                    File.Delete(CachePath);
-                return true;
-            },
-            false
-        );
+        TryFileOperation(CachePath, () => WriteCache(channels), false);
+
+    private ImmutableArray<ManagedChannel> ReadCache() =>
+        File.Exists(CachePath) ? ((ChannelEntry)CacheWireType.Deserialize(File.ReadAllBytes(CachePath))).Saved : [];
+
+    private bool WriteCache(ImmutableArray<ManagedChannel> channels)
+    {
+        if (!channels.IsEmpty)
+            PrivateFile.Write(CachePath, CacheWireType.Serialize(new ChannelEntry(channels, [])));
+        else if (File.Exists(CachePath))
+            File.Delete(CachePath);
+        return true;
+    }
 
     /// <summary>Reads the keys in file name order.</summary>
     internal ImmutableArray<ChannelKey> ReadKeys()
     {
         var folder = getKeyDirectory();
-        var paths = TryFileOperation(
-            folder,
-            () => Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + KeyExtension) : [],
-            []
-        );
-        return
-        [
-            .. paths
-                .Order(StringComparer.Ordinal)
-                .Select(path => TryFileOperation(path, () => ReadKey(path), null))
-                .OfType<ChannelKey>()
-                .Distinct(),
-        ];
+        string[] ListKeyFiles() => Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + KeyExtension) : [];
+        var paths = TryFileOperation(folder, ListKeyFiles, []).Order(StringComparer.Ordinal);
+        var keys = paths.Select(path => TryFileOperation(path, () => ReadKey(path), null));
+        return [.. keys.OfType<ChannelKey>().Distinct()];
     }
 
     internal void SaveKeys(IEnumerable<ChannelKey> keys)

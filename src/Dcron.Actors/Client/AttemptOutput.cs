@@ -56,21 +56,18 @@ internal sealed class AttemptOutput(
                     yield return kept;
             if (known?.Result is not null)
                 endedSince ??= clock.GetUtcNow();
-            if (
-                !follow
-                || known is null or { Output: not null }
-                || clock.GetUtcNow() - endedSince >= HistoryRecordTimeout
-            )
+            if (!follow || known is null or { Output: not null })
+                yield break;
+            if (clock.GetUtcNow() - endedSince >= HistoryRecordTimeout)
                 yield break;
             await Task.Delay(PollInterval, clock, cancel);
         }
     }
 
-    private async Task<OutputRead> ReadFromNodeAsync(AskOutput query, CancellationToken cancel) =>
-        await ClusterRequests.TryAskAsync<OutputRead>(
-            peers.FindLiveOutputActor(query.Attempt.Node),
-            query,
-            ReplyTimeout,
-            cancel
-        ) ?? OutputRead.AttemptNotOnNode;
+    private async Task<OutputRead> ReadFromNodeAsync(AskOutput query, CancellationToken cancel)
+    {
+        var node = peers.FindLiveOutputActor(query.Attempt.Node);
+        var read = await ClusterRequests.TryAskAsync<OutputRead>(node, query, ReplyTimeout, cancel);
+        return read ?? OutputRead.AttemptNotOnNode;
+    }
 }

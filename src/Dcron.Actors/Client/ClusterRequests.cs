@@ -41,9 +41,10 @@ internal sealed class ClusterRequests(IActorRef scheduler, IPeers peers, TimeSpa
                 // Every other node would return the same error.
                 if (answer is HistoryFailed { TooMuch: true } tooMuch)
                     throw new TooManyDueTimesException(tooMuch.Reason);
-                lastError = new SchedulerUnavailableException(
-                    answer is HistoryFailed failed ? failed.Reason : $"unexpected response {answer.GetType().Name}"
-                );
+                var reason = answer is HistoryFailed failed
+                    ? failed.Reason
+                    : $"unexpected response {answer.GetType().Name}";
+                lastError = new SchedulerUnavailableException(reason);
             }
             catch (AskTimeoutException e)
             {
@@ -51,10 +52,8 @@ internal sealed class ClusterRequests(IActorRef scheduler, IPeers peers, TimeSpa
             }
         }
 
-        throw new SchedulerUnavailableException(
-            $"The history did not respond: {lastError?.Message ?? "no scheduler node is up"}",
-            lastError
-        );
+        var cause = lastError?.Message ?? "no scheduler node is up";
+        throw new SchedulerUnavailableException($"The history did not respond: {cause}", lastError);
     }
 
     /// <summary>Returns null if there is no recipient, or it does not respond in time.</summary>

@@ -50,10 +50,8 @@ public sealed class DcronClient(
             return Task.FromResult<JobReply>(new JobReply.Refused(reason));
         if (command is JobCommand.Resume { SkipsMissed: true } resume && HasOlderScheduler)
             return ResumeInStepsAsync(resume, cancel);
-        return SendChangeAsync<JobReply>(
-            command.Caller is { } caller ? new OnBehalf(caller, command) : command,
-            cancel
-        );
+        object message = command.Caller is { } caller ? new OnBehalf(caller, command) : command;
+        return SendChangeAsync<JobReply>(message, cancel);
     }
 
     // Before 0.4.0, a scheduler skips the missed due times only if the job's policy says so. This is needed only during
@@ -61,10 +59,8 @@ public sealed class DcronClient(
     private async Task<JobReply> ResumeInStepsAsync(JobCommand.Resume resume, CancellationToken cancel)
     {
         var plain = resume with { SkipsMissed = false };
-        if (
-            await FindJobAsync(resume.Job, cancel)
-            is not { Definition: { Crontab: null, Misfire.Policy: not CatchUp.Skip } job } view
-        )
+        var view = await FindJobAsync(resume.Job, cancel);
+        if (view is not { Definition: { Crontab: null, Misfire.Policy: not CatchUp.Skip } job })
             return await SendAsync(plain, cancel);
         var skipping = new JobCommand.Put(job with { Misfire = job.Misfire with { Policy = CatchUp.Skip } })
         {
@@ -77,37 +73,32 @@ public sealed class DcronClient(
         }
         finally
         {
-            if (
-                await FindJobAsync(resume.Job, CancellationToken.None) is { } now
-                && now.Definition.Equals(skipping.Definition)
-            )
-                await SendAsync(
-                    new JobCommand.Put(job) { Expected = JobVersion.FromView(now) },
-                    CancellationToken.None
-                );
+            var now = await FindJobAsync(resume.Job, CancellationToken.None);
+            if (now is not null && now.Definition.Equals(skipping.Definition))
+            {
+                var restore = new JobCommand.Put(job) { Expected = JobVersion.FromView(now) };
+                await SendAsync(restore, CancellationToken.None);
+            }
         }
     }
 
-    private string? WhyCommandNeedsUpgrade(JobCommand command) =>
-        command switch
-        {
-            JobCommand.Put put => WhyFeatureNeedsUpgrade(
-                "job",
-                put.Job.Value,
-                JobFormats.FindFeatureRequiringFormat3(put.Definition)
-            ),
-            JobCommand.MarkSucceeded
-                when FormatGate.FindBlockingNodes(peers.GetMemberRoles(), StoreFormat.V3)
-                    is { Count: > 0 } blockingNodes => FormatGate.ExplainMarkSucceededRefusal(blockingNodes),
-            _ => null,
-        };
+    private string? WhyCommandNeedsUpgrade(JobCommand command)
+    {
+        if (command is JobCommand.Put put)
+            return WhyFeatureNeedsUpgrade("job", put.Job.Value, JobFormats.FindFeatureRequiringFormat3(put.Definition));
+        if (command is JobCommand.MarkSucceeded && FindNodesBlockingFormat3() is { Count: > 0 } blockingNodes)
+            return FormatGate.ExplainMarkSucceededRefusal(blockingNodes);
+        return null;
+    }
 
     // The scheduler checks this too, except in release 0.2.0, which would drop unknown fields and accept the rest.
     private string? WhyFeatureNeedsUpgrade(string kind, string name, string? feature) =>
-        feature is not null
-        && FormatGate.FindBlockingNodes(peers.GetMemberRoles(), StoreFormat.V3) is { Count: > 0 } blockingNodes
+        feature is not null && FindNodesBlockingFormat3() is { Count: > 0 } blockingNodes
             ? FormatGate.ExplainSaveRefusal(kind, name, feature, blockingNodes)
             : null;
+
+    private IReadOnlyList<string> FindNodesBlockingFormat3() =>
+        FormatGate.FindBlockingNodes(peers.GetMemberRoles(), StoreFormat.V3);
 
     public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) =>
         SendChangeAsync<PauseAnswer>(pause, cancel);
@@ -124,13 +115,12 @@ public sealed class DcronClient(
     public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) =>
         BindCalendars(await requests.AskSchedulerAsync<JobFound>(new FindJob(job), cancel));
 
-    private static JobView? BindCalendars(JobFound found) =>
-        found.Job is { } view
-            ? view with
-            {
-                Definition = view.Definition.BindCalendars(CalendarCatalogue.Create(0, found.Calendars)),
-            }
-            : null;
+    private static JobView? BindCalendars(JobFound found)
+    {
+        if (found.Job is not { } view)
+            return null;
+        return view with { Definition = view.Definition.BindCalendars(CalendarCatalogue.Create(0, found.Calendars)) };
+    }
 
     public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierDefinitionsAsync(
         JobId job,
@@ -149,14 +139,10 @@ public sealed class DcronClient(
 
     public async Task<Page<DeletedJob>> ListDeletedJobsAsync(JobId? after, int limit, CancellationToken cancel)
     {
-        var listed = await requests.AskSchedulerAsync<JobsListed>(
-            new ListJobs(after, limit) { Deleted = true },
-            cancel
-        );
-        return new Page<DeletedJob>(
-            listed.Deleted,
-            listed.More && !listed.Deleted.IsEmpty ? listed.Deleted[^1].Name.Value : null
-        );
+        var query = new ListJobs(after, limit) { Deleted = true };
+        var listed = await requests.AskSchedulerAsync<JobsListed>(query, cancel);
+        var next = listed.More && !listed.Deleted.IsEmpty ? listed.Deleted[^1].Name.Value : null;
+        return new Page<DeletedJob>(listed.Deleted, next);
     }
 
     public async Task<DeletedJob?> FindDeletedJobAsync(JobId job, CancellationToken cancel) =>
@@ -186,13 +172,11 @@ public sealed class DcronClient(
             if (known.Execution is { } open)
                 return ExecutionFacts.Merge(recorded, (await AddWaitReasonsAsync([open], cancel))[0], closed: null);
             // A client that follows an execution asks for its output as soon as it ends, so wait for the record.
-            if (
-                known.Closed is not { } closed
-                || ExecutionFacts.IsRecorded(recorded, closed)
-                || !IsRecordPending(closed)
-                || clock.GetElapsedTime(since) >= RecordTimeout
-            )
-                return ExecutionFacts.Merge(recorded, open: null, known.Closed);
+            var closed = known.Closed;
+            var awaitsRecord =
+                closed is not null && !ExecutionFacts.IsRecorded(recorded, closed) && IsRecordPending(closed);
+            if (!awaitsRecord || clock.GetElapsedTime(since) >= RecordTimeout)
+                return ExecutionFacts.Merge(recorded, open: null, closed);
             await Task.Delay(RecordPollInterval, clock, cancel);
         }
     }
@@ -205,10 +189,9 @@ public sealed class DcronClient(
     )
     {
         var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
-        var recorded = (
-            await requests.AskHistoryAsync<ExecutionsListed>(new ListExecutions(job, cursor, limit), cancel)
-        ).Page;
-        var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
+        var query = new ListExecutions(job, cursor, limit);
+        var recorded = (await requests.AskHistoryAsync<ExecutionsListed>(query, cancel)).Page;
+        var found = await FindJobWithRunsAsync(job, cancel);
         return ExecutionFacts.BuildPage(recorded, found.Job?.OpenExecutions ?? found.Left, found.Closed, behind, limit);
     }
 
@@ -218,7 +201,7 @@ public sealed class DcronClient(
             throw new NotSupportedException(
                 "A scheduler node runs a release that cannot delete output. Upgrade it first."
             );
-        var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
+        var found = await FindJobWithRunsAsync(job, cancel);
         var running = (found.Job?.OpenExecutions ?? found.Left)
             .Where(open => open.Attempts.Any(attempt => attempt.StartedAt is not null))
             .Select(open => open.Id)
@@ -242,11 +225,9 @@ public sealed class DcronClient(
         // Delete from the history first, or a new alert would copy the output again. An alert can outlive its job and
         // execution.
         await SendChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, execution?.ToString() ?? ""), cancel);
-        isKnown =
-            isKnown
-            || count > 0
-            || !running.IsEmpty
-            || (execution is null && await FindDeletedJobAsync(job, cancel) is not null);
+        isKnown = isKnown || count > 0 || !running.IsEmpty;
+        if (!isKnown && execution is null)
+            isKnown = await FindDeletedJobAsync(job, cancel) is not null;
         return isKnown ? new DeletedOutput(count, running) : null;
     }
 
@@ -257,9 +238,8 @@ public sealed class DcronClient(
         CancellationToken cancel
     )
     {
-        var page = (
-            await requests.AskHistoryAsync<ExecutionsListed>(new SearchExecutions(query, cursor, limit), cancel)
-        ).Page;
+        var search = new SearchExecutions(query, cursor, limit);
+        var page = (await requests.AskHistoryAsync<ExecutionsListed>(search, cancel)).Page;
         var shown = await Task.WhenAll(
             page.Items.Select(recorded =>
                 MayBeIncomplete(recorded)
@@ -290,15 +270,10 @@ public sealed class DcronClient(
         var end = new ChartBuilder(from, to, step).End;
         var ask = new ReadChart(from, to, step, job);
         if (projection is not null)
-            ask = ask with
-            {
-                Except = (await projection.GetSyncedWithSchedulerAsync(cancel)).FindOpenOrUnrecorded(
-                    job,
-                    from,
-                    end,
-                    ReadChart.MaxExcludedExecutions
-                ),
-            };
+        {
+            var model = await projection.GetSyncedWithSchedulerAsync(cancel);
+            ask = ask with { Except = model.FindOpenOrUnrecorded(job, from, end, ReadChart.MaxExcludedExecutions) };
+        }
         return (await requests.AskHistoryAsync<ChartRead>(ask, cancel)).Chart;
     }
 
@@ -310,10 +285,8 @@ public sealed class DcronClient(
     {
         foreach (var history in peers.GetHistoryActors())
         {
-            if (
-                await TryAskNodeAsync<HistoryHealth>(history, AskHistoryHealth.Instance, cancel)
-                is not { Summarizes: true }
-            )
+            var health = await TryAskNodeAsync<HistoryHealth>(history, AskHistoryHealth.Instance, cancel);
+            if (health is not { Summarizes: true })
                 continue;
             try
             {
@@ -346,18 +319,14 @@ public sealed class DcronClient(
     {
         try
         {
-            var known = await requests
-                .AskSchedulerAsync<OpenFound>(new AskOpen(recorded.Id), cancel)
-                .WaitAsync(SchedulerLookupTimeout, clock, cancel);
+            var lookup = requests.AskSchedulerAsync<OpenFound>(new AskOpen(recorded.Id), cancel);
+            var known = await lookup.WaitAsync(SchedulerLookupTimeout, clock, cancel);
             return ExecutionFacts.Merge(recorded, known.Execution, known.Closed, withOutput: false)!;
         }
         catch (Exception e) when (e is TimeoutException or SchedulerUnavailableException)
         {
-            return ExecutionViews.FromRecord(recorded, withOutput: false) with
-            {
-                Outcome = null,
-                Reason = "no scheduler is available to confirm whether it has finished",
-            };
+            const string Reason = "no scheduler is available to confirm whether it has finished";
+            return ExecutionViews.FromRecord(recorded, withOutput: false) with { Outcome = null, Reason = Reason };
         }
     }
 
@@ -372,19 +341,14 @@ public sealed class DcronClient(
     )
     {
         var now = clock.Now();
-        var late = open.SelectMany(o => o.Attempts)
-            .Where(a => ExecutionViews.IsOverdueToStart(a, now))
-            .Select(a => a.Id.Node)
-            .ToHashSet();
+        var overdue = open.SelectMany(o => o.Attempts).Where(a => ExecutionViews.IsOverdueToStart(a, now));
+        var late = overdue.Select(a => a.Id.Node).ToHashSet();
         if (late.Count == 0)
             return open;
         var nodes = await ListNodesAsync(cancel);
         var query = new AskAttempts(0) { Job = open[0].Id.Job };
-        var answers = await Task.WhenAll(
-            nodes
-                .Where(n => n.Status == NodeStatus.Up && late.Contains(n.Name))
-                .Select(n => ReadWaitReasonAsync(n.Name))
-        );
+        var lateNodes = nodes.Where(n => n.Status == NodeStatus.Up && late.Contains(n.Name));
+        var answers = await Task.WhenAll(lateNodes.Select(n => ReadWaitReasonAsync(n.Name)));
         var reasons = answers.Where(a => a.Reason is not null).ToDictionary(a => a.Node, a => a.Reason!);
         return [.. open.Select(o => ExecutionViews.WithWaitReasons(o, nodes, now, reasons))];
 
@@ -467,44 +431,27 @@ public sealed class DcronClient(
         CancellationToken cancel
     )
     {
-        var range = (
-            await requests.AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel)
-        ).Range;
+        var range = await requests.AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel);
         // Read the job again, or executions that started or ended since the first read would be missing from both
         // sources.
-        var found = await requests.AskSchedulerAsync<JobFound>(
-            new FindJob(job.Definition.Name) { WithRuns = true },
-            cancel
-        );
+        var found = await FindJobWithRunsAsync(job.Definition.Name, cancel);
         if (BindCalendars(found) is { } current)
             job = current with { OpenExecutions = await AddWaitReasonsAsync(current.OpenExecutions, cancel) };
-        return Accounting.BuildEntries(
-            job,
-            ExecutionFacts.MergeClosedExecutions(range, found.Closed, from, to),
-            from,
-            to,
-            clock.Now(),
-            candidates
-        );
+        var merged = ExecutionFacts.MergeClosedExecutions(range.Range, found.Closed, from, to);
+        return Accounting.BuildEntries(job, merged, from, to, clock.Now(), candidates);
     }
 
-    private async Task<(JobView Job, CandidateHistory Candidates)?> FindCandidatesAsync(
-        JobId job,
-        CancellationToken cancel
-    )
+    private Task<JobFound> FindJobWithRunsAsync(JobId job, CancellationToken cancel) =>
+        requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
+
+    private async Task<(JobView, CandidateHistory)?> FindCandidatesAsync(JobId job, CancellationToken cancel)
     {
         var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRoster = true }, cancel);
         if (BindCalendars(found) is not { } view)
             return null;
         var nodes = await ListNodesAsync(cancel);
-        return (
-            view,
-            new CandidateHistory(
-                view,
-                found.Roster,
-                [.. nodes.Where(n => !n.Roles.Contains(NodeRoles.Executor)).Select(n => n.Name)]
-            )
-        );
+        var nonExecutors = nodes.Where(n => !n.Roles.Contains(NodeRoles.Executor)).Select(n => n.Name);
+        return (view, new CandidateHistory(view, found.Roster, [.. nonExecutors]));
     }
 
     public async Task<BackfillPlan?> PlanBackfillAsync(
@@ -516,10 +463,8 @@ public sealed class DcronClient(
     {
         if (await FindJobAsync(job, cancel) is not { } view)
             return null;
-        var range = (
-            await requests.AskHistoryAsync<RangeRead>(new ReadRange(job, from.AddTicks(-1), to), cancel)
-        ).Range;
-        return BackfillPlan.Create(view, range, from, to, clock.Now());
+        var read = await requests.AskHistoryAsync<RangeRead>(new ReadRange(job, from.AddTicks(-1), to), cancel);
+        return BackfillPlan.Create(view, read.Range, from, to, clock.Now());
     }
 
     // Nodes
@@ -527,14 +472,8 @@ public sealed class DcronClient(
     public async Task<ClusterView> GetClusterStatusAsync(CancellationToken cancel)
     {
         var shown = await requests.AskSchedulerAsync<SchedulerShown>(new ShowScheduler(), cancel);
-        return new ClusterView(
-            shown.Node,
-            shown.Address,
-            shown.Term,
-            shown.Since,
-            shown.Partitions,
-            await ListNodesAsync(cancel)
-        )
+        var nodes = await ListNodesAsync(cancel);
+        return new ClusterView(shown.Node, shown.Address, shown.Term, shown.Since, shown.Partitions, nodes)
         {
             PartitionsDown = shown.PartitionsDown,
             Pauses = shown.Pauses,
@@ -548,12 +487,9 @@ public sealed class DcronClient(
     public async Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel)
     {
         // A node does not answer if it is unreachable, or its release does not support this query.
-        var answers = peers
-            .GetHistoryActors()
-            .Select(history =>
-                ClusterRequests.TryAskAsync<HistoryHealth>(history, AskHistoryHealth.Instance, HealthTimeout, cancel)
-            );
-        return [.. (await Task.WhenAll(answers)).OfType<HistoryHealth>()];
+        Task<HistoryHealth?> AskAsync(ICanTell history) =>
+            ClusterRequests.TryAskAsync<HistoryHealth>(history, AskHistoryHealth.Instance, HealthTimeout, cancel);
+        return [.. (await Task.WhenAll(peers.GetHistoryActors().Select(AskAsync))).OfType<HistoryHealth>()];
     }
 
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)

@@ -52,12 +52,8 @@ internal abstract class ClusterStateActor(
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        Log.Error(
-            cause,
-            "Cluster state ({0}): the journal rejected entry {1}; restarting without it.",
-            stateName,
-            sequenceNr
-        );
+        const string Rejected = "Cluster state ({0}): the journal rejected entry {1}; restarting without it.";
+        Log.Error(cause, Rejected, stateName, sequenceNr);
         Context.Stop(Self);
     }
 
@@ -119,11 +115,9 @@ internal abstract class ClusterStateActor(
                 DeleteSnapshots(new SnapshotSelectionCriteria(m.Metadata.SequenceNr - 1));
                 break;
             case SaveSnapshotFailure m:
-                Log.Warning(
-                    m.Cause,
-                    "Cluster state ({0}): could not save a snapshot; recovery will replay the journal.",
-                    stateName
-                );
+                const string Failed =
+                    "Cluster state ({0}): could not save a snapshot; recovery will replay the journal.";
+                Log.Warning(m.Cause, Failed, stateName);
                 break;
             case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
                 break;

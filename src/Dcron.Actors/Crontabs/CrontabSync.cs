@@ -60,10 +60,8 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
         DateTimeOffset now
     )
     {
-        var declares =
-            mustSendDeclaration
-            || reportInFlight is { IncludesDeclaration: true }
-            || !ReferenceEquals(current, session);
+        var isNewSession = !ReferenceEquals(current, session);
+        var declares = mustSendDeclaration || reportInFlight is { IncludesDeclaration: true } || isNewSession;
         var declaration = declares
             ? new CrontabDeclaration(host, planner.DeclareLines(GetOldestUnreportedTime(head.Results, planner)))
             {
@@ -80,20 +78,10 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
         hasChanges = !head.IncludesAllEntries;
         mustSendDeclaration = false;
         FailingSince ??= now;
-        var results = head.IncludesAllEntries
-            ? head.Results with
-            {
-                Runs = head.Results.Runs.AddRange(planner.UnfinishedRuns),
-            }
-            : head.Results;
-        return new CrontabReport(
-            current.Term,
-            current.ExecutorIncarnation,
-            current.Number,
-            lastReportNumber,
-            planner.Now,
-            results
-        )
+        var results = head.Results;
+        if (head.IncludesAllEntries)
+            results = results with { Runs = results.Runs.AddRange(planner.UnfinishedRuns) };
+        return new(current.Term, current.ExecutorIncarnation, current.Number, lastReportNumber, planner.Now, results)
         {
             Declaration = declaration,
             IsComplete = head.IncludesAllEntries,

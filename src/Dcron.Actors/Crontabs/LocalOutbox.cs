@@ -45,10 +45,8 @@ internal sealed class LocalOutbox
     public void Add(LocalResults results)
     {
         var entry = new Entry(++lastEntryNumber);
-        Write(
-            entry,
-            LocalFiles.SizeOf(results) > MaxEntryBytes ? WithoutOutput(results, "it was too large to send") : results
-        );
+        var isTooLarge = LocalFiles.SizeOf(results) > MaxEntryBytes;
+        Write(entry, isTooLarge ? WithoutOutput(results, "it was too large to send") : results);
         Enqueue(entry);
         while (usedBytes > maxBytes && entriesThatMayHaveOutput.TryDequeue(out var oldest))
         {
@@ -84,12 +82,9 @@ internal sealed class LocalOutbox
     public OutboxHead ReadOldestBatch()
     {
         var head = MessageBudget.TakeWhileFits(entries.Take(500), entry => entry.Bytes, MessageSize.TargetBatchBytes);
-        return new OutboxHead(
-            LocalResults.Concat([.. head.Select(Read)]),
-            head.LastOrDefault()?.Number ?? 0,
-            head.Sum(entry => entry.Bytes),
-            head.Length == entries.Count
-        );
+        var results = LocalResults.Concat([.. head.Select(Read)]);
+        var lastNumber = head.LastOrDefault()?.Number ?? 0;
+        return new OutboxHead(results, lastNumber, head.Sum(entry => entry.Bytes), head.Length == entries.Count);
     }
 
     private static LocalResults WithoutOutput(LocalResults results, string why) =>
@@ -110,21 +105,15 @@ internal sealed class LocalOutbox
     {
         var bytes = LocalFiles.Encode(results);
         entry.Bytes = bytes.Length;
-        entry.UnwrittenContent = LocalStore.TryFileOperation(() => PrivateFile.Write(GetEntryPath(entry), bytes))
-            is null
-            ? null
-            : bytes;
+        var failure = LocalStore.TryFileOperation(() => PrivateFile.Write(GetEntryPath(entry), bytes));
+        entry.UnwrittenContent = failure is null ? null : bytes;
     }
 
     private LocalResults Read(Entry entry)
     {
         var results = LocalResults.None;
-        if (
-            LocalStore.TryFileOperation(() =>
-                results = LocalFiles.DecodeResults(entry.UnwrittenContent ?? File.ReadAllBytes(GetEntryPath(entry)))
-            ) is
-            { } cause
-        )
+        byte[] ReadBytes() => entry.UnwrittenContent ?? File.ReadAllBytes(GetEntryPath(entry));
+        if (LocalStore.TryFileOperation(() => results = LocalFiles.DecodeResults(ReadBytes())) is { } cause)
             logWarning($"Cannot read {GetEntryPath(entry)}, so its results will be missing from the history: {cause}");
         return results;
     }

@@ -58,7 +58,7 @@ internal sealed class LocalPlanner
         if (savedBootId == LocalState.OutdatedBootId)
             inDoubtAttempts =
             [
-                .. saved!.Jobs.SelectMany(job => job.Open).SelectMany(open => open.Attempts).Select(one => one.Id),
+                .. saved!.Jobs.SelectMany(job => job.Open).SelectMany(o => o.Attempts).Select(a => a.Id),
             ];
     }
 
@@ -114,17 +114,14 @@ internal sealed class LocalPlanner
     public ImmutableArray<DeclaredLine> DeclareLines(DateTimeOffset reportedSince)
     {
         undeclaredJobs.Clear();
-        return
-        [
-            .. partition
-                .Jobs.All.Where(job => !job.Deleted)
-                .Select(job => new DeclaredLine(
-                    WithIsLocal(job.Definition, true),
-                    Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)),
-                    job.Pause
-                )),
-            .. onceLines.ExceptBy(InactiveLines.Select(line => line.Job), line => line.Job.Name),
-        ];
+        var local = partition.Jobs.All.Where(job => !job.Deleted).Select(Declare);
+        return [.. local, .. onceLines.ExceptBy(InactiveLines.Select(line => line.Job), line => line.Job.Name)];
+
+        DeclaredLine Declare(JobState job)
+        {
+            var since = Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince));
+            return new(WithIsLocal(job.Definition, true), since, job.Pause);
+        }
     }
 
     /// <summary>Call about once a second. The first call must include a scan, because the crontabs may have changed
@@ -173,12 +170,8 @@ internal sealed class LocalPlanner
         else
             foreach (var id in due)
                 round.ApplyRuleToJob(id, decision => Planning.PlanDueTimes(decision, "its node was stopping"));
-        var hasChanged =
-            isFirst
-            || resets
-            || round.Events.Count > 0
-            || !duplicates.SequenceEqual(DuplicateLines)
-            || !once.SequenceEqual(onceLines);
+        var linesChanged = !duplicates.SequenceEqual(DuplicateLines) || !once.SequenceEqual(onceLines);
+        var hasChanged = isFirst || resets || round.Events.Count > 0 || linesChanged;
         return new LocalRound(round, TakeResults(round), hasChanged);
     }
 
@@ -205,25 +198,11 @@ internal sealed class LocalPlanner
         var inherited = FindInheritedPauses([.. lines[true], .. lines[false]], scan.InactiveLines);
         var known = onceLines.ToDictionary(line => line.Job.Name);
         InactiveLines = scan.InactiveLines;
-        onceLines =
-        [
-            .. lines[false]
-                .Select(job =>
-                    known.TryGetValue(job.Name, out var line)
-                        ? line with
-                        {
-                            Job = job,
-                        }
-                        : new DeclaredLine(job, Now, inherited.GetValueOrDefault(job.Name))
-                ),
-            .. onceLines.IntersectBy(InactiveLines.Select(line => line.Job), line => line.Job.Name),
-        ];
+        var inactiveJobs = InactiveLines.Select(line => line.Job).ToList();
+        onceLines = [.. lines[false].Select(ToOnceLine), .. onceLines.IntersectBy(inactiveJobs, line => line.Job.Name)];
         undeclaredJobs.UnionWith(inherited.Keys);
-        var gone = partition
-            .Jobs.All.Select(job => job.Name)
-            .Except(lines[true].Select(job => job.Name))
-            .Except(scan.InactiveLines.Select(line => line.Job))
-            .ToList();
+        var scannedJobs = lines[true].Select(job => job.Name).Concat(inactiveJobs);
+        var gone = partition.Jobs.All.Select(job => job.Name).Except(scannedJobs).ToList();
         foreach (var id in lastResultTimeByJob.Keys.Where(id => partition.Jobs.Find(id) is null))
             lastResultTimeByJob.Remove(id);
         foreach (var id in gone)
@@ -232,6 +211,13 @@ internal sealed class LocalPlanner
             round.SaveCrontabLineJob(WithIsLocal(job, false), Now, inherited.GetValueOrDefault(job.Name));
         foreach (var id in scan.RebootJobsToStart)
             round.RunRebootJob(id);
+
+        DeclaredLine ToOnceLine(JobDefinition job)
+        {
+            if (known.TryGetValue(job.Name, out var line))
+                return line with { Job = job };
+            return new DeclaredLine(job, Now, inherited.GetValueOrDefault(job.Name));
+        }
     }
 
     /// <summary>Returns the pauses of renamed lines, keyed by their new job names.</summary>
@@ -245,10 +231,8 @@ internal sealed class LocalPlanner
             .Select(job => new DeclaredLine(job.Definition, Now, job.Pause))
             .Concat(onceLines)
             .ToDictionary(line => line.Job.Name);
-        var removed = before
-            .Keys.Except(lines.Select(job => job.Name))
-            .Except(inactive.Select(line => line.Job))
-            .Select(id => before[id].Job);
+        var scannedJobs = lines.Select(job => job.Name).Concat(inactive.Select(line => line.Job));
+        var removed = before.Keys.Except(scannedJobs).Select(id => before[id].Job);
         return RenamedLines
             .MapToPreviousJobs(removed, lines.Where(job => !before.ContainsKey(job.Name)))
             .Where(pair => before[pair.Value].Pause is not null)
@@ -270,34 +254,16 @@ internal sealed class LocalPlanner
     private void HandleOrders(PartitionRound round, CrontabOrders orders)
     {
         var pauses = orders.Pauses.DistinctBy(line => line.Job).ToDictionary(line => line.Job, line => line.Pause);
-        foreach (
-            var job in partition
-                .Jobs.All.Where(job =>
-                    (job.Pause is not null && !undeclaredJobs.Contains(job.Name)) || pauses.ContainsKey(job.Name)
-                )
-                .ToList()
-        )
-            round.ApplyRuleToJob(job.Name, decision =>
-                LocalJobs.SyncPause(decision, pauses.GetValueOrDefault(job.Name))
-            );
-        onceLines =
-        [
-            .. onceLines.Select(line =>
-                undeclaredJobs.Contains(line.Job.Name)
-                    ? line
-                    : line with
-                    {
-                        Pause = pauses.GetValueOrDefault(line.Job.Name),
-                    }
-            ),
-        ];
+        bool NeedsSync(JobState job) =>
+            (job.Pause is not null && !undeclaredJobs.Contains(job.Name)) || pauses.ContainsKey(job.Name);
+        foreach (var id in partition.Jobs.All.Where(NeedsSync).Select(job => job.Name).ToList())
+            round.ApplyRuleToJob(id, decision => LocalJobs.SyncPause(decision, pauses.GetValueOrDefault(id)));
+        DeclaredLine WithPause(DeclaredLine line) => line with { Pause = pauses.GetValueOrDefault(line.Job.Name) };
+        onceLines = [.. onceLines.Select(line => undeclaredJobs.Contains(line.Job.Name) ? line : WithPause(line))];
         // The scheduler resends these orders, so they can wait until the executor is ready.
-        foreach (
-            var wanted in orders.Executions.Where(wanted =>
-                wanted.KillReason is not null || partition.Nodes.EligibleNodes.Count > 0
-            )
-        )
-            round.ApplyRuleToJob(wanted.Id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
+        foreach (var wanted in orders.Executions)
+            if (wanted.KillReason is not null || partition.Nodes.EligibleNodes.Count > 0)
+                round.ApplyRuleToJob(wanted.Id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
         if (!orders.IsProvisional)
             DuplicateLines = orders.Duplicates;
     }
@@ -310,11 +276,8 @@ internal sealed class LocalPlanner
             round.ApplyRuleToJob(id.Execution.Job, decision => LocalJobs.MarkUnrecordedAttemptLost(decision, id));
         inDoubtAttempts = [];
         round.TryHandleMessage(ready);
-        var earlier = partition
-            .Jobs.OpenAttemptPlacements.Select(placed => placed.On)
-            .Except(ready.Predecessors.Add(ready.Node.Incarnation))
-            .ToList();
-        foreach (var process in earlier)
+        var processes = partition.Jobs.OpenAttemptPlacements.Select(placed => placed.On);
+        foreach (var process in processes.Except(ready.Predecessors.Add(ready.Node.Incarnation)).ToList())
             round.TryHandleMessage(NodeGone.CreateUnfenced(process));
     }
 

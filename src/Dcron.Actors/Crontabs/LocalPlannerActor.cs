@@ -112,12 +112,8 @@ internal sealed class LocalPlannerActor : UntypedActor
         var saved = new SavedRound(round, [.. pendingRecordBatches], session, new CommitResult(null, diskProblem));
         inbox.Clear();
         pendingRecordBatches.Clear();
-        if (
-            round.HasStateChanged
-            || saved.Records.Count > 0
-            || session is not null
-            || lastRemovedOutboxEntry != schedulerSync.LastAcknowledgedOutboxEntry
-        )
+        var canTrimOutbox = lastRemovedOutboxEntry != schedulerSync.LastAcknowledgedOutboxEntry;
+        if (round.HasStateChanged || saved.Records.Count > 0 || session is not null || canTrimOutbox)
             BeginSavingRound(saved);
         else
             FinishRound(saved);
@@ -127,18 +123,12 @@ internal sealed class LocalPlannerActor : UntypedActor
     {
         var state = pending.Round.HasStateChanged ? planner.State : null;
         var through = schedulerSync.LastAcknowledgedOutboxEntry;
-        var results = pending
-            .Records.Select(one => new LocalResults([], [], one.Batch.Records))
-            .Append(pending.Round.Results)
-            .Where(part => !part.IsEmpty);
+        var records = pending.Records.Select(one => new LocalResults([], [], one.Batch.Records));
+        var results = records.Append(pending.Round.Results).Where(part => !part.IsEmpty);
+        var readsHead = pending.Session is not null;
         isSaving = true;
         lastRemovedOutboxEntry = through;
-        _ = Task.Run(() =>
-                pending with
-                {
-                    CommitResult = store.Commit(state, results, through, readsHead: pending.Session is not null),
-                }
-            )
+        _ = Task.Run(() => pending with { CommitResult = store.Commit(state, results, through, readsHead) })
             .PipeTo(Self);
     }
 

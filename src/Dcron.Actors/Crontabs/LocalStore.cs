@@ -110,19 +110,13 @@ internal sealed class LocalStore : IDisposable
         lock (gate)
         {
             if (outbox.HasUnwrittenEntries)
-                TryFileOperation(() =>
-                    outbox.MoveTo(
-                        new(
-                            Path.Combine(fallback.GetOrCreatePath(), OutboxFolderName),
-                            logWarning,
-                            MaxFallbackOutboxBytes
-                        ),
-                        onlyUnwritten: true
-                    )
-                );
+                TryFileOperation(() => outbox.MoveTo(OpenFallbackOutbox(), onlyUnwritten: true));
             lockFile.Dispose();
         }
     }
+
+    private LocalOutbox OpenFallbackOutbox() =>
+        new(Path.Combine(fallback.GetOrCreatePath(), OutboxFolderName), logWarning, MaxFallbackOutboxBytes);
 
     private void SaveState(LocalState next)
     {
@@ -140,10 +134,8 @@ internal sealed class LocalStore : IDisposable
 
         // Rename the outdated state file, or a process without the fallback copy would load it and repeat a due time. A
         // rename needs no free space.
-        if (
-            File.Exists(StateFile)
-            && TryFileOperation(() => File.Move(StateFile, OutdatedStateFile, overwrite: true)) is not null
-        )
+        void MarkOutdated() => File.Move(StateFile, OutdatedStateFile, overwrite: true);
+        if (File.Exists(StateFile) && TryFileOperation(MarkOutdated) is not null)
             TryFileOperation(() => File.Delete(StateFile));
         var effect =
             failure is null ? "Lines still run, but a reboot would lose new pauses and unreported results"

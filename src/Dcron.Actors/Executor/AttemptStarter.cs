@@ -90,14 +90,9 @@ internal sealed class AttemptStarter(
             RecordImmediateResults();
         if (reports.BatchDeadline is not null)
             reports.SendOrDelay();
-        timer.WakeAt(
-            Instants.Earliest(
-                next,
-                NextOverlapDecisionAt,
-                clock.Now() + runningWork.TimeUntilNextTimeout,
-                reports.BatchDeadline
-            )
-        );
+        var nextDecision = NextOverlapDecisionAt;
+        var nextTimeout = clock.Now() + runningWork.TimeUntilNextTimeout;
+        timer.WakeAt(Instants.Earliest(next, nextDecision, nextTimeout, reports.BatchDeadline));
     }
 
     private void StartCrontabLine(ArmedAttempt ordered, DateTimeOffset at)
@@ -190,16 +185,11 @@ internal sealed class AttemptStarter(
         clockGapStartedAt = null;
         var now = clock.Now();
         foreach (var missed in ledger.FindAttemptsPastStartDeadline(since, now))
-            reports.AddResult(
-                missed,
-                new AttemptResult(
-                    Outcome.Skipped,
-                    null,
-                    $"misfire: its time passed unseen on node {settings.NodeName}, which slept from {Instants.Format(since)} to {Instants.Format(now)} or had its clock put forward",
-                    null,
-                    now
-                )
-            );
+        {
+            var gap = $"slept from {Instants.Format(since)} to {Instants.Format(now)} or had its clock put forward";
+            var reason = $"misfire: its time passed unseen on node {settings.NodeName}, which {gap}";
+            reports.AddResult(missed, new AttemptResult(Outcome.Skipped, null, reason, null, now));
+        }
     }
 
     // This runs every second, so a longer gap means that the process was suspended or the clock jumped.
@@ -229,17 +219,9 @@ internal sealed class AttemptStarter(
     // not start.
     private void FailDueAttempts()
     {
+        const string Reason = "not started: the node can neither write nor remove its file of starts; its log says why";
         foreach (var (attempt, at) in dueBatch)
-            reports.AddResult(
-                attempt,
-                new AttemptResult(
-                    Outcome.Failed,
-                    null,
-                    "not started: the node can neither write nor remove its file of starts; its log says why",
-                    null,
-                    at
-                )
-            );
+            reports.AddResult(attempt, new AttemptResult(Outcome.Failed, null, Reason, null, at));
     }
 
     public void OnWorkEnded(WorkEnded ended)

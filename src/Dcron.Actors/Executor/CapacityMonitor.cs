@@ -17,11 +17,8 @@ internal sealed class CapacityMonitor(
     {
         var files = runners.MeasureOpenFiles(ComputeCapacity(files: null).RequiredFileDescriptors);
         // The measurement itself needs a descriptor: if it fails for lack of one, the lowered limit must stay.
-        if (
-            files is null
-            && (ledger.Capacity.RequestPoolCapacity ?? ledger.Capacity).OpenFileLimit is not null
-            && ledger.SlotsInUse > 0
-        )
+        var isLimitLowered = (ledger.Capacity.RequestPoolCapacity ?? ledger.Capacity).OpenFileLimit is not null;
+        if (files is null && isLimitLowered && ledger.SlotsInUse > 0)
             return;
         if (files is { } measured)
         {
@@ -29,10 +26,8 @@ internal sealed class CapacityMonitor(
             // files. Use the idle count as a minimum.
             if (ledger.SlotsInUse == 0)
                 openFilesWhenIdle = measured.OpenCount;
-            var ofAttempts = ExecutorCapacity.CountRequiredFileDescriptors(
-                ledger.SlotsInUse - ledger.RequestSlotsInUse,
-                ledger.RequestSlotsInUse
-            );
+            var commandSlots = ledger.SlotsInUse - ledger.RequestSlotsInUse;
+            var ofAttempts = ExecutorCapacity.CountRequiredFileDescriptors(commandSlots, ledger.RequestSlotsInUse);
             files = measured with { OpenCount = Math.Max(openFilesWhenIdle, measured.OpenCount - ofAttempts) };
         }
 

@@ -46,12 +46,8 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         var readAt = verdict.ObservationAge is { } age
             ? stamp - (long)Math.Ceiling(age.TotalMilliseconds)
             : known?.TableReadAt;
-        confirmationsByNode[by] = new Confirmation(
-            stamp,
-            verdict.HasMembershipTable,
-            verdict.IsExecutorMember,
-            verdict.HasMembershipTable && !verdict.IsExecutorMember ? null : readAt
-        );
+        var tableReadAt = verdict.HasMembershipTable && !verdict.IsExecutorMember ? null : readAt;
+        confirmationsByNode[by] = new(stamp, verdict.HasMembershipTable, verdict.IsExecutorMember, tableReadAt);
         validFrom = ComputeValidFrom();
     }
 
@@ -63,11 +59,8 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     private long? ComputeValidFromTable()
     {
         var read = confirmationsByNode.Values.Max(c => c.TableReadAt);
-        var isSpared =
-            schedulersIncludingJoining.Count > 0
-            && schedulersIncludingJoining.All(a =>
-                confirmationsByNode.TryGetValue(a, out var c) && c.HasNotDownedExecutor
-            );
+        bool HasNotDowned(Address node) => confirmationsByNode.TryGetValue(node, out var c) && c.HasNotDownedExecutor;
+        var isSpared = schedulersIncludingJoining.Count > 0 && schedulersIncludingJoining.All(HasNotDowned);
         var spared = isSpared ? schedulersIncludingJoining.Min(a => confirmationsByNode[a].Stamp) : (long?)null;
         return read > spared || spared is null ? read : spared;
     }
@@ -77,17 +70,13 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     {
         var count = 0;
         var lowest = false;
-        foreach (
-            var (by, stamp) in confirmationsByNode
-                .Where(c => schedulers.Contains(c.Key))
-                .Select(c => (c.Key, c.Value.Stamp))
-                .OrderByDescending(c => c.Stamp)
-        )
+        var ofSchedulers = confirmationsByNode.Where(c => schedulers.Contains(c.Key));
+        foreach (var (by, confirmation) in ofSchedulers.OrderByDescending(c => c.Value.Stamp))
         {
             count++;
             lowest |= by == schedulers[0];
             if (2 * count > schedulers.Count || (lowest && 2 * count == schedulers.Count))
-                return stamp;
+                return confirmation.Stamp;
         }
 
         return null;

@@ -62,24 +62,19 @@ internal sealed class ExecutorActor : UntypedActor
         meters = crontabs?.Meters ?? new();
         var createdAt = clock.Now();
         var actor = Self;
+        var boot = BootId.GetCurrent(clock, bootClock);
         startLedger = StartLedger.Open(
             settings.StartLedgerPath,
             self,
-            BootId.GetCurrent(clock, bootClock),
+            boot,
             log,
             fallback: settings.DiskFailureFallback
         );
         connection = new SchedulerConnection(ledger, self, settings, profile, log);
         reports = new ExecutorReports(ledger, startLedger, runners.Shims, self, connection, peers, actor, clock, log);
-        runningWork = new RunningWork(
-            runners,
-            new OutputCopier(log, clock, new SystemLog()),
-            settings,
-            traces,
-            clock,
-            ended => actor.Tell(ended, ActorRefs.NoSender),
-            startLedger.RecordProcess
-        )
+        var copier = new OutputCopier(log, clock, new SystemLog());
+        Action<WorkEnded> onEnded = ended => actor.Tell(ended, ActorRefs.NoSender);
+        runningWork = new RunningWork(runners, copier, settings, traces, clock, onEnded, startLedger.RecordProcess)
         {
             OutputBuffers = crontabs?.OutputBuffers ?? [],
             LineLog = crontabs?.LineLog,
@@ -324,14 +319,12 @@ internal sealed class ExecutorActor : UntypedActor
         drain.CheckProgress();
     }
 
-    private NodeAttempts ListUnfinishedAttempts(AskAttempts asked) =>
-        NodeAttempts.FromAttempts(
-            crontabs.ListLocalAttempts(asked.Job).Concat(ledger.GetUnfinishedAttempts(clock.Now(), asked.Job)),
-            asked.Max
-        ) with
-        {
-            WaitReason = asked.Job is { } job ? ledger.GetWaitReason(job, nodeName) : null,
-        };
+    private NodeAttempts ListUnfinishedAttempts(AskAttempts asked)
+    {
+        var all = crontabs.ListLocalAttempts(asked.Job).Concat(ledger.GetUnfinishedAttempts(clock.Now(), asked.Job));
+        var attempts = NodeAttempts.FromAttempts(all, asked.Max);
+        return attempts with { WaitReason = asked.Job is { } job ? ledger.GetWaitReason(job, nodeName) : null };
+    }
 
     private sealed class Tick : INotInfluenceReceiveTimeout
     {

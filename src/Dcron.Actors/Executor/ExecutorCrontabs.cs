@@ -68,10 +68,8 @@ internal sealed class ExecutorCrontabs(
             return line;
 
         // A declined attempt is retried, which is pointless for a per-node line that cannot be read.
-        if (
-            crontabs?.LatestScan?.InactiveLines.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job) is
-            { Cause: var cause }
-        )
+        var inactive = crontabs?.LatestScan?.InactiveLines.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job);
+        if (inactive is { Cause: var cause })
             why = peers.IsLocalPlannerOnly
                 ? StoredReason.FormatInactiveLine(settings.NodeName, cause)
                 : StoredReason.FormatDeclinedAsInactive(settings.NodeName, cause);
@@ -82,11 +80,9 @@ internal sealed class ExecutorCrontabs(
         LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(MarkQueuedIfWaiting);
 
     // The local planner arms nothing ahead, so an armed attempt is waiting in the local executor.
-    private AttemptView MarkQueuedIfWaiting(AttemptView local) =>
-        local.State == AttemptState.Armed && LocalExecutorHeartbeat?.Queued > 0
-            ? local with
-            {
-                State = AttemptState.Queued,
-            }
-            : local;
+    private AttemptView MarkQueuedIfWaiting(AttemptView local)
+    {
+        var isWaiting = local.State == AttemptState.Armed && LocalExecutorHeartbeat?.Queued > 0;
+        return isWaiting ? local with { State = AttemptState.Queued } : local;
+    }
 }

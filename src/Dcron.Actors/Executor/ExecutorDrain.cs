@@ -44,16 +44,10 @@ internal sealed class ExecutorDrain(
     public void RequestDrain(StopWork stop, IActorRef asker)
     {
         handsOverCommands = stop != StopWork.Instance && adopter.CanHandOverCommands;
-        List<AttemptId> awaited =
-            peers.IsLocalPlannerOnly && settings.DrainTimeout > NoNewLinesWindow
-                ?
-                [
-                    .. ledger
-                        .GetEntries()
-                        .Select(entry => entry.Id)
-                        .Where(id => ledger.IsRunning(id) && !IsHandedOverToNextProcess(id)),
-                ]
-                : [];
+        bool IsAwaited(AttemptId id) => ledger.IsRunning(id) && !IsHandedOverToNextProcess(id);
+        List<AttemptId> awaited = [];
+        if (peers.IsLocalPlannerOnly && settings.DrainTimeout > NoNewLinesWindow)
+            awaited.AddRange(ledger.GetEntries().Select(entry => entry.Id).Where(IsAwaited));
         if (awaited.Count == 0)
         {
             StartDraining(stop, asker);

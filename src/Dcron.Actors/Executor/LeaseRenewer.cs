@@ -49,24 +49,22 @@ internal sealed class LeaseRenewer(
         var stamp = lease.BeginRequest([.. confirmers.Select(AddressOf)], [.. joining.Select(AddressOf)]);
         if (!renewalPacer.TryBeginRenewal(lease.IsValid, now, stamp))
             return;
-        var queued =
-            (
-                starter.CanStartAttempts
-                    ? ledger.BlockedByOverlapCount + ledger.AwaitingSlotCount
-                    : ledger.CountWaiting(now)
-            ) + (crontabs.LocalExecutorHeartbeat?.Queued ?? 0);
-        var capacity = ledger.Capacity.SlotLimit;
+        var waiting = starter.CanStartAttempts
+            ? ledger.BlockedByOverlapCount + ledger.AwaitingSlotCount
+            : ledger.CountWaiting(now);
+        var queued = waiting + (crontabs.LocalExecutorHeartbeat?.Queued ?? 0);
+        var running = crontabs.RunningAttemptsOnNode;
         var request = new PulseRequest(
             settings.NodeName,
             ownIncarnation,
             stamp,
             now,
             ledger.ArmedCount,
-            crontabs.RunningAttemptsOnNode,
+            running,
             queued
         )
         {
-            Capacity = capacity,
+            Capacity = ledger.Capacity.SlotLimit,
             MaxRequests = ledger.Capacity.RequestPoolCapacity?.SlotLimit ?? 0,
             RunningRequests = ledger.RequestSlotsInUse,
             InheritsAllVariables = runners.Rules.InheritedVariables.IsUnrestricted,
@@ -79,13 +77,10 @@ internal sealed class LeaseRenewer(
             Profile = peers.UsesLink ? profile.Value : null,
         };
         foreach (var directory in confirmers.Concat(joining))
-            directory.Tell(
-                request with
-                {
-                    RoundTrip = roundTrips.GetShortestRoundTrip(AddressOf(directory)),
-                },
-                executor
-            );
+        {
+            var roundTrip = roundTrips.GetShortestRoundTrip(AddressOf(directory));
+            directory.Tell(request with { RoundTrip = roundTrip }, executor);
+        }
     }
 
     private static Address AddressOf(ICanTell directory) =>

@@ -94,11 +94,8 @@ public static class RunnerSettings
             || (data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder)));
         var named = PrivateKeyFileSettings.Select(key => config.GetString(key, "")).Where(file => file.Length > 0);
         string[] channelKeys = config.GetString("dcron.alerts.key-dir", "") is { Length: > 0 } keyDir ? [keyDir] : [];
-        return (hasKeys ? PathsWithPrivateKeys : [])
-            .Concat(DatabaseFileNames)
-            .Concat(channelKeys)
-            .Select(name => Path.Combine(data, name))
-            .Concat(named);
+        var inDataDir = (hasKeys ? PathsWithPrivateKeys : []).Concat(DatabaseFileNames).Concat(channelKeys);
+        return inDataDir.Select(name => Path.Combine(data, name)).Concat(named);
     }
 
     private static List<string> GetCredentialVariables(Config config)

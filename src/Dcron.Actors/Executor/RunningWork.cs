@@ -80,19 +80,18 @@ internal sealed class RunningWork(
         Func<Run, CancellationToken, ValueTask<RunEnd>> perform
     )
     {
-        var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimitBytes), clock, pid =>
-            onProcessStarted(attempt.Id, pid)
-        )
+        var output = new OutputBuffer(settings.OutputLimitBytes);
+        var run = new Run(attempt, settings.NodeName, output, clock, pid => onProcessStarted(attempt.Id, pid))
         {
             TraceParent = traces?.GetTraceParent(attempt.Id),
             Handover = handover,
             CronLaunch = cron,
         };
         if (attempt.Timeout is { } timeout)
-            deadlines.Enqueue(
-                attempt.Id,
-                clock.GetTimestamp() + (long)(timeout.TotalSeconds * clock.TimestampFrequency)
-            );
+        {
+            var ticks = (long)(timeout.TotalSeconds * clock.TimestampFrequency);
+            deadlines.Enqueue(attempt.Id, clock.GetTimestamp() + ticks);
+        }
         RunInBackground(run, perform);
     }
 
@@ -108,25 +107,15 @@ internal sealed class RunningWork(
         {
             ResourceUsage? usage = null;
             var logging = LineLog?.BeginLoggingRun(run);
-            var end = stop.ApplyStopReason(
-                await perform(
-                    run with
-                    {
-                        KillToken = stop.KillToken,
-                        GetStopReason = () => stop.Reason,
-                        OnResourceUsage = used => usage = used,
-                    },
-                    stop.StopToken
-                )
-            );
-            var over = new WorkEnded(
-                run.Attempt,
-                end.Outcome,
-                end.ExitCode,
-                end.Reason,
-                end.EndedAt ?? clock.Now(),
-                run.Output
-            )
+            var stoppable = run with
+            {
+                KillToken = stop.KillToken,
+                GetStopReason = () => stop.Reason,
+                OnResourceUsage = used => usage = used,
+            };
+            var end = stop.ApplyStopReason(await perform(stoppable, stop.StopToken));
+            var endedAt = end.EndedAt ?? clock.Now();
+            var over = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, endedAt, run.Output)
             {
                 Usage = usage,
                 OutputFiles = end.OutputFileResults,

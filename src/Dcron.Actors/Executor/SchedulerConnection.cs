@@ -35,11 +35,8 @@ internal sealed class SchedulerConnection(
         var before = ledger.Term;
         if (!ledger.TryAcceptTerm(hello.Term))
         {
-            log.Warning(
-                "Rejected a scheduler with stale term {0}: this node has seen term {1}.",
-                hello.Term,
-                ledger.Term
-            );
+            const string Stale = "Rejected a scheduler with stale term {0}: this node has seen term {1}.";
+            log.Warning(Stale, hello.Term, ledger.Term);
             return false;
         }
 
@@ -68,23 +65,23 @@ internal sealed class SchedulerConnection(
         var parts = ledger.GetEntries().Chunk(MaxLedgerEntriesPerMessage).DefaultIfEmpty([]).ToList();
         foreach (var (part, entries) in parts.Index())
         {
-            Scheduler.Tell(
-                new LedgerReport(
-                    hello.Term,
-                    ownIncarnation,
-                    previousTerm,
-                    [.. entries],
-                    hello.Session,
-                    part,
-                    More: part < parts.Count - 1
-                )
-                {
-                    Predecessors = predecessors,
-                    Profile = profile.Value,
-                    ReturnGrace = settings.IsAdoptionEnabled ? settings.NodeReturnGrace : TimeSpan.Zero,
-                    WatchesCrontabs = watchesCrontabs,
-                }
-            );
+            var more = part < parts.Count - 1;
+            var report = new LedgerReport(
+                hello.Term,
+                ownIncarnation,
+                previousTerm,
+                [.. entries],
+                hello.Session,
+                part,
+                more
+            )
+            {
+                Predecessors = predecessors,
+                Profile = profile.Value,
+                ReturnGrace = settings.IsAdoptionEnabled ? settings.NodeReturnGrace : TimeSpan.Zero,
+                WatchesCrontabs = watchesCrontabs,
+            };
+            Scheduler.Tell(report);
         }
     }
 
@@ -140,13 +137,9 @@ internal sealed class SchedulerConnection(
     {
         var named = string.Join(", ", batch.Orders.Take(MaxLoggedOrders).Select(DescribeOrder));
         var more = batch.Orders.Length > MaxLoggedOrders ? $" and {batch.Orders.Length - MaxLoggedOrders} more" : "";
-        log.Info(
-            "Ignoring orders addressed to another process of this node (incarnation {0}; this is {1}): {2}{3}.",
-            batch.Recipient,
-            ownIncarnation,
-            named,
-            more
-        );
+        var format =
+            "Ignoring orders addressed to another process of this node (incarnation {0}; this is {1}): {2}{3}.";
+        log.Info(format, batch.Recipient, ownIncarnation, named, more);
     }
 
     // Never log the order itself, because its work may contain secrets.

@@ -60,9 +60,8 @@ internal sealed class WorkAdopter(
         // The start ledger lists only the latest processes, but an attempt's entry proves that the ledger is complete
         // since that attempt's owner ran. A shim without an entry proves nothing: counting its owner as a predecessor
         // would treat the owner's other attempts as never started, and run them again.
-        var owners = held
-            .Values.Where(command => recorded.ContainsKey(command.Id))
-            .Select(command => command.OwnerIncarnation);
+        var recordedCommands = held.Values.Where(command => recorded.ContainsKey(command.Id));
+        var owners = recordedCommands.Select(command => command.OwnerIncarnation);
         Predecessors = [.. owners.Except(startLedger.Predecessors), .. startLedger.Predecessors];
         foreach (var command in held.Values)
         {
@@ -102,11 +101,8 @@ internal sealed class WorkAdopter(
         }
         else
         {
-            var output = OutputCopier.GetHistoryOutputAfterEarlierCopy(
-                attempt,
-                command.Output,
-                command.OutputFileResults
-            );
+            var streamed = command.OutputFileResults;
+            var output = OutputCopier.GetHistoryOutputAfterEarlierCopy(attempt, command.Output, streamed);
             reports.AddResult(attempt, recorded, output.ToText(), output.OmittedBytes);
         }
     }

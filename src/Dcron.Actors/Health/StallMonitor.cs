@@ -39,12 +39,10 @@ internal sealed class StallMonitor : UntypedActor
         timer = new WakeTimer(clock, Self);
     }
 
-    public static SchedulerFeature Feature { get; } =
-        new("stalls", term =>
-            Props.Create(() =>
-                new StallMonitor(term.Settings, term.Partitions, new ClusterPeers(term.System), term.Clock)
-            )
-        );
+    public static SchedulerFeature Feature { get; } = new("stalls", CreateProps);
+
+    private static Props CreateProps(SchedulerTerm term) =>
+        Props.Create(() => new StallMonitor(term.Settings, term.Partitions, new ClusterPeers(term.System), term.Clock));
 
     protected override void PreStart() => timer.WakeAt(clock.Now() + stallThresholds.SampleInterval);
 
@@ -114,14 +112,10 @@ internal sealed class StallMonitor : UntypedActor
 
         var timeout =
             stallThresholds.SampleInterval > MinProbeTimeout ? stallThresholds.SampleInterval : MinProbeTimeout;
-        _ = executor
-            .Ask<NodeAttempts>(new AskAttempts(0), timeout, CancellationToken.None)
-            .PipeTo(
-                Self,
-                Self,
-                success: answer => new Probed(node, new ExecutorProbe(now, answer)),
-                failure: _ => new Probed(node, new ExecutorProbe(now, null))
-            );
+        var probe = executor.Ask<NodeAttempts>(new AskAttempts(0), timeout, CancellationToken.None);
+        _ = probe.PipeTo(Self, Self, success: ToResult, failure: _ => ToResult(null));
+
+        Probed ToResult(NodeAttempts? answer) => new(node, new ExecutorProbe(now, answer));
     }
 
     private void LogChanges(StallReport report)

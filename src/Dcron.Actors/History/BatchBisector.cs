@@ -25,12 +25,10 @@ internal static class BatchBisector
         {
             if (attempts.Count + skips.Count > 1)
                 return await WriteHalvesAsync(store, attempts, skips, cancel);
-            return
-            [
-                attempts.Count == 1
-                    ? await WriteWithoutOutputAsync(store, attempts[0], e.Message, cancel)
-                    : $"The skip of {skips[0].Job} through {skips[0].Through:u} was not recorded in the history. {e.Message}",
-            ];
+            if (attempts.Count == 1)
+                return [await WriteWithoutOutputAsync(store, attempts[0], e.Message, cancel)];
+            var skip = $"The skip of {skips[0].Job} through {skips[0].Through:u}";
+            return [$"{skip} was not recorded in the history. {e.Message}"];
         }
     }
 

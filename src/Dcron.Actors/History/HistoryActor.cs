@@ -55,18 +55,11 @@ public sealed class HistoryActor : UntypedActor
         this.maxAge = maxAge;
         shutdownToken = shutdownSource.Token;
         var self = Self;
-        minuteTimer = clock.CreateTimer(
-            _ => self.Tell(MinutePassed.Instance),
-            null,
-            MaintenanceInterval,
-            MaintenanceInterval
-        );
-        retryTimer = clock.CreateTimer(
-            _ => self.Tell(RetryDue.Instance),
-            null,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        minuteTimer = CreateTimer(MinutePassed.Instance, MaintenanceInterval);
+        retryTimer = CreateTimer(RetryDue.Instance, Timeout.InfiniteTimeSpan);
+
+        ITimer CreateTimer(object message, TimeSpan period) =>
+            clock.CreateTimer(_ => self.Tell(message), null, period, period);
     }
 
     protected override void PreStart() => StartNextOperation();
@@ -118,12 +111,10 @@ public sealed class HistoryActor : UntypedActor
                 break;
             case ReadSummary m when ForwardingRef.IsRemote(Sender) is var isRemote:
                 RunQueryAndReply(async () =>
-                    HistoryReplies.ForSummaries(
-                        m,
-                        await store.SummarizeAsync(m.After, m.Through, shutdownToken),
-                        isRemote
-                    )
-                );
+                {
+                    var summaries = await store.SummarizeAsync(m.After, m.Through, shutdownToken);
+                    return HistoryReplies.ForSummaries(m, summaries, isRemote);
+                });
                 break;
             case DeleteHistory m:
                 deletions.Add(m.Job, Sender);
@@ -199,15 +190,12 @@ public sealed class HistoryActor : UntypedActor
     private void RunQueryAndReply(Func<Task<object>> read)
     {
         var opened = openStoreTask;
-        _ = Task.Run(
-                async () =>
-                {
-                    await opened;
-                    return await read();
-                },
-                shutdownToken
-            )
-            .PipeTo(Sender, Self, failure: e => new HistoryFailed(GetInnermostMessage(e)));
+        var reading = RunOnThreadPool(async () =>
+        {
+            await opened;
+            return await read();
+        });
+        _ = reading.PipeTo(Sender, Self, failure: e => new HistoryFailed(GetInnermostMessage(e)));
     }
 
     /// <summary>Starts the next store operation, if idle: open, write or trim. Trimming starts between writes and never
@@ -216,12 +204,8 @@ public sealed class HistoryActor : UntypedActor
     {
         if (isBusy || isBackingOff)
             return;
-        if (
-            isStoreOpen
-            && !isTrimming
-            && batchesBeingWritten.Count == 0
-            && (deletions.HasPending || needsMaintenance || mayHaveExpiredRows || trimPlan.HasQueuedJobs)
-        )
+        var needsTrimming = deletions.HasPending || needsMaintenance || mayHaveExpiredRows || trimPlan.HasQueuedJobs;
+        if (isStoreOpen && !isTrimming && batchesBeingWritten.Count == 0 && needsTrimming)
             StartNextTrimStep();
         if (!isStoreOpen)
             OpenStore();
@@ -231,12 +215,11 @@ public sealed class HistoryActor : UntypedActor
             WriteQueuedBatches();
     }
 
-    private void DeleteOutput(DeleteOutput asked, IActorRef asker) =>
-        TrackOperation(
-            Task.Run(() => OutputDeletion.DeleteNextPageAsync(store, asked, shutdownToken), shutdownToken),
-            done => asker.Tell(done),
-            why => asker.Tell(new HistoryFailed(why))
-        );
+    private void DeleteOutput(DeleteOutput asked, IActorRef asker)
+    {
+        var deleting = RunOnThreadPool(() => OutputDeletion.DeleteNextPageAsync(store, asked, shutdownToken));
+        TrackOperation(deleting, done => asker.Tell(done), why => asker.Tell(new HistoryFailed(why)));
+    }
 
     private void OpenStore()
     {
@@ -258,24 +241,15 @@ public sealed class HistoryActor : UntypedActor
             batchesBeingWritten = writeQueue.DequeueForWrite();
         var batches = batchesBeingWritten;
         var began = clock.GetTimestamp();
-        TrackOperation(
-            Task.Run(
-                async () =>
-                {
-                    var refusals = await BatchBisector.WriteAsync(
-                        store,
-                        coalescer.MergeAttempts(batches),
-                        BatchCoalescer.MergeSkips(batches),
-                        shutdownToken
-                    );
-                    JournalMeters.RecordHistoryWrite(clock.GetElapsedTime(began));
-                    return refusals;
-                },
-                shutdownToken
-            ),
-            OnBatchesWritten,
-            OnOpenOrWriteFailed
-        );
+        var writing = RunOnThreadPool(async () =>
+        {
+            var attempts = coalescer.MergeAttempts(batches);
+            var skips = BatchCoalescer.MergeSkips(batches);
+            var refusals = await BatchBisector.WriteAsync(store, attempts, skips, shutdownToken);
+            JournalMeters.RecordHistoryWrite(clock.GetElapsedTime(began));
+            return refusals;
+        });
+        TrackOperation(writing, OnBatchesWritten, OnOpenOrWriteFailed);
     }
 
     private void OnBatchesWritten(IReadOnlyList<string> refusals)
@@ -315,16 +289,12 @@ public sealed class HistoryActor : UntypedActor
         isBackingOff = true;
         retryTimer.Change(backoff, Timeout.InfiniteTimeSpan);
         backoff = backoff * 2 > MaxBackoff ? MaxBackoff : backoff * 2;
+        const string CannotWrite =
+            "Cannot write the history; retrying until it succeeds. Job starts are not delayed. {0}";
         if (currentWriteFailure is null)
-            log.Warning(
-                "Cannot write the history; retrying until it succeeds. Job starts are not delayed. {0}",
-                reason
-            );
-        currentWriteFailure = (
-            reason,
-            currentWriteFailure?.Since ?? clock.GetUtcNow(),
-            (currentWriteFailure?.Times ?? 0) + 1
-        );
+            log.Warning(CannotWrite, reason);
+        var since = currentWriteFailure?.Since ?? clock.GetUtcNow();
+        currentWriteFailure = (reason, since, (currentWriteFailure?.Times ?? 0) + 1);
     }
 
     private void StartNextTrimStep()
@@ -333,17 +303,9 @@ public sealed class HistoryActor : UntypedActor
         if (deletions.HasPending)
         {
             var job = deletions.NextJob;
+            var policies = new Dictionary<JobId, HistoryPolicy> { [job] = Deletions.KeepNothingPolicy };
             TrackTrimOperation(
-                Task.Run(
-                    () =>
-                        store.TrimAsync(
-                            new Dictionary<JobId, HistoryPolicy> { [job] = Deletions.KeepNothingPolicy },
-                            now,
-                            RowsPerTrimStep,
-                            shutdownToken
-                        ),
-                    shutdownToken
-                ),
+                RunOnThreadPool(() => store.TrimAsync(policies, now, RowsPerTrimStep, shutdownToken)),
                 left =>
                 {
                     if (left.Count == 0)
@@ -355,29 +317,19 @@ public sealed class HistoryActor : UntypedActor
         else if (needsMaintenance)
         {
             needsMaintenance = false;
-            StartCleanup(CleanupTask.StoreMaintenance, [], RunInBackground(store.RunMaintenanceAsync), _ =>
-                LogEviction()
-            );
+            var maintaining = RunInBackground(store.RunMaintenanceAsync);
+            StartCleanup(CleanupTask.StoreMaintenance, [], maintaining, _ => LogEviction());
         }
         else if (trimPlan.HasQueuedJobs)
         {
             var jobs = trimPlan.DequeueNextStep(JobsPerTrimStep);
-            StartCleanup(
-                CleanupTask.TrimJobs,
-                jobs.Keys,
-                Task.Run(() => store.TrimAsync(jobs, now, MaxRowsTrimmedPerJob, shutdownToken), shutdownToken),
-                trimPlan.Requeue
-            );
+            var trimming = RunOnThreadPool(() => store.TrimAsync(jobs, now, MaxRowsTrimmedPerJob, shutdownToken));
+            StartCleanup(CleanupTask.TrimJobs, jobs.Keys, trimming, trimPlan.Requeue);
         }
         else
         {
-            var trimming = Task.Run(
-                () => store.TrimOlderAsync(now - maxAge, RowsPerTrimStep, shutdownToken),
-                shutdownToken
-            );
-            StartCleanup(CleanupTask.TrimByAge, [], trimming, deleted =>
-                mayHaveExpiredRows = deleted >= RowsPerTrimStep
-            );
+            var trimming = RunOnThreadPool(() => store.TrimOlderAsync(now - maxAge, RowsPerTrimStep, shutdownToken));
+            StartCleanup(CleanupTask.TrimByAge, [], trimming, rows => mayHaveExpiredRows = rows >= RowsPerTrimStep);
         }
     }
 
@@ -412,11 +364,10 @@ public sealed class HistoryActor : UntypedActor
     private void OnMinutePassed()
     {
         if (currentWriteFailure is { } f)
-            log.Warning(
-                "History writes have been failing for {0:0} s. {1}",
-                (clock.GetUtcNow() - f.Since).TotalSeconds,
-                f.Reason
-            );
+        {
+            var seconds = (clock.GetUtcNow() - f.Since).TotalSeconds;
+            log.Warning("History writes have been failing for {0:0} s. {1}", seconds, f.Reason);
+        }
         if (rejectedBatchCount > 0)
             log.Warning(
                 "The history write queue is full and rejected {0} batches in the last minute; their senders will retry",
@@ -430,15 +381,14 @@ public sealed class HistoryActor : UntypedActor
         StartNextOperation();
     }
 
+    private Task<T> RunOnThreadPool<T>(Func<Task<T>> work) => Task.Run(work, shutdownToken);
+
     private Task<bool> RunInBackground(Func<CancellationToken, Task> work) =>
-        Task.Run(
-            async () =>
-            {
-                await work(shutdownToken);
-                return true;
-            },
-            shutdownToken
-        );
+        RunOnThreadPool(async () =>
+        {
+            await work(shutdownToken);
+            return true;
+        });
 
     private void TrackTrimOperation<T>(Task<T> task, Action<T> then, Action<string> failed) =>
         TrackOperation(task, then, failed, trimming: true);

@@ -29,8 +29,6 @@ public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long rec
     private const string HistoryUnavailableNote = "output dropped: the history was away";
     private const string TooLargeNote = "output dropped: it was too large to send";
 
-    private readonly long dropOutputAboveBytes = outputBound;
-    private readonly long dropRecordsAboveBytes = recordBound;
     private readonly Queue<Entry> unsentEntries = new();
     private readonly Queue<Entry> unsentEntriesWithOutput = new();
     private readonly List<InFlightBatch> inFlightBatches = [];
@@ -82,9 +80,7 @@ public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long rec
     public IReadOnlyList<OutboxSend> TakeBatchesToSend(DateTimeOffset now)
     {
         // A clock that was set back must not stop the resends.
-        var unanswered = inFlightBatches
-            .Where(f => now - f.SentAt >= AcknowledgementTimeout || now < f.SentAt)
-            .ToList();
+        var unanswered = inFlightBatches.FindAll(f => now - f.SentAt >= AcknowledgementTimeout || now < f.SentAt);
         if (unanswered.Count > 0)
             targetNodeIndex++;
         while (inFlightBatches.Count < MaxInFlightBatches && unsentEntries.Count > 0)
@@ -103,7 +99,7 @@ public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long rec
     {
         unsentEntries.Enqueue(entry);
         TotalBytes += entry.Bytes;
-        while (TotalBytes > dropOutputAboveBytes && unsentEntriesWithOutput.TryDequeue(out var oldest))
+        while (TotalBytes > outputBound && unsentEntriesWithOutput.TryDequeue(out var oldest))
         {
             if (oldest.IsDequeued)
                 continue;
@@ -112,10 +108,10 @@ public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long rec
             TotalBytes += oldest.Bytes;
         }
 
-        if (TotalBytes <= dropRecordsAboveBytes)
+        if (TotalBytes <= recordBound)
             return [];
         var givenUp = new List<AttemptId>();
-        while (TotalBytes > dropRecordsAboveBytes && unsentEntries.TryDequeue(out var oldest))
+        while (TotalBytes > recordBound && unsentEntries.TryDequeue(out var oldest))
         {
             oldest.IsDequeued = true;
             TotalBytes -= oldest.Bytes;

@@ -13,9 +13,8 @@ internal static class HistoryReplies
     public static ExecutionsListed ForPage(Page<RecordedExecution> page, Func<ExecutionId, string> cursorAfter)
     {
         var fit = MessageBudget.TakeWhileFits(page.Items.Select(ShrinkToFit), MessageSize.Of, MessageSize.MaxBytes);
-        return new ExecutionsListed(
-            new Page<RecordedExecution>(fit, fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Id))
-        );
+        var next = fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Id);
+        return new ExecutionsListed(new Page<RecordedExecution>(fit, next));
     }
 
     /// <summary>If not all output fits, keeps that of the latest attempts and counts the rest as truncated.</summary>
@@ -25,14 +24,11 @@ internal static class HistoryReplies
     public static object ForRange(ReadRange asked, RecordedRange range)
     {
         var bytes = range.Executions.Sum(e => (long)MessageSize.Of(e)) + range.Skips.Sum(s => (long)MessageSize.Of(s));
-        return bytes <= MessageSize.MaxBytes
-            ? new RangeRead(range)
-            : new HistoryFailed(
-                $"The history of {asked.Job} from {asked.After:u} to {asked.Through:u} is too large for one response: request a shorter time range."
-            )
-            {
-                TooMuch = true,
-            };
+        if (bytes <= MessageSize.MaxBytes)
+            return new RangeRead(range);
+        var what = $"The history of {asked.Job} from {asked.After:u} to {asked.Through:u}";
+        var reason = $"{what} is too large for one response: request a shorter time range.";
+        return new HistoryFailed(reason) { TooMuch = true };
     }
 
     /// <summary>Returns the summaries after the cursor. A remote caller gets only as many as fit, in name
@@ -42,17 +38,13 @@ internal static class HistoryReplies
         var jobs = asked.Behind is { } behind ? all.RemoveAll(summary => summary.Job <= behind) : all;
         if (!isRemote)
             return new SummaryRead(jobs, null);
-        var sized = jobs.OrderBy(summary => summary.Job)
-            .Select(summary =>
-                WithSize(summary) is { Bytes: <= MessageSize.MaxBytes } whole
-                    ? whole
-                    : WithSize(JobSummary.Omitted(summary.Job))
-            );
+        var sized = jobs.OrderBy(summary => summary.Job).Select(OmitIfTooLarge);
         var fit = MessageBudget.TakeWhileFits(sized, one => one.Bytes, MessageSize.MaxBytes);
-        return new SummaryRead(
-            [.. fit.Select(one => one.Summary)],
-            fit.Length < jobs.Length ? fit[^1].Summary.Job : null
-        );
+        JobId? next = fit.Length < jobs.Length ? fit[^1].Summary.Job : null;
+        return new SummaryRead([.. fit.Select(one => one.Summary)], next);
+
+        static (JobSummary Summary, int Bytes) OmitIfTooLarge(JobSummary job) =>
+            WithSize(job) is { Bytes: <= MessageSize.MaxBytes } whole ? whole : WithSize(JobSummary.Omitted(job.Job));
 
         static (JobSummary Summary, int Bytes) WithSize(JobSummary summary) => (summary, MessageSize.Of(summary));
     }
@@ -68,12 +60,7 @@ internal static class HistoryReplies
             .Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { Request = null })
             .ToList();
         if (!FitsInMessage(execution with { Attempts = [.. attempts.Select(WithoutOutput)] }))
-            attempts = attempts.ConvertAll(a =>
-                a with
-                {
-                    Result = a.Result with { Reason = Excerpt.TakeAndAppendEllipsis(a.Result.Reason, MaxReasonLength) },
-                }
-            );
+            attempts = attempts.ConvertAll(a => a with { Result = WithShortReason(a.Result) });
 
         var shown = attempts.ConvertAll(WithoutOutput);
         var room = MessageSize.MaxBytes - shown.Sum(MessageSize.Of);
@@ -83,14 +70,16 @@ internal static class HistoryReplies
             if (output <= room)
             {
                 shown[i] = attempt;
-                room = room - output;
+                room -= output;
             }
         }
+        return execution with { Attempts = [.. shown] };
 
-        return execution with
-        {
-            Attempts = [.. shown],
-        };
+        static AttemptResult WithShortReason(AttemptResult result) =>
+            result with
+            {
+                Reason = Excerpt.TakeAndAppendEllipsis(result.Reason, MaxReasonLength),
+            };
     }
 
     private static bool FitsInMessage(RecordedExecution execution) =>

@@ -22,14 +22,12 @@ internal static class OutputDeletion
         var records = new List<AttemptRecord>();
         foreach (var id in page?.Items.Select(execution => execution.Id) ?? [asked.Execution!.Value])
         {
-            var attempts = ((await store.FindAsync(id, cancel))?.Attempts ?? [])
-                .Where(attempt => attempt.Output is not ("" or OutputNotes.DeletedNote))
-                .ToList();
+            var recorded = (await store.FindAsync(id, cancel))?.Attempts ?? [];
+            var attempts = recorded.Where(a => a.Output is not ("" or OutputNotes.DeletedNote)).ToList();
             if (attempts.Count > 0)
                 changed++;
-            records.AddRange(
-                attempts.Select(attempt => attempt with { Output = OutputNotes.DeletedNote, TruncatedOutputBytes = 0 })
-            );
+            foreach (var attempt in attempts)
+                records.Add(attempt with { Output = OutputNotes.DeletedNote, TruncatedOutputBytes = 0 });
         }
 
         if (records.Count > 0)

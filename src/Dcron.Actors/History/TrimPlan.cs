@@ -21,9 +21,7 @@ internal sealed class TrimPlan
 
     public void RecordAttempt(AttemptRecord attempt, DateTimeOffset now)
     {
-        var job = attempt.Id.Execution.Job;
-        if (!jobWrites.TryGetValue(job, out var entry))
-            jobWrites[job] = entry = new JobWrites();
+        var entry = GetOrAddWrites(attempt.Id.Execution.Job);
         entry.RetentionPolicy = attempt.RetentionPolicy;
         entry.LatestDueTicks = attempt.Id.Execution.Due.UtcTicks;
         entry.CountWrite(now);
@@ -33,13 +31,9 @@ internal sealed class TrimPlan
     /// another record has supplied one.</summary>
     public void RecordSkip(SkipRecord skip, DateTimeOffset now)
     {
-        if (!jobWrites.TryGetValue(skip.Job, out var entry))
-        {
-            if (skip.Keep is null)
-                return;
-            jobWrites[skip.Job] = entry = new JobWrites();
-        }
-
+        if (skip.Keep is null && !jobWrites.ContainsKey(skip.Job))
+            return;
+        var entry = GetOrAddWrites(skip.Job);
         entry.RetentionPolicy = skip.Keep ?? entry.RetentionPolicy;
         entry.CountWrite(now);
     }
@@ -49,10 +43,9 @@ internal sealed class TrimPlan
     {
         foreach (var (job, keep) in jobs)
         {
-            if (!jobWrites.TryGetValue(job, out var entry))
-                jobWrites[job] = entry = new JobWrites();
+            var entry = GetOrAddWrites(job);
             entry.RetentionPolicy = keep;
-            entry.RecordsSinceLastTrim = Math.Max(entry.RecordsSinceLastTrim, Math.Max(1, keep.Keep / 10));
+            entry.MarkDueForTrim();
         }
     }
 
@@ -70,22 +63,15 @@ internal sealed class TrimPlan
                 continue;
             if (entry.RecordsSinceLastTrim == 0 && now - entry.FirstUntrimmedWriteAt > IdleExpiry)
                 jobWrites.Remove(job);
-            else if (
-                entry.RecordsSinceLastTrim > 0
-                && (
-                    entry.RecordsSinceLastTrim >= entry.RetentionPolicy.Keep / 10
-                    || now - entry.FirstUntrimmedWriteAt >= GetMaxTrimDelay(entry.RetentionPolicy)
-                )
-            )
+            else if (entry.RecordsSinceLastTrim > 0 && IsTrimDue(entry, now))
                 due.Add(job);
         }
 
         var ready = due.Where(job => shouldPostpone?.Invoke(job) != true);
-        foreach (
-            var job in hasPacks
-                ? ready.OrderBy(Shelves.BucketOf)
-                : ready.OrderBy(job => (jobWrites[job].LatestDueTicks, job))
-        )
+        var ordered = hasPacks
+            ? ready.OrderBy(Shelves.BucketOf)
+            : ready.OrderBy(job => (jobWrites[job].LatestDueTicks, job));
+        foreach (var job in ordered)
             Enqueue(job, jobWrites[job]);
     }
 
@@ -129,14 +115,18 @@ internal sealed class TrimPlan
             if (!jobWrites.TryGetValue(job, out var entry))
                 continue;
             entry.IsQueued = false;
-            entry.RecordsSinceLastTrim = Math.Max(
-                entry.RecordsSinceLastTrim,
-                Math.Max(1, entry.RetentionPolicy.Keep / 10)
-            );
+            entry.MarkDueForTrim();
         }
 
         queue.Clear();
     }
+
+    private JobWrites GetOrAddWrites(JobId job) =>
+        jobWrites.TryGetValue(job, out var entry) ? entry : jobWrites[job] = new JobWrites();
+
+    private static bool IsTrimDue(JobWrites entry, DateTimeOffset now) =>
+        entry.RecordsSinceLastTrim >= entry.RetentionPolicy.Keep / 10
+        || now - entry.FirstUntrimmedWriteAt >= GetMaxTrimDelay(entry.RetentionPolicy);
 
     private static TimeSpan GetMaxTrimDelay(HistoryPolicy keep) =>
         keep.MaxAge / 10 is { } tenth && tenth < MaxTrimDelay ? tenth : MaxTrimDelay;
@@ -158,6 +148,9 @@ internal sealed class TrimPlan
         public long LatestDueTicks { get; set; }
 
         public bool IsQueued { get; set; }
+
+        public void MarkDueForTrim() =>
+            RecordsSinceLastTrim = Math.Max(RecordsSinceLastTrim, Math.Max(1, RetentionPolicy.Keep / 10));
 
         public void CountWrite(DateTimeOffset now)
         {

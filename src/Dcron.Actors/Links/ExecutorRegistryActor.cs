@@ -24,22 +24,16 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         : base("links", term, clock, schedulerFactsSource: scheduler)
     {
         this.scheduler = scheduler;
-        registration = new ExecutorRegistration(
-            new Incarnation(cluster.SelfUniqueAddress.Uid),
-            term,
-            lease,
-            LinkDefaults.GetTimeouts(Context.System)
-        );
+        var self = new Incarnation(cluster.SelfUniqueAddress.Uid);
+        registration = new ExecutorRegistration(self, term, lease, LinkDefaults.GetTimeouts(Context.System));
         startTimestamp = clock.GetTimestamp();
     }
 
-    public static SchedulerFeature Feature { get; } =
-        new("roll", term =>
-            Props
-                .Create(() =>
-                    new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.LeaseDuration, term.Clock)
-                )
-                .WithBackoffSupervisor()
+    public static SchedulerFeature Feature { get; } = new("roll", term => CreateProps(term).WithBackoffSupervisor());
+
+    private static Props CreateProps(SchedulerTerm term) =>
+        Props.Create(() =>
+            new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.LeaseDuration, term.Clock)
         );
 
     private IEnumerable<Member> SchedulerNodes => cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler));
@@ -98,19 +92,13 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
             Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToFullChange()));
         // A node dropped from gossip still confirms leases while the membership table lists it.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(IncarnationOf);
-        registration.SetGateways(
-            SchedulerNodes
-                .Select(IncarnationOf)
-                .Concat(Facts.Members?.Members.Select(m => m.Process) ?? [])
-                .Except(withoutHub)
-        );
+        var listed = Facts.Members?.Members.Select(m => m.Process) ?? [];
+        registration.SetGateways(SchedulerNodes.Select(IncarnationOf).Concat(listed).Except(withoutHub));
         registration.RecordReport(report);
         foreach (var (node, hub) in registration.TakeChangedRoutes())
             scheduler.Tell(new LinkRouted(node, hub is { } by ? gateways[by] : null));
-        if (
-            registration.DecideNextChange(Clock.GetElapsedTime(startTimestamp), Facts.Members?.Number ?? 0)
-            is not { } step
-        )
+        var uptime = Clock.GetElapsedTime(startTimestamp);
+        if (registration.DecideNextChange(uptime, Facts.Members?.Number ?? 0) is not { } step)
             return;
         Persist(step.Change, change =>
         {

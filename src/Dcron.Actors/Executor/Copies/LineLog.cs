@@ -61,17 +61,14 @@ internal sealed partial class LineLog(ILogger log)
                 .WaitAsync(PollInterval, run.Clock)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             hasEnded = ending.IsCompleted;
-            for (
-                ;
-                run.Output.Read(offset, BytesPerRead, hasEnded) is { } part && part.Next > offset;
-                offset = part.Next
-            )
+            while (run.Output.Read(offset, BytesPerRead, hasEnded) is { } part && part.Next > offset)
             {
                 var gap =
                     part.Skipped == 0
                         ? ""
                         : $"\n{OutputNotes.TruncatedPrefix}{part.Skipped} bytes were written too fast to be logged ...]\n";
                 unfinished = LogCompleteLines(source, unfinished + gap + part.Text);
+                offset = part.Next;
             }
         }
 
@@ -80,13 +77,8 @@ internal sealed partial class LineLog(ILogger log)
         var end = await ending;
         var level = end.Outcome == Outcome.Succeeded ? LogLevel.Information : LogLevel.Warning;
         using var result = log.BeginScope(new Dictionary<string, object?> { ["ExitCode"] = end.ExitCode });
-        LogEnded(
-            log,
-            level,
-            source.Job,
-            $"{end.Outcome}",
-            end.Reason.Length > 0 ? StoredReason.ToDisplayText(end.Reason) : $"exit code {end.ExitCode}"
-        );
+        var reason = end.Reason.Length > 0 ? StoredReason.ToDisplayText(end.Reason) : $"exit code {end.ExitCode}";
+        LogEnded(log, level, source.Job, $"{end.Outcome}", reason);
     }
 
     /// <returns>The trailing incomplete line.</returns>

@@ -19,6 +19,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         if (ended.Attempt.CopyOutput.IsEmpty)
             return ended;
         var streamed = ended.Output.Files is { } open ? await open.CloseAsync(shutdown) : ended.OutputFiles;
+        var id = ended.Attempt.Id;
         var text = ended.Output.ToText();
         var results = new List<CopyResult>();
         foreach (var copy in ended.Attempt.CopyOutput)
@@ -28,12 +29,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
                     ? GetStreamedResult(copy, streamed)
                     : await TryCopyAsync(copy, ended, allow, text, shutdown);
             if (result.FailureReason is { } reason)
-                log.Warning(
-                    "The output of {0} was not copied to {1}: {2}",
-                    ended.Attempt.Id,
-                    DescribeDestination(copy),
-                    reason
-                );
+                log.Warning("The output of {0} was not copied to {1}: {2}", id, DescribeDestination(copy), reason);
             results.Add(result);
         }
 
@@ -50,29 +46,23 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         ArmedAttempt attempt,
         OutputBuffer output,
         IReadOnlyList<OutputFileResult>? streamed
-    ) =>
-        GetHistoryOutput(
-            output,
-            [
-                .. attempt.CopyOutput.Select(copy =>
-                    copy.To == OutputPlace.File ? GetStreamedResult(copy, streamed ?? []) : CreateSuccessResult(copy)
-                ),
-            ]
-        );
+    )
+    {
+        CopyResult GetResult(OutputCopy copy) =>
+            copy.To == OutputPlace.File ? GetStreamedResult(copy, streamed ?? []) : CreateSuccessResult(copy);
+        return GetHistoryOutput(output, [.. attempt.CopyOutput.Select(GetResult)]);
+    }
 
     private static OutputBuffer GetHistoryOutput(OutputBuffer output, List<CopyResult> results)
     {
         var failed = results.FindAll(result => result.FailureReason is not null);
-        foreach (var result in failed)
-            output.Append(
-                $"\n{OutputNotes.NotCopiedPrefix}{DescribeDestination(result.Copy)}: {result.FailureReason}]\n"
-            );
+        foreach (var (copy, _, reason) in failed)
+            output.Append($"\n{OutputNotes.NotCopiedPrefix}{DescribeDestination(copy)}: {reason}]\n");
         if (failed.Count > 0 || results.TrueForAll(result => result.Copy.InHistory))
             return output;
         var note = new OutputBuffer();
-        note.Append(
-            string.Join('\n', results.Where(result => !result.Copy.InHistory).Select(result => result.DisplayLocation))
-        );
+        var locations = results.Where(result => !result.Copy.InHistory).Select(result => result.DisplayLocation);
+        note.Append(string.Join('\n', locations));
         return note;
     }
 
@@ -97,23 +87,15 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         {
             using var timeout = new CancellationTokenSource(CopyTimeout, clock);
             using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, shutdown);
-            return await CopyAsync(
-                copy,
-                ended,
-                allow,
-                copy.BodyOnly ? HttpOutput.WithoutStatusLine(text, ended.ExitCode) : text,
-                both.Token
-            );
+            var content = copy.BodyOnly ? HttpOutput.WithoutStatusLine(text, ended.ExitCode) : text;
+            return await CopyAsync(copy, ended, allow, content, both.Token);
         }
         catch (Exception fault)
         {
-            return new(
-                copy,
-                "",
-                fault is not OperationCanceledException ? fault.Message
-                    : shutdown.IsCancellationRequested ? "the node is shutting down"
-                    : $"it took longer than {CopyTimeout.TotalSeconds:0} s"
-            );
+            if (fault is not OperationCanceledException)
+                return new(copy, "", fault.Message);
+            var timedOut = $"it took longer than {CopyTimeout.TotalSeconds:0} s";
+            return new(copy, "", shutdown.IsCancellationRequested ? "the node is shutting down" : timedOut);
         }
     }
 
@@ -134,20 +116,15 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
             case OutputPlace.File:
                 cancel.ThrowIfCancellationRequested();
                 // Check the policy again, because the attempt may have been refused for this directory.
-                var file = await BlockingCalls.RunAsync(
-                    job,
-                    clock,
-                    () => OutputFile.ForAttempt(ended.Attempt, copy, allow),
-                    cancel
-                );
+                var resolveFile = () => OutputFile.ForAttempt(ended.Attempt, copy, allow);
+                var file = await BlockingCalls.RunAsync(job, clock, resolveFile, cancel);
                 return new(copy, file.FullPath, (await OutputFiles.WriteAsync(file, text, clock, cancel)).Failure);
             case OutputPlace.Syslog:
                 await systemLog.WriteAsync(job.Value, text, cancel);
                 return CreateSuccessResult(copy);
             default:
-                throw new InvalidOperationException(
-                    $"this release of Dcron does not support the destination {copy.To}"
-                );
+                var unsupported = $"this release of Dcron does not support the destination {copy.To}";
+                throw new InvalidOperationException(unsupported);
         }
     }
 

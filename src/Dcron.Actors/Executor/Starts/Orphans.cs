@@ -22,14 +22,10 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
     /// result callback is invoked later, on any thread.</summary>
     public OrphanEnded? Watch(StartedAttempt attempt)
     {
-        if (
-            (attempt.Process ?? unrecordedProcessFinder.Find(attempt.Id)) is not { } alive
-            || !IsAlive(alive, includeSession: policy != OrphanPolicy.Wait)
-        )
-            return new OrphanEnded(
-                attempt,
-                "the node's process crashed while it ran, and it has ended since, how is not known"
-            );
+        const string AlreadyEnded = "the node's process crashed while it ran, and it has ended since, how is not known";
+        var process = attempt.Process ?? unrecordedProcessFinder.Find(attempt.Id);
+        if (process is not { } alive || !IsAlive(alive, includeSession: policy != OrphanPolicy.Wait))
+            return new OrphanEnded(attempt, AlreadyEnded);
         var stop = CancellationTokenSource.CreateLinkedTokenSource(terminateAllSource.Token);
         stopSourcesByAttempt.Add(attempt.Id, stop);
         if (policy != OrphanPolicy.Wait)

@@ -160,11 +160,8 @@ internal sealed class StartLedger : IDisposable
         lock (gate)
         {
             WriteBufferedLines();
-            if (
-                file is not null
-                && appendedLineCount > CompactionThresholdLines
-                && appendedLineCount > 8 * UnsettledAttempts.Count
-            )
+            var isLarge = file is not null && appendedLineCount > CompactionThresholdLines;
+            if (isLarge && appendedLineCount > 8 * UnsettledAttempts.Count)
                 RewriteOrAbandonFile();
             if (isDiskFileOutdated)
                 DeleteOutdatedFile();
@@ -213,12 +210,9 @@ internal sealed class StartLedger : IDisposable
         }
         catch (FormatException e)
         {
-            log.Error(
-                "The start ledger '{0}' is corrupt ({1}). Creating a new one; "
-                    + "the attempts that this node's previous process started are unknown.",
-                at,
-                e.Message
-            );
+            const string Effect =
+                "Creating a new one; the attempts that this node's previous process started are unknown.";
+            log.Error("The start ledger '{0}' is corrupt ({1}). " + Effect, at, e.Message);
             return new StartFile(bootId);
         }
     }
@@ -336,13 +330,8 @@ internal sealed class StartLedger : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             MayStartAttempts = false;
-            log.Error(
-                e,
-                "Cannot write or remove the start ledger '{0}': {1} This node will start no more attempts; "
-                    + "fix the disk and restart the node.",
-                path,
-                e.Message
-            );
+            const string Effect = "This node will start no more attempts; fix the disk and restart the node.";
+            log.Error(e, "Cannot write or remove the start ledger '{0}': {1} " + Effect, path, e.Message);
         }
 
         file = null;

@@ -22,43 +22,38 @@ internal static class StartLines
         switch (fields)
         {
             case ["S", _, var trigger, var revision, var keep, var age]:
-                file.UnsettledAttempts[id] = new StartedAttempt(
+                var kind = (Trigger)ParseNumber(trigger);
+                file.UnsettledAttempts[id] = new(
                     id,
                     file.CurrentStartTime,
-                    (Trigger)ParseNumber(trigger),
+                    kind,
                     ParseNumber(revision),
-                    new HistoryPolicy(
-                        (int)ParseNumber(keep),
-                        age == NullField ? null : TimeSpan.FromMilliseconds(ParseNumber(age))
-                    )
+                    ParsePolicy(keep, age)
                 );
                 return true;
             case ["P", _, var pid, var started]:
-                return file.UpdateAttempt(id, a =>
-                    a with
-                    {
-                        Process = new ProcessIdentity((int)ParseNumber(pid), ParseNumber(started)),
-                    }
-                );
+                return file.UpdateAttempt(id, a => a with { Process = ParseProcess(pid, started) });
             case ["E", _, var outcome, var exit, var at, var reason]:
-                return file.UpdateAttempt(id, a =>
-                    a with
-                    {
-                        Result = new AttemptResult(
-                            (Outcome)ParseNumber(outcome),
-                            exit == NullField ? null : (int)ParseNumber(exit),
-                            Uri.UnescapeDataString(reason),
-                            a.StartedAt,
-                            ParseInstant(at)
-                        ),
-                    }
-                );
+                return file.UpdateAttempt(id, a => a with { Result = ParseResult(a, outcome, exit, at, reason) });
             case ["A", _]:
                 file.UnsettledAttempts.Remove(id);
                 return true;
             default:
                 return false;
         }
+    }
+
+    private static HistoryPolicy ParsePolicy(string keep, string age) =>
+        new((int)ParseNumber(keep), age == NullField ? null : TimeSpan.FromMilliseconds(ParseNumber(age)));
+
+    private static ProcessIdentity ParseProcess(string pid, string started) =>
+        new((int)ParseNumber(pid), ParseNumber(started));
+
+    private static AttemptResult ParseResult(StartedAttempt attempt, string outcome, string exit, string at, string why)
+    {
+        var ended = (Outcome)ParseNumber(outcome);
+        int? exitCode = exit == NullField ? null : (int)ParseNumber(exit);
+        return new(ended, exitCode, Uri.UnescapeDataString(why), attempt.StartedAt, ParseInstant(at));
     }
 
     private static long ParseNumber(string text) =>

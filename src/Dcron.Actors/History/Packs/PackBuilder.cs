@@ -1,8 +1,6 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>
-/// Builds packs from entries. It starts a new pack when the shelf or slice changes, or the current one is full.
-/// </summary>
+/// <summary>Builds packs from entries. A new pack starts when the shelf or slice changes, or one is full.</summary>
 /// <param name="firstWriteOrder">The write order of the first pack. It is incremented for each further pack.</param>
 internal sealed class PackBuilder(long firstWriteOrder) : IDisposable
 {
@@ -16,11 +14,8 @@ internal sealed class PackBuilder(long firstWriteOrder) : IDisposable
     public void Add(int targetShelf, scoped PackEntry entry)
     {
         var due = entry.DueUnixSeconds;
-        if (
-            targetShelf != currentShelf
-            || Pack.SliceStart(due) != Pack.SliceStart(lastDueTime)
-            || bufferedLength + entry.Bytes.Length > PackData.MaxUncompressedLength
-        )
+        var isFull = bufferedLength + entry.Bytes.Length > PackData.MaxUncompressedLength;
+        if (targetShelf != currentShelf || Pack.SliceStart(due) != Pack.SliceStart(lastDueTime) || isFull)
             FinishPack();
         currentShelf = targetShelf;
         firstDueTime = bufferedLength == 0 ? due : Math.Min(firstDueTime, due);
@@ -39,16 +34,10 @@ internal sealed class PackBuilder(long firstWriteOrder) : IDisposable
 
     private void FinishPack()
     {
-        if (bufferedLength > 0)
-            packs.Add(
-                new Pack(
-                    currentShelf,
-                    firstDueTime,
-                    lastDueTime,
-                    Random.Shared.NextInt64(),
-                    PackData.Compress(buffer.AsSpan(0, bufferedLength), firstWriteOrder + packs.Count)
-                )
-            );
+        if (bufferedLength == 0)
+            return;
+        var data = PackData.Compress(buffer.AsSpan(0, bufferedLength), firstWriteOrder + packs.Count);
+        packs.Add(new Pack(currentShelf, firstDueTime, lastDueTime, Random.Shared.NextInt64(), data));
         bufferedLength = 0;
     }
 }

@@ -36,10 +36,8 @@ internal static class PackData
     /// <returns>The decompressed length.</returns>
     public static int Decompress(Pack pack, Span<byte> to)
     {
-        if (
-            !BrotliDecoder.TryDecompress(GetValidatedData(pack)[HeaderLength..], to, out var length)
-            || length != GetUncompressedLength(pack)
-        )
+        var compressed = GetValidatedData(pack)[HeaderLength..];
+        if (!BrotliDecoder.TryDecompress(compressed, to, out var length) || length != GetUncompressedLength(pack))
             throw CreateCorruptionException(pack);
         // Brotli has no checksum. Readers trust an entry's lengths, and a zero length would make them loop forever.
         for (var rest = to[..length]; !rest.IsEmpty; rest = rest[new PackEntry(rest, 0).Bytes.Length..])

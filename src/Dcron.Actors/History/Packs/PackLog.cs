@@ -27,10 +27,8 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
             writeOrder = Math.Max(writeOrder + WriteOrderStep, clock.GetUtcNow().UtcTicks);
             packs = BuildLogPacks(records, writeOrder);
             writeOrder += packs.Count;
-            sizeSinceLastFold = (
-                sizeSinceLastFold.Packs + packs.Count,
-                sizeSinceLastFold.Length + packs.Sum(PackData.GetUncompressedLength)
-            );
+            var length = packs.Sum(PackData.GetUncompressedLength);
+            sizeSinceLastFold = (sizeSinceLastFold.Packs + packs.Count, sizeSinceLastFold.Length + length);
         }
 
         return store.ReplaceAsync([], packs, cancel);
@@ -39,11 +37,8 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     public async Task FoldIntoBucketsAsync(CancellationToken cancel)
     {
         var log = await store.ReadAsync(Shelves.LogShelf, Pack.MinDueTime, Pack.MaxDueTime, cancel).ToListAsync(cancel);
-        foreach (
-            var some in log.OrderBy(PackData.GetWriteOrder)
-                .GroupBy(p => Pack.SliceStart(p.LastDueTime))
-                .SelectMany(slice => slice.Chunk(IPackStore.MaxPacksPerReplace))
-        )
+        var slices = log.OrderBy(PackData.GetWriteOrder).GroupBy(p => Pack.SliceStart(p.LastDueTime));
+        foreach (var some in slices.SelectMany(slice => slice.Chunk(IPackStore.MaxPacksPerReplace)))
             if (!await store.ReplaceAsync(some, BuildBucketPacks(some), cancel))
                 break; // Another node is folding.
         lock (gate)

@@ -40,28 +40,15 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     {
         var unfinishedJobs = new HashSet<JobId>();
         var trimmedJobs = new HashSet<JobId>();
-        foreach (
-            var bucket in await packs.ReadDueTimeUpperBoundAsync(cancel) is null
-                ? []
-                : jobs.Keys.GroupBy(Shelves.BucketOf)
-        )
+        var hasPacks = await packs.ReadDueTimeUpperBoundAsync(cancel) is not null;
+        Retention RetentionOf(JobId job) => Retention.FromPolicy(jobs[job], now);
+        foreach (var bucket in hasPacks ? jobs.Keys.GroupBy(Shelves.BucketOf) : [])
         {
-            var sweep = await SweepAsync(
-                bucket.Key,
-                bucket,
-                Pack.MaxDueTime,
-                job => Retention.FromPolicy(jobs[job], now),
-                cancel
-            );
-            cooldownEnds[bucket.Key] =
-                clock.GetTimestamp()
-                + (Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds) * clock.TimestampFrequency);
-            foreach (
-                var chunk in sweep
-                    .Jobs.Select(j => j.NewestRowBeyondRetention)
-                    .OfType<ExecutionId>()
-                    .Chunk(JobsPerTransaction)
-            )
+            var sweep = await SweepAsync(bucket.Key, bucket, Pack.MaxDueTime, RetentionOf, cancel);
+            var cooldownSeconds = Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds);
+            cooldownEnds[bucket.Key] = clock.GetTimestamp() + (cooldownSeconds * clock.TimestampFrequency);
+            var newestExpired = sweep.Jobs.Select(j => j.NewestRowBeyondRetention).OfType<ExecutionId>();
+            foreach (var chunk in newestExpired.Chunk(JobsPerTransaction))
                 unfinishedJobs.UnionWith(await rows.TrimThroughAsync(chunk, maxRows, cancel));
 
             // Count skips in one query. Trimming rows job by job would usually find nothing, and cost more than
@@ -70,9 +57,8 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
             bool HasExpiredSkips(SweptJob j) =>
                 skips.TryGetValue(j.Job, out var jobSkips)
                 && (jobSkips.Count > j.Retention.MaxExecutions || jobSkips.Oldest < j.Retention.EndCutoffUnixMs);
-            trimmedJobs.UnionWith(
-                sweep.Jobs.Where(j => !j.MayHaveExpiredRow && !HasExpiredSkips(j)).Select(j => j.Job)
-            );
+            var trimmed = sweep.Jobs.Where(j => !j.MayHaveExpiredRow && !HasExpiredSkips(j));
+            trimmedJobs.UnionWith(trimmed.Select(j => j.Job));
         }
 
         foreach (var chunk in jobs.Where(job => !trimmedJobs.Contains(job.Key)).Chunk(JobsPerTransaction))

@@ -28,11 +28,8 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
     {
         var found = new Dictionary<ExecutionId, PackedResult>();
         var wanted = ids.Where(id => id.Suffix == "").ToHashSet();
-        foreach (
-            var near in wanted
-                .Select(id => (id.Job, Due: id.Due.ToUnixTimeSeconds()))
-                .GroupBy(id => Pack.SliceStart(id.Due))
-        )
+        var positions = wanted.Select(id => (id.Job, Due: id.Due.ToUnixTimeSeconds()));
+        foreach (var near in positions.GroupBy(id => Pack.SliceStart(id.Due)))
         {
             var dues = near.ToLookup(id => Shelves.BucketOf(id.Job), id => id.Due);
             var scan = new PackScan(store, near.Select(id => id.Job), near.Min(id => id.Due), near.Max(id => id.Due));
@@ -80,11 +77,8 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
         var order = PackData.GetWriteOrder(pack);
         foreach (var entry in PackData.EnumerateEntries(pack))
         {
-            if (
-                entry.DueUnixSeconds < MinDueTime
-                || entry.DueUnixSeconds > maxDueTime
-                || names.GetJobIndex(entry) is not (>= 0 and var job)
-            )
+            var isInRange = entry.DueUnixSeconds >= MinDueTime && entry.DueUnixSeconds <= maxDueTime;
+            if (!isInRange || names.GetJobIndex(entry) is not (>= 0 and var job))
                 continue;
             var seconds = bufferedResultsByBucket[entry.Bucket] ??= [];
             if (!seconds.TryGetValue(entry.DueUnixSeconds, out var second))

@@ -38,9 +38,13 @@ internal sealed class PackSweep(
 
         if (packs.Count == 0)
             return true;
-        var inRows = (
-            await rowStore.ListExecutionIdsAsync([.. Jobs.Select(j => j.Job)], Pack.MinDueTime, maxDueTime, cancel)
-        ).ToLookup(id => id.Job);
+        var ids = await rowStore.ListExecutionIdsAsync(
+            [.. Jobs.Select(j => j.Job)],
+            Pack.MinDueTime,
+            maxDueTime,
+            cancel
+        );
+        var inRows = ids.ToLookup(id => id.Job);
         foreach (var job in Jobs)
             job.ApplyRetentionCount(inRows[job.Job]);
 
@@ -62,19 +66,13 @@ internal sealed class PackSweep(
             .OrderBy(PackData.GetWriteOrder)
             .Select(p => (Old: p, Left: WithoutSweptEntries(p)))
             .Where(c => c.Left != c.Old);
-        foreach (
-            var some in changes
-                .GroupBy(c => c.Old.Shelf)
-                .SelectMany(shelf => shelf.Chunk(IPackStore.MaxPacksPerReplace))
-        )
-            if (
-                !await rowStore.Packs.ReplaceAsync(
-                    [.. some.Select(c => c.Old)],
-                    [.. some.Select(c => c.Left).OfType<Pack>()],
-                    cancel
-                )
-            )
+        var shelves = changes.GroupBy(c => c.Old.Shelf);
+        foreach (var some in shelves.SelectMany(shelf => shelf.Chunk(IPackStore.MaxPacksPerReplace)))
+        {
+            var remaining = some.Select(c => c.Left).OfType<Pack>();
+            if (!await rowStore.Packs.ReplaceAsync([.. some.Select(c => c.Old)], [.. remaining], cancel))
                 return false;
+        }
         return true;
     }
 
@@ -119,22 +117,14 @@ internal sealed class PackSweep(
             return pack;
         if (pack.Shelf == Shelves.LogShelf)
             RewrittenLogBytes += pack.Data.Length;
-        return builder.Build().SingleOrDefault() is { } rest
-            ? pack with
-            {
-                FirstDueTime = rest.FirstDueTime,
-                Data = rest.Data,
-            }
-            : null;
+        var rest = builder.Build().SingleOrDefault();
+        return rest is null ? null : pack with { FirstDueTime = rest.FirstDueTime, Data = rest.Data };
     }
 
     private SweptJob? GetSweptJob(PackEntry entry)
     {
-        if (
-            entry.Bucket != bucket
-            || entry.DueUnixSeconds > maxDueTime
-            || names.GetJobIndex(entry) is not (>= 0 and var number)
-        )
+        var isInRange = entry.Bucket == bucket && entry.DueUnixSeconds <= maxDueTime;
+        if (!isInRange || names.GetJobIndex(entry) is not (>= 0 and var number))
             return null;
         if (!sweptJobsByIndex.TryGetValue(number, out var job))
             sweptJobsByIndex[number] = job = new SweptJob(names.Jobs[number], getRetention(names.Jobs[number]));

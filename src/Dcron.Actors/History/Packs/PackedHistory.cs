@@ -56,9 +56,8 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         var forPacks = new List<AttemptRecord>(attempts.Count);
         foreach (var attempt in attempts)
         {
-            var hasEntry =
-                attempt.Id.Execution.Due.ToUnixTimeSeconds() <= knownHorizon
-                && PackEntry.MaySupersedePackedResult(attempt);
+            var due = attempt.Id.Execution.Due.ToUnixTimeSeconds();
+            var hasEntry = due <= knownHorizon && PackEntry.MaySupersedePackedResult(attempt);
             if (hasEntry)
                 forPacks.Add(attempt);
             if (!hasEntry || !PackEntry.IsPackable(attempt))
@@ -95,23 +94,14 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is null)
             return await rows.ListAsync(job, cursor, limit, cancel);
 
-        var packed = await new PackScan(
-            packs,
-            [job],
-            Pack.MinDueTime,
-            position?.Due.ToUnixTimeSeconds() ?? Pack.MaxDueTime
-        )
-            .ReadAsync(cancel)
-            .Where(result => position?.Precedes(result.Id) != false)
-            .Take(limit + 1)
-            .ToListAsync(cancel);
+        var scan = new PackScan(packs, [job], Pack.MinDueTime, position?.Due.ToUnixTimeSeconds() ?? Pack.MaxDueTime);
+        var afterCursor = scan.ReadAsync(cancel).Where(result => position?.Precedes(result.Id) != false);
+        var packed = await afterCursor.Take(limit + 1).ToListAsync(cancel);
         var page = await rows.ListAsync(job, cursor, limit, cancel);
         var merged = await PackedResult.MergeAllAsync(rows, packed, page.Items, cancel);
         var all = merged.OrderByDescending(e => e.Id, OldestFirst).ToList();
-        return new Page<RecordedExecution>(
-            [.. all.Take(limit)],
-            all.Count > limit ? ExecutionCursor.After(all[limit - 1].Id).ToString() : page.Next
-        );
+        var next = all.Count > limit ? ExecutionCursor.After(all[limit - 1].Id).ToString() : page.Next;
+        return new Page<RecordedExecution>([.. all.Take(limit)], next);
     }
 
     public async Task<RecordedRange> ReadRangeAsync(
@@ -125,12 +115,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
             return await rows.ReadRangeAsync(job, after, through, cancel);
 
-        var scan = new PackScan(
-            packs,
-            [job],
-            after.ToUnixTimeSeconds() + 1,
-            Math.Min(horizon, through.ToUnixTimeSeconds())
-        );
+        var scan = CreateScan([job], after, through, horizon);
         var packed = await scan.ReadAsync(cancel).TakeLast(maxEntries).ToListAsync(cancel);
         var range = await rows.ReadRangeAsync(job, after, through, cancel);
         var merged = await PackedResult.MergeAllAsync(rows, packed, range.Executions, cancel);
@@ -150,10 +135,8 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     {
         // Report an invalid cursor even if the store is unavailable.
         ExecutionSearch.ParseCursor(cursor);
-        if (
-            await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon
-            || query.From?.ToUnixTimeSeconds() > horizon
-        )
+        var packedThrough = await packs.ReadDueTimeUpperBoundAsync(cancel);
+        if (packedThrough is not { } horizon || query.From?.ToUnixTimeSeconds() > horizon)
             return await rows.SearchAsync(query, cursor, limit, cancel);
 
         var search = new PackedSearch(rows, query, horizon, batchSize: limit + 1);
@@ -179,13 +162,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
             return await rows.SummarizeAsync(after, through, cancel);
 
         var summary = new SummaryBuilder(after, through);
-        var scan = new PackScan(
-            packs,
-            null,
-            after.ToUnixTimeSeconds() + 1,
-            Math.Min(horizon, through.ToUnixTimeSeconds())
-        );
-        await foreach (var result in scan.ReadAsync(cancel))
+        await foreach (var result in CreateScan(jobs: null, after, through, horizon).ReadAsync(cancel))
             summary.RecordSuccess(result.Job.Value, result.DueUnixSeconds);
         await rows.AddToSummaryAsync(summary, cancel);
         foreach (var (job, trimmed) in await TrimMarks.ReadAllAsync(packs, cancel))
@@ -219,6 +196,9 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         return rows.DisposeAsync();
     }
 
+    private PackScan CreateScan(IEnumerable<JobId>? jobs, DateTimeOffset after, DateTimeOffset through, long horizon) =>
+        new(packs, jobs, after.ToUnixTimeSeconds() + 1, Math.Min(horizon, through.ToUnixTimeSeconds()));
+
     private async Task AdvanceHorizonAsync(IReadOnlyCollection<AttemptRecord> attempts, CancellationToken cancel)
     {
         var packableCount = 0;
@@ -232,11 +212,8 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
 
         if (latest > knownHorizon)
             knownHorizon = await packs.ReadDueTimeUpperBoundAsync(cancel) ?? long.MinValue;
-        if (
-            packableCount == 0
-            || Rule?.ShouldPack(packableCount, HasPacks) != true
-            || latest + HorizonMarginSeconds < knownHorizon
-        )
+        var shouldPack = packableCount > 0 && Rule?.ShouldPack(packableCount, HasPacks) == true;
+        if (!shouldPack || latest + HorizonMarginSeconds < knownHorizon)
             return;
         await packs.RaiseDueTimeUpperBoundAsync(latest + (2 * HorizonMarginSeconds), cancel);
         knownHorizon = latest + (2 * HorizonMarginSeconds);
@@ -265,33 +242,24 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         {
             if (except.Count > 0 && except.Contains(result.Id))
                 continue;
-            var (first, last) = jobs is null
-                ? (
-                    Math.Max(from, Pack.SliceStart(result.DueUnixSeconds)),
-                    Math.Min(through, Pack.SliceEnd(result.DueUnixSeconds))
-                )
-                : (from, through);
+            var due = result.DueUnixSeconds;
+            var first = jobs is null ? Math.Max(from, Pack.SliceStart(due)) : from;
+            var last = jobs is null ? Math.Min(through, Pack.SliceEnd(due)) : through;
             if (!rowHashesByRange.TryGetValue(first, out var hashes))
                 rowHashesByRange[first] = hashes = [
                     .. (await rows.ListExecutionIdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode()),
                 ];
 
             // The row query will count its part as a whole execution, so subtract that.
-            var inRows =
-                hashes.Count > 0 && hashes.Contains(result.Id.GetHashCode())
-                    ? await rows.FindAsync(result.Id, cancel)
-                    : null;
+            var mayHaveRow = hashes.Count > 0 && hashes.Contains(result.Id.GetHashCode());
+            var inRows = mayHaveRow ? await rows.FindAsync(result.Id, cancel) : null;
             if (inRows is not null)
                 chart.Add(inRows, count: -1);
+            var startDelayMs = result.StartedAtUnixMs - (result.IntendedStartUnixMs ?? due * 1000);
             if (inRows is not null || result.PreviousEntry is not null)
                 chart.Add(result.MergeWith(inRows));
             else
-                chart.Add(
-                    (int)((result.DueUnixSeconds - from) / step),
-                    Outcome.Succeeded,
-                    result.StartedAtUnixMs - (result.IntendedStartUnixMs ?? result.DueUnixSeconds * 1000),
-                    1
-                );
+                chart.Add((int)((due - from) / step), Outcome.Succeeded, startDelayMs, 1);
         }
     }
 }

@@ -51,10 +51,8 @@ internal sealed class PackedResult
         var best = (inRows?.Attempts ?? [])
             .Concat(ToRecords())
             .GroupBy(a => a.Id, (_, records) => records.Aggregate(Evidence.ChooseMoreReliable));
-        return new RecordedExecution(
-            Id,
-            [.. best.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]
-        );
+        var ordered = best.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number);
+        return new RecordedExecution(Id, [.. ordered]);
     }
 
     /// <summary>Merges packed results into listed executions, which have no output. The order is undefined.</summary>
@@ -89,16 +87,9 @@ internal sealed class PackedResult
 
     private AttemptRecord ToRecord()
     {
-        var result = new AttemptResult(
-            Outcome.Succeeded,
-            ExitCode,
-            "",
-            ToInstant(StartedAtUnixMs),
-            DateTimeOffset.FromUnixTimeMilliseconds(FinishedAtUnixMs)
-        )
-        {
-            Usage = Usage,
-        };
+        var startedAt = ToInstant(StartedAtUnixMs);
+        var finishedAt = DateTimeOffset.FromUnixTimeMilliseconds(FinishedAtUnixMs);
+        var result = new AttemptResult(Outcome.Succeeded, ExitCode, "", startedAt, finishedAt) { Usage = Usage };
         return new(new AttemptId(Id, Node, 1), Trigger, Revision, result, "", 0, HistoryPolicy.Default)
         {
             ExpectedStartAt = ToInstant(IntendedStartUnixMs),

@@ -33,12 +33,8 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
         if (packed.Count > 0)
         {
             var jobs = packed.Select(result => result.Job).ToHashSet();
-            var idsWithRows = await rows.ListExecutionIdsAsync(
-                jobs,
-                packed[^1].DueUnixSeconds,
-                packed[0].DueUnixSeconds,
-                cancel
-            );
+            var oldestDue = packed[^1].DueUnixSeconds;
+            var idsWithRows = await rows.ListExecutionIdsAsync(jobs, oldestDue, packed[0].DueUnixSeconds, cancel);
             foreach (var result in packed)
                 found[result.Id] = await result.MergeWithoutOutputAsync(rows, idsWithRows.Contains(result.Id), cancel);
         }

@@ -17,31 +17,29 @@ public sealed class PackingRule(int thresholdPerSecond, Func<Task<bool>> checkAl
     private long resultsInWindow;
     private Task<bool>? packSupportCheck;
 
-    public static PackingRule ForCluster(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) =>
-        new(
-            above,
-            async () =>
-                formats?.AllMembersAccept(StoreFormat.V2) != false
-                && await CanAllNodesReadPacksAsync([
-                    .. Cluster
-                        .Get(system)
-                        .State.Members.Where(member => member.HasRole(NodeRoles.Scheduler))
-                        .Select(member =>
-                            system.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.HistoryName)
-                        ),
-                ]),
-            clock
-        );
+    public static PackingRule ForCluster(ActorSystem system, int above, FormatGate? formats, TimeProvider clock)
+    {
+        return new(above, CheckAsync, clock);
+
+        async Task<bool> CheckAsync()
+        {
+            if (formats?.AllMembersAccept(StoreFormat.V2) == false)
+                return false;
+            var schedulers = Cluster.Get(system).State.Members.Where(member => member.HasRole(NodeRoles.Scheduler));
+            var paths = schedulers.Select(member =>
+                new RootActorPath(member.Address) / "user" / ClusterPeers.HistoryName
+            );
+            return await CanAllNodesReadPacksAsync([.. paths.Select(path => system.ActorSelection(path))]);
+        }
+    }
 
     internal static async Task<bool> CanAllNodesReadPacksAsync(IReadOnlyList<ICanTell> histories)
     {
         try
         {
-            var answers = await Task.WhenAll(
-                histories.Select(h =>
-                    h.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(WindowSeconds))
-                )
-            );
+            var timeout = TimeSpan.FromSeconds(WindowSeconds);
+            var asks = histories.Select(history => history.Ask<HistoryHealth>(AskHistoryHealth.Instance, timeout));
+            var answers = await Task.WhenAll(asks);
             return answers.Length > 0 && answers.All(health => health.ReadsPacks);
         }
         catch (AskTimeoutException)
@@ -61,10 +59,9 @@ public sealed class PackingRule(int thresholdPerSecond, Func<Task<bool>> checkAl
             packSupportCheck = null;
         }
         resultsInWindow += results;
-        return resultsInWindow > (long)thresholdPerSecond * WindowSeconds
-            && (
-                hasPacks
-                || (packSupportCheck ??= checkAllNodesReadPacks()) is { IsCompletedSuccessfully: true, Result: true }
-            );
+        if (resultsInWindow <= (long)thresholdPerSecond * WindowSeconds)
+            return false;
+        return hasPacks
+            || (packSupportCheck ??= checkAllNodesReadPacks()) is { IsCompletedSuccessfully: true, Result: true };
     }
 }

@@ -50,9 +50,10 @@ internal sealed class SweptJob(JobId job, Retention retention)
     /// <summary>Applies the retention count to the executions in packs and rows together, newest first.</summary>
     public void ApplyRetentionCount(IEnumerable<ExecutionId> inRows)
     {
-        var rows = new Queue<ExecutionId>(
-            inRows.OrderByDescending(id => id.Due).ThenByDescending(id => id.Suffix, StringComparer.Ordinal)
-        );
+        var newestFirst = inRows
+            .OrderByDescending(id => id.Due)
+            .ThenByDescending(id => id.Suffix, StringComparer.Ordinal);
+        var rows = new Queue<ExecutionId>(newestFirst);
         MayHaveExpiredRow = rows.Any(id => id.Due.ToUnixTimeSeconds() < retention.DueCutoffUnixSeconds);
         var room = retention.MaxExecutions;
         foreach (var due in GetDueTimesNewestFirst())
@@ -87,11 +88,9 @@ internal sealed class SweptJob(JobId job, Retention retention)
 
     public void DecodeEntryIfNeeded(PackEntry entry, PackedNames names, long order)
     {
-        if (
-            entry.DueUnixSeconds >= retention.DueCutoffUnixSeconds
-            && !tombstoneDueTimes.Contains(entry.DueUnixSeconds)
-            && !dueTimesAlsoInRows.Contains(entry.DueUnixSeconds)
-        )
+        var due = entry.DueUnixSeconds;
+        var isOld = due < retention.DueCutoffUnixSeconds;
+        if (!isOld && !tombstoneDueTimes.Contains(due) && !dueTimesAlsoInRows.Contains(due))
             return;
         var end = entry.Read(job, names.GetNodeName(entry), order);
         end.PreviousEntry = decodedByDueTime.GetValueOrDefault(end.DueUnixSeconds);

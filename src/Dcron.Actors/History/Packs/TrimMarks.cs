@@ -22,11 +22,8 @@ internal static class TrimMarks
     {
         var all = new List<(string, DateTimeOffset)>();
         for (var bucket = 0; bucket < Shelves.BucketCount; bucket++)
-            all.AddRange(
-                (await ReadAsync(store, bucket, cancel))
-                    .SelectMany(ParseMarks)
-                    .Select(mark => (mark.Key, DateTimeOffset.FromUnixTimeSeconds(mark.Value)))
-            );
+            foreach (var (job, due) in (await ReadAsync(store, bucket, cancel)).SelectMany(ParseMarks))
+                all.Add((job, DateTimeOffset.FromUnixTimeSeconds(due)));
         return all;
     }
 
@@ -40,9 +37,8 @@ internal static class TrimMarks
     {
         if (dues.Count == 0)
             return true;
-        var packs = (await ReadAsync(store, bucket, cancel)).ConvertAll(pack =>
-            (Pack: (Pack?)pack, Marks: ParseMarks(pack))
-        );
+        var stored = await ReadAsync(store, bucket, cancel);
+        var packs = stored.ConvertAll(pack => (Pack: (Pack?)pack, Marks: ParseMarks(pack)));
         var changed = new HashSet<int>();
         foreach (var (job, due) in dues)
         {
@@ -58,13 +54,8 @@ internal static class TrimMarks
         foreach (var (old, marks) in changed.Select(at => packs[at]))
         {
             var pack = old ?? new Pack(Shelves.GetTrimMarkShelf(bucket), 0, 0, Random.Shared.NextInt64(), default);
-            if (
-                !await store.ReplaceAsync(
-                    old is null ? [] : [old],
-                    [pack with { Data = JsonSerializer.SerializeToUtf8Bytes(marks) }],
-                    cancel
-                )
-            )
+            var updated = pack with { Data = JsonSerializer.SerializeToUtf8Bytes(marks) };
+            if (!await store.ReplaceAsync(old is null ? [] : [old], [updated], cancel))
                 return false;
         }
 

@@ -33,9 +33,7 @@ internal sealed class ExecutorConnections(
 
     /// <summary>The link requests of connected executors that have not been admitted yet.</summary>
     public IEnumerable<LinkCall> PendingLinkRequests =>
-        sessions
-            .Values.Where(caller => caller is { Connection: not null, IsAdmitted: false })
-            .Select(caller => caller.LinkRequest);
+        sessions.Values.Where(s => s is { Connection: not null, IsAdmitted: false }).Select(s => s.LinkRequest);
 
     private Func<Incarnation, string?> NodeNameLookup =>
         field ??= process =>
@@ -100,16 +98,13 @@ internal sealed class ExecutorConnections(
             return null;
         if (!PeerAuthorization.RefersOnlyToSender(message, node.Name, node.Process, NodeNameLookup))
         {
-            refusalLog.Warn(
-                $"Rejected a message from node {node.Name} ({message.GetType().Name}): it impersonates another node"
-            );
+            var type = message.GetType().Name;
+            refusalLog.Warn($"Rejected a message from node {node.Name} ({type}): it impersonates another node");
             return null;
         }
 
-        if (
-            ((message as PulseRequest)?.Profile ?? (message as LedgerReport)?.Profile) is { } reloaded
-            && LinkAdmissionRules.WhyInvalidTags(reloaded.Tags) is { } why
-        )
+        var reloaded = (message as PulseRequest)?.Profile ?? (message as LedgerReport)?.Profile;
+        if (reloaded is not null && LinkAdmissionRules.WhyInvalidTags(reloaded.Tags) is { } why)
         {
             RefuseLink(line, new LinkRefused(why, IsFinal: false));
             return null;
@@ -120,10 +115,8 @@ internal sealed class ExecutorConnections(
 
     public void OnExecutorShutdown(LinkConnection line, ExecutorSession caller, LinkShutdown shutdown)
     {
-        caller.TerminationProof = (
-            new Absence(caller.LinkRequest.Node.Process, shutdown.StoppedBy, HasLeft: true),
-            bootClock.Milliseconds
-        );
+        var absence = new Absence(caller.LinkRequest.Node.Process, shutdown.StoppedBy, HasLeft: true);
+        caller.TerminationProof = (absence, bootClock.Milliseconds);
         Close(line);
     }
 
@@ -133,17 +126,12 @@ internal sealed class ExecutorConnections(
         var port = new IPEndPoint(line.Peer.RemoteIpAddress, call.Port);
         var node = call.Node with { Address = port.ToString() };
         var caller = sessions.GetValueOrDefault(node.Process);
-        var isAnother =
-            (replica.Registry.Nodes.GetValueOrDefault(node.Process) ?? caller?.LinkRequest.Node ?? node).Name
-            != node.Name;
-        if (
-            (
-                isAnother
-                    ? "it impersonates another node"
-                    : LinkAdmissionRules.WhyInvalidNode(node, line.Peer.Tls?.Peer)
-            ) is
-            { } why
-        )
+        var known = replica.Registry.Nodes.GetValueOrDefault(node.Process) ?? caller?.LinkRequest.Node ?? node;
+        var isAnother = known.Name != node.Name;
+        var why = isAnother
+            ? "it impersonates another node"
+            : LinkAdmissionRules.WhyInvalidNode(node, line.Peer.Tls?.Peer);
+        if (why is not null)
         {
             RefuseLink(line, new LinkRefused(why, IsFinal: false));
             return;
@@ -175,25 +163,20 @@ internal sealed class ExecutorConnections(
     {
         if (caller.Connection is not { } line)
             return;
+        var node = caller.LinkRequest.Node;
         if (
-            LinkAdmissionRules.CheckAgainstRegistry(
-                caller.LinkRequest.Node,
-                replica.Registry,
-                caller.IsAdmitted,
-                IsNameInUse
-            ) is
+            LinkAdmissionRules.CheckAgainstRegistry(node, replica.Registry, caller.IsAdmitted, IsNameInUse) is
             { } refusal
         )
         {
-            if (refusal == LinkAdmissionRules.CreateNameTakenRefusal(caller.LinkRequest.Node.Name))
-                NameClashes.RecordRefusal(caller.LinkRequest.Node.Name, line.Peer.RemoteIpAddress.ToString());
+            if (refusal == LinkAdmissionRules.CreateNameTakenRefusal(node.Name))
+                NameClashes.RecordRefusal(node.Name, line.Peer.RemoteIpAddress.ToString());
             RefuseLink(line, refusal);
+            return;
         }
-        else if (
-            !caller.IsAdmitted
-            && caller.LinkRequest.Term <= replica.Term
-            && replica.Registry.Nodes.TryGetValue(caller.LinkRequest.Node.Process, out var listed)
-        )
+
+        var mayAdmit = !caller.IsAdmitted && caller.LinkRequest.Term <= replica.Term;
+        if (mayAdmit && replica.Registry.Nodes.TryGetValue(node.Process, out var listed))
         {
             caller.IsAdmitted = true;
             line.Send(new LinkAdmitted(listed.Ticket));
@@ -247,19 +230,15 @@ internal sealed class ExecutorConnections(
     public void OnLivenessPortProbed(PortProbed probed)
     {
         // If the executor has reconnected since the probe began, it was still alive.
-        if (
-            probed is not { RefusedSince: { } since, Session: var caller }
-            || !ReferenceEquals(caller.LinkRequest, probed.LinkRequest)
-        )
+        var caller = probed.Session;
+        if (probed.RefusedSince is not { } since || !ReferenceEquals(caller.LinkRequest, probed.LinkRequest))
             return;
         var process = caller.LinkRequest.Node.Process;
         var measured = caller.ClockOffset is { } offset
             ? new NodeClock(process, offset, caller.LastLeaseRequest?.RoundTrip)
             : null;
-        caller.TerminationProof = (
-            new Absence(process, CrashDetector.EstimateStopTime(since, measured)),
-            bootClock.Milliseconds
-        );
+        var absence = new Absence(process, CrashDetector.EstimateStopTime(since, measured));
+        caller.TerminationProof = (absence, bootClock.Milliseconds);
         scheduleReport();
     }
 
@@ -290,9 +269,8 @@ internal sealed class ExecutorConnections(
         catch (Exception e)
         {
             // One bad message must not crash the gateway and close all other connections.
-            refusalLog.Warn(
-                $"{order.GetType().Name} for node {caller.LinkRequest.Node.Name} cannot be serialized: {e.Message}"
-            );
+            var node = caller.LinkRequest.Node.Name;
+            refusalLog.Warn($"{order.GetType().Name} for node {node} cannot be serialized: {e.Message}");
         }
     }
 

@@ -57,22 +57,14 @@ internal sealed class GatewayActor : UntypedActor
         );
         linkedNodesBuilder = new LinkedNodesBuilder(settings, replica, connections);
         tickTimer = new WakeTimer(clock, actor);
-        reportTimer = clock.CreateTimer(
-            _ => actor.Tell(new ReportDue(), ActorRefs.NoSender),
-            null,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        TimerCallback onReportDue = _ => actor.Tell(new ReportDue(), ActorRefs.NoSender);
+        reportTimer = clock.CreateTimer(onReportDue, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         trustChangedHandler = (_, _) => actor.Tell(new TrustChanged(), ActorRefs.NoSender);
     }
 
     protected override void PreStart()
     {
-        cluster.Subscribe(
-            Self,
-            ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
-            typeof(ClusterEvent.IMemberEvent)
-        );
+        cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
         dependencies.Trust?.Changed += trustChangedHandler;
         tickTimer.WakeAt(clock.Now());
     }
@@ -222,18 +214,11 @@ internal sealed class GatewayActor : UntypedActor
     private void SendConnectionsReport()
     {
         var calls = connections.PendingLinkRequests.Take(MaxLinkRequestsPerReport);
-        var absent = replica
-            .Registry.Nodes.Keys.Where(process => connections.FindResponsiveSession(process) is null)
-            .Select(connections.GetAbsenceReport);
-        registryActor.Tell(
-            new ConnectionsReport(
-                ownIncarnation,
-                replica.IsBehind ? 0 : replica.Registry.Version,
-                [.. calls],
-                [.. absent],
-                [.. downedExecutors.Values]
-            )
-        );
+        var unresponsive = replica.Registry.Nodes.Keys.Where(p => connections.FindResponsiveSession(p) is null);
+        var absent = unresponsive.Select(connections.GetAbsenceReport);
+        var version = replica.IsBehind ? 0 : replica.Registry.Version;
+        var downed = downedExecutors.Values;
+        registryActor.Tell(new ConnectionsReport(ownIncarnation, version, [.. calls], [.. absent], [.. downed]));
     }
 
     private void ForwardQuery(AskLinked asked)

@@ -29,21 +29,16 @@ internal sealed class LeaseResponder(
     public void HandleLeaseRequest(ExecutorSession caller, PulseRequest request)
     {
         var ahead = request.Clock - clock.Now();
-        if (
-            ahead.Duration() > MaxPlausibleDuration
-            || request.RoundTrip > MaxPlausibleDuration
-            || request.RoundTrip < TimeSpan.Zero
-        )
+        var isRoundTripInvalid = request.RoundTrip > MaxPlausibleDuration || request.RoundTrip < TimeSpan.Zero;
+        if (ahead.Duration() > MaxPlausibleDuration || isRoundTripInvalid)
             return;
         var offset = clockOffsets.AddSampleAndEstimate(request.From, ahead);
         if (clockOffsets.ShouldWarn(request.From, offset))
             log.Warning("Node {0}: {1}.", request.Node, NodeView.FormatClockWarning(offset));
         caller.LastLeaseRequest = request;
         caller.ClockOffset = offset;
-        if (
-            membership is null
-            || bootClock.Milliseconds - ownMembershipVerdict?.RequestBootClockMs < VerdictCacheMilliseconds
-        )
+        var verdictAgeMs = bootClock.Milliseconds - ownMembershipVerdict?.RequestBootClockMs;
+        if (membership is null || verdictAgeMs < VerdictCacheMilliseconds)
             SendLeaseResponse(caller);
         else if (sessionsAwaitingVerdict.Add(caller) && sessionsAwaitingVerdict.Count == 1)
             RequestMembershipVerdict();
@@ -72,14 +67,12 @@ internal sealed class LeaseResponder(
     {
         if (caller is not { IsAdmitted: true, Connection: { } line, LastLeaseRequest: { } request })
             return;
-        var verdict = ownMembershipVerdict is null
-            ? MembershipVerdict.NoMembershipTable
-            : ownMembershipVerdict.MembershipStatus with
-            {
-                ObservationAge =
-                    ownMembershipVerdict.MembershipStatus.ObservationAge
-                    + TimeSpan.FromMilliseconds(bootClock.Milliseconds - ownMembershipVerdict.RequestBootClockMs),
-            };
+        var verdict = MembershipVerdict.NoMembershipTable;
+        if (ownMembershipVerdict is { MembershipStatus: var status })
+        {
+            var age = TimeSpan.FromMilliseconds(bootClock.Milliseconds - ownMembershipVerdict.RequestBootClockMs);
+            verdict = status with { ObservationAge = status.ObservationAge + age };
+        }
         line.Send(new Pulse(replica.Term, request.From, request.Stamp) { MembershipStatus = verdict });
     }
 }
