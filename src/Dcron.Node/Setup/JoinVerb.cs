@@ -29,8 +29,8 @@ internal static class JoinVerb
             return;
         }
 
-        // Ignore the validity dates, so that a wrong clock is reported as clock skew.
         string[] roles = [NodeRoles.Scheduler, NodeRoles.Api];
+        // Ignore the validity dates, so that a wrong clock is reported as clock skew.
         using var signer = new SignerClient(
             ParseAddress(address),
             shown => CertificateChains.ValidateByFingerprint(shown, fingerprint, roles, now: null),
