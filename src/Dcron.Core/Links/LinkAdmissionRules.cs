@@ -16,8 +16,8 @@ public static class LinkAdmissionRules
     /// <param name="certified">The identity in its certificate, or null if the cluster uses no certificates.</param>
     public static string? WhyInvalidNode(LinkedNode node, NodeIdentity? certified)
     {
-        var hasValidCharacters = node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
-        if (node.Name.Length is 0 or > MaxNameLength || !hasValidCharacters)
+        var hasValidLength = node.Name.Length is > 0 and <= MaxNameLength;
+        if (!hasValidLength || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-'))
             return "its node name is not valid";
         if (certified is not null && !certified.AllowsNodeName(node.Name))
             return $"its name '{node.Name}' does not match its certificate; set dcron.node.name = {certified.Name} on that node";
