@@ -12,11 +12,8 @@ public static class DataFolderFormat
         var path = Path.Combine(dataDir, "format");
         try
         {
-            if (
-                !File.Exists(path)
-                || !int.TryParse(File.ReadLines(path).FirstOrDefault(), out var found)
-                || found <= SupportedFormat
-            )
+            var firstLine = File.Exists(path) ? File.ReadLines(path).FirstOrDefault() : null;
+            if (!int.TryParse(firstLine, out var found) || found <= SupportedFormat)
                 return;
             throw new StartException(
                 NodeExitCode.StoreUnavailable,

@@ -49,9 +49,12 @@ public static class StoreCheck
     {
         for (var cause = fault; cause is not null; cause = cause.InnerException)
             if (cause is StartLedgerException)
-                return new StartException(NodeExitCode.StoreUnavailable, cause.Message, fault);
+                return StoreError(cause.Message, fault);
         return null;
     }
+
+    private static StartException StoreError(string message, Exception? cause = null) =>
+        new(NodeExitCode.StoreUnavailable, message, cause);
 
     private static async Task CheckNoIncompleteCopyAsync(StorageOptions config, CancellationToken cancel)
     {
@@ -60,15 +63,14 @@ public static class StoreCheck
             foreach (var target in CopyTarget.ForStorage(config, withHistory: true))
             {
                 if (await target.ReadCopyMarkerAsync(cancel) is { } source)
-                    throw new StartException(
-                        NodeExitCode.StoreUnavailable,
+                    throw StoreError(
                         $"{target.Location} contains an incomplete copy of {source}. Run 'dcron store copy' on that node again."
                     );
             }
         }
         catch (Exception e) when (e is StoreUnavailableException or EtcdException)
         {
-            throw new StartException(NodeExitCode.StoreUnavailable, e.Message, e);
+            throw StoreError(e.Message, e);
         }
     }
 
@@ -80,22 +82,13 @@ public static class StoreCheck
         try
         {
             var own = config.Hocon.GetString("dcron.cluster.name");
-            if (
-                (await store.HeartbeatAndReadAsync(own: null, cancel)).Table is { Members.IsEmpty: false } found
-                && found.Name != own
-            )
-                throw new StartException(
-                    NodeExitCode.StoreUnavailable,
-                    $"{store.Description}: {MemberList.DescribeClusterMismatch(found.Name, own)}."
-                );
+            var stored = await store.HeartbeatAndReadAsync(own: null, cancel);
+            if (stored.Table is { Members.IsEmpty: false } found && found.Name != own)
+                throw StoreError($"{store.Description}: {MemberList.DescribeClusterMismatch(found.Name, own)}.");
         }
         catch (Exception e) when (e is DbException or EtcdException or TimeoutException)
         {
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
-                $"Cannot read the membership table ({store.Description}): {e.Message}",
-                e
-            );
+            throw StoreError($"Cannot read the membership table ({store.Description}): {e.Message}", e);
         }
     }
 
@@ -115,7 +108,7 @@ public static class StoreCheck
         }
         catch (StoreUnavailableException e)
         {
-            throw new StartException(NodeExitCode.StoreUnavailable, e.Message, e);
+            throw StoreError(e.Message, e);
         }
     }
 
@@ -124,11 +117,9 @@ public static class StoreCheck
     {
         await WaitForEtcdAsync(etcd.Settings, cancel);
         var health = await EtcdHealth.CheckAsync(etcd.Settings, cancel);
+        var what = etcd.HasJournal ? "journal" : "history";
         if (health.Condition == EtcdCondition.Unhealthy)
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
-                $"The {(etcd.HasJournal ? "journal" : "history")} in etcd cannot be used. {health.Description}"
-            );
+            throw StoreError($"The {what} in etcd cannot be used. {health.Description}");
     }
 
     // etcd members that start with this node must first elect a leader. A normal request waits for the election until
@@ -138,11 +129,8 @@ public static class StoreCheck
         using var connection = new EtcdConnection(settings, TimeProvider.System);
         try
         {
-            await connection.RangeAsync(
-                "Start",
-                new RangeRequest { Key = ByteString.CopyFromUtf8(settings.KeyPrefix), KeysOnly = true },
-                cancel
-            );
+            var request = new RangeRequest { Key = ByteString.CopyFromUtf8(settings.KeyPrefix), KeysOnly = true };
+            await connection.RangeAsync("Start", request, cancel);
         }
         catch (EtcdException)
         {
@@ -158,8 +146,7 @@ public static class StoreCheck
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
+            throw StoreError(
                 $"Cannot create the data directory {folder}: {e.Message.TrimEnd('.')}. Set dcron.data-dir to a directory that this user can write to.",
                 e
             );
@@ -189,8 +176,7 @@ public static class StoreCheck
             // PrepareHistoryAsync reports a corrupt history.
             if (what == "history")
                 return null;
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
+            throw StoreError(
                 $"The journal cannot be opened: {GetSqlitePath(store)} is corrupt. Stop the node, and move that file away with its -wal and -shm files. "
                     + "Then copy in a backup of it and run 'dcrond store mark-restored', or start without jobs and tokens and run 'dcron backup restore'.",
                 e
@@ -199,8 +185,7 @@ public static class StoreCheck
         catch (SqliteException e)
             when (e.SqliteErrorCode is SQLitePCL.raw.SQLITE_READONLY or SQLitePCL.raw.SQLITE_CANTOPEN)
         {
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
+            throw StoreError(
                 $"The {what} cannot be opened: {GetSqlitePath(store)} is not writable. Check that its file system is mounted read-write, "
                     + $"and that user '{Environment.UserName}' owns the file and its directory. {e.Message}",
                 e
@@ -210,19 +195,15 @@ public static class StoreCheck
         catch (SqliteException e)
             when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
         {
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
+            throw StoreError(
                 $"The {what} cannot be opened: the disk of {GetSqlitePath(store)} is full. Free up space and start the node again.",
                 e
             );
         }
         catch (Exception e) when (e is DbException or ArgumentException or IOException or TimeoutException)
         {
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
-                $"The {what} cannot be opened ({store.Provider}, {Redaction.RedactConnectionString(store.ConnectionString)}): {e.Message}",
-                e
-            );
+            var redacted = Redaction.RedactConnectionString(store.ConnectionString);
+            throw StoreError($"The {what} cannot be opened ({store.Provider}, {redacted}): {e.Message}", e);
         }
     }
 
@@ -255,13 +236,8 @@ public static class StoreCheck
         var problem =
             $"database {name} uses the encoding {encoding}, which cannot store all job output. "
             + $"Create a UTF-8 database with 'createdb -E UTF8 -T template0 {name}_utf8'";
-        var isEmpty =
-            await QueryScalarAsync(
-                connection,
-                "SELECT count(*) FROM pg_tables WHERE schemaname = ANY (current_schemas(false))",
-                cancel
-            ) == "0";
-        if (isEmpty)
+        const string countTables = "SELECT count(*) FROM pg_tables WHERE schemaname = ANY (current_schemas(false))";
+        if (await QueryScalarAsync(connection, countTables, cancel) == "0")
             throw new IOException($"{problem} and specify it in dcron.postgresql.connection-string.");
         return $"PostgreSQL: {problem}, stop all nodes, copy the data with 'pg_dump {name} | psql {name}_utf8', and specify the new database in "
             + "dcron.postgresql.connection-string.";

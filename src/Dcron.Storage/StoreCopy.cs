@@ -55,14 +55,7 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
                 $"Start dcrond with these settings. The original data remains in {config.DataDir} but is no longer used."
             );
         }
-        catch (Exception e)
-            when (e
-                    is StoreUnavailableException
-                        or EtcdException
-                        or DbException
-                        or TimeoutException
-                        or RecordRefusedException
-            )
+        catch (Exception e) when (IsStoreFailure(e))
         {
             throw new StartException(
                 NodeExitCode.StoreUnavailable,
@@ -71,6 +64,9 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
             );
         }
     }
+
+    private static bool IsStoreFailure(Exception e) =>
+        e is StoreUnavailableException or EtcdException or DbException or TimeoutException or RecordRefusedException;
 
     private static StartException CreateStoreError(string message) => new(NodeExitCode.StoreUnavailable, message);
 
@@ -154,9 +150,8 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         await using var journal = new JournalCopy(source, config);
         await using var history = withHistory ? new HistoryCopy(config) : null;
         await using var audit = File.Exists(Path.Combine(config.DataDir, "audit.db")) ? new AuditCopy(config) : null;
-        var parts = new ICopyPart?[] { journal, history, audit }
-            .OfType<ICopyPart>()
-            .ToList();
+        ICopyPart?[] candidates = [journal, history, audit];
+        var parts = candidates.OfType<ICopyPart>().ToList();
         foreach (var part in parts)
         {
             output.WriteLine($"Copying the {part.Name}");

@@ -41,18 +41,14 @@ public sealed partial class Routes : IDisposable
             ?? throw new InvalidOperationException($"{page.Name} names no right.");
         try
         {
-            CallerContext.RequirePermission(
-                right,
-                new Change("request", $"page/{page.Name[..^"Page".Length].ToLowerInvariant()}")
-            );
+            var resource = $"page/{page.Name[..^"Page".Length].ToLowerInvariant()}";
+            CallerContext.RequirePermission(right, new Change("request", resource));
             return route;
         }
         catch (RefusalException e)
         {
-            return new RouteData(
-                typeof(Access.NotAllowed),
-                new Dictionary<string, object?> { [nameof(Access.NotAllowed.Why)] = e.Message }
-            );
+            var values = new Dictionary<string, object?> { [nameof(Access.NotAllowed.Why)] = e.Message };
+            return new RouteData(typeof(Access.NotAllowed), values);
         }
     }
 

@@ -19,11 +19,10 @@ internal sealed class ManPage(string programName, int section, string summary, F
     {
         var root = parseResult.RootCommandResult.Command;
         var page = parseResult.InvocationConfiguration.Output;
+        var version = typeof(ManPage).Assembly.GetName().Version!.ToString(fieldCount: 3);
         page.WriteLine(
             $"""
-            .TH {programName.ToUpperInvariant()} {section} "" "Dcron {typeof(ManPage).Assembly.GetName().Version!.ToString(
-                fieldCount: 3
-            )}"
+            .TH {programName.ToUpperInvariant()} {section} "" "Dcron {version}"
             .nh
             .ad l
             .SH NAME

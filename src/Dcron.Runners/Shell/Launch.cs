@@ -111,34 +111,27 @@ public sealed record Launch(
         Func<string, string> find = isLikeCron
             ? name => Path.GetFullPath(name, directory)
             : name => Programs.Find(name, directory, environment, run.Node);
-        var launch = work.Command is { } command
-            ? ForShellCommand(
-                command,
-                work.Arguments,
-                find(work.Shell ?? DefaultShell),
-                directory,
-                environment,
-                run.Node
-            )
-            : ForArguments(work.Arguments, directory, environment, run.Node);
+        Launch launch;
+        if (work.Command is { } command)
+        {
+            var shell = find(work.Shell ?? DefaultShell);
+            launch = ForShellCommand(command, work.Arguments, shell, directory, environment, run.Node);
+        }
+        else
+            launch = ForArguments(work.Arguments, directory, environment, run.Node);
         if (pam is not null)
             launch = launch with { PamRequest = pam, Environment = own };
-        launch = launch with
-        {
-            Program = run.Rules.Policy.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory),
-        };
+        var program = run.Rules.Policy.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory);
         if (work.MemoryLimit is not null && !unix.HasProcFileSystem)
             throw new CannotStartException(
                 $"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node"
             );
         launch = launch with
         {
+            Program = program,
             Stdin = work.Stdin is "" ? null : work.Stdin,
             MemoryLimit = work.MemoryLimit,
             OutputEncoding = GetOutputEncoding(work, run.Node),
-        };
-        launch = launch with
-        {
             MarkStderr = work.MarkStderr,
             SuccessExitCodes = work.SuccessExitCodes,
             UnixPlatform = unix,
@@ -159,10 +152,8 @@ public sealed record Launch(
         NodeEnvironment node
     )
     {
-        var inherited = node.CopyInheritedVariables(
-            run.Rules.InheritedVariables,
-            isContainer: run.CronLaunch is { InheritsEnvironment: true }
-        );
+        var isContainer = run.CronLaunch is { InheritsEnvironment: true };
+        var inherited = node.CopyInheritedVariables(run.Rules.InheritedVariables, isContainer);
         var own = new Dictionary<string, string>(inherited.Comparer);
         if (!OperatingSystem.IsWindows())
             inherited.TryAdd("PATH", Programs.DefaultPath);
@@ -240,14 +231,8 @@ public sealed record Launch(
     {
         if (arguments.IsDefaultOrEmpty)
             throw new CannotStartException("the job has neither a command nor arguments");
-        return new(
-            Programs.Find(arguments[0], directory, environment, node),
-            arguments[1..],
-            null,
-            directory,
-            environment,
-            null
-        );
+        var program = Programs.Find(arguments[0], directory, environment, node);
+        return new(program, arguments[1..], null, directory, environment, null);
     }
 
     internal static Account FindAccount(string user, Unix unix, string node)

@@ -68,10 +68,8 @@ public sealed class NodeEnvironment
         ref var cached = ref isContainer ? ref containerSelection : ref jobSelection;
         if (cached is { } known && known.Rule == rule)
             return known;
-        var chosen = new Dictionary<string, string>(
-            variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.IsInherited(one.Key)),
-            NameComparer
-        );
+        var selected = variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.IsInherited(one.Key));
+        var chosen = selected.ToDictionary(NameComparer);
         return cached = new Selection(rule, chosen, SecretForms.Generate(SecretForms.GetSensitiveValues(chosen)));
     }
 

@@ -48,10 +48,9 @@ internal static unsafe class PosixSpawn
             if (launch.PamChannel is { } channel)
                 AddPamDescriptors(actions, channel);
             // The runtime briefly opens files without close-on-exec, as when it loads an assembly or names a thread.
+            var firstClosed = launch.PamChannel is null ? 3 : PamProgram.LastReservedDescriptor + 1;
             if (AddCloseFrom is not null)
-                ThrowIfError(
-                    AddCloseFrom(actions, launch.PamChannel is null ? 3 : PamProgram.LastReservedDescriptor + 1)
-                );
+                ThrowIfError(AddCloseFrom(actions, firstClosed));
             ThrowIfError(LibC.posix_spawn_file_actions_addchdir_np(actions, launch.WorkingDirectory));
             var error = Start(launch, actions, out var pid);
             GC.KeepAlive(output);
@@ -68,9 +67,8 @@ internal static unsafe class PosixSpawn
     private static void AddPamDescriptors(byte* actions, SafeHandle channel)
     {
         const int readWrite = 2;
-        ThrowIfError(
-            LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(channel), PamProgram.ChannelDescriptor)
-        );
+        var descriptor = GetDescriptor(channel);
+        ThrowIfError(LibC.posix_spawn_file_actions_adddup2(actions, descriptor, PamProgram.ChannelDescriptor));
         for (var reserved = PamProgram.ChannelDescriptor + 1; reserved <= PamProgram.LastReservedDescriptor; reserved++)
             ThrowIfError(LibC.posix_spawn_file_actions_addopen(actions, reserved, "/dev/null", readWrite, 0));
     }
@@ -114,12 +112,8 @@ internal static unsafe class PosixSpawn
         var attributes = (byte*)NativeMemory.AllocZeroed(1024);
         var signals = (byte*)NativeMemory.AllocZeroed(256);
         ThrowIfError(LibC.posix_spawnattr_init(attributes));
-        ThrowIfError(
-            LibC.posix_spawnattr_setflags(
-                attributes,
-                (short)(SetSignalDefaults | SetSignalMask | Unix.Current.SpawnFlags)
-            )
-        );
+        var flags = (short)(SetSignalDefaults | SetSignalMask | Unix.Current.SpawnFlags);
+        ThrowIfError(LibC.posix_spawnattr_setflags(attributes, flags));
         ThrowIfError(LibC.posix_spawnattr_setsigmask(attributes, signals));
         for (var signal = 1; signal <= Unix.Current.LastSignal; signal++)
         {

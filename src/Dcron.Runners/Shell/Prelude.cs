@@ -20,32 +20,24 @@ internal static class Prelude
         var environment = launch.Environment.ToDictionary();
         // Set variables such as LD_PRELOAD last. Otherwise a job's code would run inside setpriv, as root and before
         // any limit applies.
-        foreach (
-            var (name, value) in launch.Environment.Where(variable =>
-                IsShellIdentifier(variable.Key) && CodeVariables.AffectsAllPrograms(variable.Key)
-            )
-        )
+        foreach (var (name, value) in launch.Environment)
         {
+            if (!IsShellIdentifier(name) || !CodeVariables.AffectsAllPrograms(name))
+                continue;
             environment.Remove(name);
             environment[DeferredVariablePrefix + name] = value;
             script.Add($"export {name}=\"${DeferredVariablePrefix}{name}\" && unset {DeferredVariablePrefix}{name}");
         }
 
-        return script.Count == 0 && launch.Program == ShellPath
-            ? launch
-            : launch with
-            {
-                Program = ShellPath,
-                Arguments =
-                [
-                    "-c",
-                    string.Join(" && ", [.. script, "exec \"$@\""]),
-                    ShellProcessName,
-                    launch.Program,
-                    .. launch.Arguments,
-                ],
-                Environment = environment,
-            };
+        if (script.Count == 0 && launch.Program == ShellPath)
+            return launch;
+        var command = string.Join(" && ", [.. script, "exec \"$@\""]);
+        return launch with
+        {
+            Program = ShellPath,
+            Arguments = ["-c", command, ShellProcessName, launch.Program, .. launch.Arguments],
+            Environment = environment,
+        };
     }
 
     private static bool IsShellIdentifier(string name) => name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');

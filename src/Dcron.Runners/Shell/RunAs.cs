@@ -31,21 +31,13 @@ internal static class RunAs
         // setpriv still has root's capabilities when it execs. The shell does not, so the user's execute permissions
         // apply to the program.
         launch = Prelude.Wrap(launch, steps);
+        string[] options = [$"--reuid={account.Uid}", $"--regid={account.Gid}", "--init-groups", "--inh-caps=-all"];
         return launch with
         {
             RunAsUser = account.Name,
             StreamOwner = (account.Uid, account.Gid),
             Program = setpriv,
-            Arguments =
-            [
-                $"--reuid={account.Uid}",
-                $"--regid={account.Gid}",
-                "--init-groups",
-                "--inh-caps=-all",
-                "--",
-                launch.Program,
-                .. launch.Arguments,
-            ],
+            Arguments = [.. options, "--", launch.Program, .. launch.Arguments],
         };
     }
 

@@ -6,9 +6,7 @@ using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Runners.Shell;
 
-/// <summary>
-/// Checks a shell job against the node, and hands the resulting command to a <see cref="Supervisor"/>.
-/// </summary>
+/// <summary>Checks a shell job against the node, and hands its command to a <see cref="Supervisor"/>.</summary>
 /// <param name="shims">The shims that host the supervisor, or null to run it in this process.</param>
 public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 {
@@ -55,15 +53,15 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
             ? []
             : NodeVariables.GetSecretForms(run.Rules.InheritedVariables, isContainer: run.CronLaunch is not null);
 
-    private Command CreateCommand(Run run) =>
-        new(
-            Launch.Create((ShellWork)run.Attempt.Work, run, NodeVariables, Unix, PamWrapperCommandLine),
-            run.Rules.Limits,
-            run.Attempt.KillGrace
-        )
+    private Command CreateCommand(Run run)
+    {
+        var work = (ShellWork)run.Attempt.Work;
+        var launch = Launch.Create(work, run, NodeVariables, Unix, PamWrapperCommandLine);
+        return new(launch, run.Rules.Limits, run.Attempt.KillGrace)
         {
             Masking = run.Masking,
             OutputFiles = run.OutputFiles,
-            Mail = CronMail.ForRun((ShellWork)run.Attempt.Work, run),
+            Mail = CronMail.ForRun(work, run),
         };
+    }
 }

@@ -104,15 +104,10 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
             var end = await SuperviseAsync(child, stop, kill);
             if (stop.IsCancellationRequested && end.Outcome != Outcome.Succeeded)
                 cgroup?.Kill();
-            return
-                end.Outcome == Outcome.Failed
-                && (cgroup?.ExceededLimitMessage ?? DescribeExceededCpuTime(await child.Exited, command.Limits))
-                    is { } limit
-                ? end with
-                {
-                    Reason = $"{end.Reason}: {limit}",
-                }
-                : end;
+            if (end.Outcome != Outcome.Failed)
+                return end;
+            var limit = cgroup?.ExceededLimitMessage ?? DescribeExceededCpuTime(await child.Exited, command.Limits);
+            return limit is null ? end : end with { Reason = $"{end.Reason}: {limit}" };
         }
         catch (CannotStartException fault)
         {
@@ -146,7 +141,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         using var ended = new CancellationTokenSource();
         var pipes = StartReadingOutput(child, launch);
         OutputClosed = pipes is [var only] ? only.Closed : Task.WhenAll(pipes.Select(pipe => pipe.Closed));
-        var watching = WatchMemoryAsync(child, launch.MemoryLimit, clock, ended.Token);
+        var watching = WatchMemoryAsync(child, ended.Token);
         var feeding = child.Input is { } input
             ? WriteInputAsync(input, launch.Stdin!, ended.Token)
             : Task.CompletedTask;
@@ -161,16 +156,14 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         // A command that succeeded just before the memory kill still counts as successful.
         return await watching is { } overuse && exit.Code is not 0
             ? RunEnd.Failed(overuse, exit.Code)
-            : ToResult(exit, stopped, launch, output);
+            : ToResult(exit, stopped, launch);
     }
 
     private List<OutputPipe> StartReadingOutput(ChildProcess child, Launch launch)
     {
         var backlog = child.Output.Count > 1 && !OperatingSystem.IsWindows() ? new PipeBacklog(child.Output[0]) : null;
-        List<OutputPipe> pipes =
-        [
-            new(child.Output[0], CreateStreamOutput(launch, isStderr: false), output.Files, clock, own: backlog),
-        ];
+        var stdout = CreateStreamOutput(launch, isStderr: false);
+        List<OutputPipe> pipes = [new(child.Output[0], stdout, output.Files, clock, own: backlog)];
         if (child.Output is [_, var stderr])
             pipes.Add(new(stderr, CreateStreamOutput(launch, isStderr: true), output.Files, clock, ahead: backlog));
         return pipes;
@@ -188,14 +181,9 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
 
     /// <summary>Kills the process tree if it exceeds the memory limit. Returns the reason, or null if it stayed within
     /// the limit.</summary>
-    private static async Task<string?> WatchMemoryAsync(
-        ChildProcess child,
-        long? limit,
-        TimeProvider clock,
-        CancellationToken ended
-    )
+    private async Task<string?> WatchMemoryAsync(ChildProcess child, CancellationToken ended)
     {
-        if (limit is not { } most)
+        if (command.Launch.MemoryLimit is not { } most)
             return null;
         using var timer = new PeriodicTimer(MemorySampleInterval, clock);
         try
@@ -276,7 +264,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         }
     }
 
-    private static RunEnd ToResult(ChildExit exit, string? stopped, Launch launch, OutputBuffer output)
+    private RunEnd ToResult(ChildExit exit, string? stopped, Launch launch)
     {
         if (exit.StartFailure is { } why)
             return RunEnd.Failed($"not started: {why}");
@@ -285,12 +273,9 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         if (exit.Code is 0)
             return RunEnd.Succeeded(0);
         // A wrapper that fails before the command starts may exit with a code that the job lists as a success.
-        if (
-            exit.Code is { } code
-            && launch.SuccessExitCodes.Contains(code)
-            && RunAs.FindLaunchError(exit, output) is null
-        )
-            return RunEnd.Succeeded(code);
+        var isListed = exit.Code is { } code && launch.SuccessExitCodes.Contains(code);
+        if (isListed && RunAs.FindLaunchError(exit, output) is null)
+            return RunEnd.Succeeded(exit.Code!.Value);
         return launch.RunAsUser is { } user && RunAs.FindLaunchError(exit, output) is { } failure
             ? RunEnd.Failed($"not started as '{user}': {failure}")
             : RunEnd.Failed(exit.Reason, exit.Code);

@@ -196,13 +196,9 @@ internal sealed class UnixChild : ChildProcess
             if (answer == 0)
                 return false;
             isReaped = true;
-            exit =
-                answer == Pid
-                    ? ChildExit.FromWaitStatus(status) with
-                    {
-                        Usage = ToResourceUsage(used),
-                    }
-                    : ChildExit.Unknown;
+            exit = ChildExit.Unknown;
+            if (answer == Pid)
+                exit = ChildExit.FromWaitStatus(status) with { Usage = ToResourceUsage(used) };
         }
 
         exitSource.TrySetResult(exit);

@@ -23,10 +23,8 @@ internal static class WorkingDirectories
 
         if (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar))
             asked = GetHomeDirectory(account) + asked[1..];
-        return (
-            isLikeCron ? Path.GetFullPath(asked, CronEnvironment.FallbackDirectory) : Path.GetFullPath(asked),
-            fallback
-        );
+        var path = isLikeCron ? Path.GetFullPath(asked, CronEnvironment.FallbackDirectory) : Path.GetFullPath(asked);
+        return (path, fallback);
     }
 
     /// <summary>Checks the directory with the node's permissions, and returns the one to use.</summary>

@@ -40,14 +40,10 @@ public sealed class SidecarProcess
             return null;
         if (File.ReadAllText(pidFile).Split(' ', 4) is not [var number, var time, var boot, var mark])
             return null;
-        if (
-            !int.TryParse(number, out var pid)
-            || !long.TryParse(time, out var started)
-            || !BootId.AreSame(boot, CurrentBootId)
-        )
+        if (!int.TryParse(number, out var pid) || !long.TryParse(time, out var started))
             return null;
         var identity = new ProcessIdentity(pid, started);
-        return identity.IsAlive ? new SidecarProcess(identity, pidFile, mark) : null;
+        return BootId.AreSame(boot, CurrentBootId) && identity.IsAlive ? new(identity, pidFile, mark) : null;
     }
 
     /// <param name="logFile">Receives the server's output. On Windows, pass the file to the program instead.</param>
@@ -64,16 +60,9 @@ public sealed class SidecarProcess
             }
 
             var environment = start.Environment.ToDictionary(e => e.Key, e => e.Value ?? "");
-            var child = ChildProcess.Start(
-                new Launch(
-                    "/bin/sh",
-                    ["-c", GatedStartScript, logFile, start.FileName, .. start.ArgumentList],
-                    null,
-                    start.WorkingDirectory,
-                    environment,
-                    ""
-                )
-            );
+            string[] arguments = ["-c", GatedStartScript, logFile, start.FileName, .. start.ArgumentList];
+            var launch = new Launch("/bin/sh", [.. arguments], null, start.WorkingDirectory, environment, Stdin: "");
+            var child = ChildProcess.Start(launch);
             using var output = child.Output[0];
             using var input = child.Input!;
             var sidecar = WritePidFile(child.Pid, pidFile, mark);

@@ -9,12 +9,9 @@ internal sealed class AuditCopy(StorageOptions targetOptions) : ICopyPart
 {
     private const int PageSize = 50;
 
-    private readonly IAuditStore source = AuditStore.Create(
-        targetOptions with
-        {
-            Journal = new SqlStore(SqlStore.SqliteProviderPrefix, ""),
-        }
-    );
+    private static readonly SqlStore Sqlite = new(SqlStore.SqliteProviderPrefix, "");
+
+    private readonly IAuditStore source = AuditStore.Create(targetOptions with { Journal = Sqlite });
     private readonly IAuditStore target = AuditStore.Create(targetOptions);
 
     public string Name => "audit";
@@ -32,16 +29,14 @@ internal sealed class AuditCopy(StorageOptions targetOptions) : ICopyPart
     public async Task<string> VerifyAsync(CancellationToken cancel)
     {
         var count = 0L;
-        for (
-            string? last = null;
-            await source.ReadAsync(null, last, PageSize, cancel) is { Count: > 0 } page;
-            last = page[^1].Id
-        )
+        string? last = null;
+        while (await source.ReadAsync(null, last, PageSize, cancel) is { Count: > 0 } page)
         {
             var found = await target.ReadAsync(null, last, PageSize, cancel);
             if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page))
                 throw ICopyPart.CreateMismatchException($"the audit log from {page[^1].Id} to {page[0].Id}");
             count += page.Count;
+            last = page[^1].Id;
         }
 
         return $"entries {count}";

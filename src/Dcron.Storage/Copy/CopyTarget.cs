@@ -20,12 +20,9 @@ internal abstract class CopyTarget
     {
         SqlStore?[] stores = withHistory ? [config.Journal, config.History] : [config.Journal];
         var servers = stores.Where(s => s is not { IsSqlite: true }).Select(s => s?.ConnectionString).Distinct();
-        return
-        [
-            .. servers.Select(s =>
-                s is null ? (CopyTarget)new EtcdTarget(config.Etcd!.Settings) : new PostgreSqlTarget(s)
-            ),
-        ];
+        CopyTarget Create(string? sql) =>
+            sql is null ? new EtcdTarget(config.Etcd!.Settings) : new PostgreSqlTarget(sql);
+        return [.. servers.Select(Create)];
     }
 
     /// <summary>Returns null if there is no marker.</summary>

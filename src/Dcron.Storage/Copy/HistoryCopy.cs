@@ -79,25 +79,19 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     public async Task<string> VerifyAsync(CancellationToken cancel)
     {
         var several = new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancel };
-        var attempts = await ForEachPageAsync<AttemptRow>(
-            page => Parallel.ForEachAsync(page, several, VerifyAttemptAsync),
-            cancel
-        );
-        var skips = await ForEachPageAsync<SkipRow>(
-            page => Parallel.ForEachAsync(page, several, VerifySkipAsync),
-            cancel
-        );
-        await ForEachPageAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, VerifyTrimPointAsync), cancel);
+        Task<long> VerifyRowsAsync<T>(Func<T, CancellationToken, ValueTask> verify)
+            where T : class => ForEachPageAsync<T>(page => Parallel.ForEachAsync(page, several, verify), cancel);
+        var attempts = await VerifyRowsAsync<AttemptRow>(VerifyAttemptAsync);
+        var skips = await VerifyRowsAsync<SkipRow>(VerifySkipAsync);
+        await VerifyRowsAsync<TrimmedRow>(VerifyTrimPointAsync);
         var packs = await GetFingerprintsAsync(new SqlPackStore(source), cancel);
         if (!packs.SetEquals(await GetFingerprintsAsync(target.Packs, cancel)))
             throw ICopyPart.CreateMismatchException("an execution pack");
-        return $"attempts with output {attempts}, skips {skips}"
-            + (packs.Count > 0 ? $", execution packs {packs.Count}" : "")
-            + (
-                shortenedRequestCount > 0
-                    ? $"; manual runs copied without their arguments and environment (too large for etcd): {shortenedRequestCount}"
-                    : ""
-            );
+        var summary = $"attempts with output {attempts}, skips {skips}";
+        if (packs.Count > 0)
+            summary += $", execution packs {packs.Count}";
+        const string shortened = "manual runs copied without their arguments and environment (too large for etcd)";
+        return shortenedRequestCount > 0 ? $"{summary}; {shortened}: {shortenedRequestCount}" : summary;
     }
 
     public async ValueTask DisposeAsync()
@@ -157,10 +151,8 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
 
     private async ValueTask VerifyTrimPointAsync(TrimmedRow row, CancellationToken cancel)
     {
-        if (
-            (await ReadTargetAroundAsync(row.Job, row.Through, cancel)).TrimmedThrough?.ToUnixTimeMilliseconds()
-            != row.Through
-        )
+        var range = await ReadTargetAroundAsync(row.Job, row.Through, cancel);
+        if (range.TrimmedThrough?.ToUnixTimeMilliseconds() != row.Through)
             throw ICopyPart.CreateMismatchException($"the start of the history of {row.Job}");
     }
 

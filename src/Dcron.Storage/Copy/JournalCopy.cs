@@ -15,15 +15,13 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions target
 
     public async Task CopyAsync(CancellationToken cancel)
     {
+        var empty = new RawPayload("", []);
         foreach (var (id, first, deleted, _) in ReadStreams())
         {
             // The etcd plugin requires a stream to start at event 1. This placeholder is deleted below, like the
             // original.
             if (first > 1)
-                await target.WriteEventsAsync(
-                    [new Persistent(new RawPayload("", []), 1, id, writerGuid: "copy")],
-                    cancel
-                );
+                await target.WriteEventsAsync([new Persistent(empty, 1, id, writerGuid: "copy")], cancel);
             // Includes the last deleted event, which preserves the sequence number of an otherwise empty stream.
             foreach (var page in ReadEvents(id, after: 0).Chunk(PageSize))
                 await target.WriteEventsAsync(page, cancel);
@@ -49,13 +47,11 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions target
                 if (found.Count != page.Length || page.Zip(found, AreSame).Contains(false))
                     throw ICopyPart.CreateMismatchException($"the stream '{id}' from event {from}");
                 from = page[^1].SequenceNr + 1;
-                events = events + page.Length;
+                events += page.Length;
             }
 
-            if (
-                (await target.ReadEventsAsync(id, from, long.MaxValue, cancel)).Events.Count > 0
-                || (await target.ReadEventsAsync(id, 0, 0, cancel)).Highest != highest
-            )
+            var (extra, _) = await target.ReadEventsAsync(id, from, long.MaxValue, cancel);
+            if (extra.Count > 0 || (await target.ReadEventsAsync(id, 0, 0, cancel)).Highest != highest)
                 throw ICopyPart.CreateMismatchException($"the end of the stream '{id}'");
             streams++;
         }
@@ -115,11 +111,7 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions target
         Query(
             "SELECT serializer_id, manifest, snapshot, persistence_id, sequence_number, created FROM snapshot ORDER BY persistence_id, sequence_number",
             row => new SelectedSnapshot(
-                new SnapshotMetadata(
-                    row.GetString(3),
-                    row.GetInt64(4),
-                    new DateTime(row.GetInt64(5), DateTimeKind.Utc)
-                ),
+                new(row.GetString(3), row.GetInt64(4), new DateTime(row.GetInt64(5), DateTimeKind.Utc)),
                 ReadPayload(row)
             )
         );

@@ -87,11 +87,9 @@ internal sealed class TargetJournal : IAsyncDisposable
             await using var update = database.CreateCommand(
                 "UPDATE journal SET writer_uuid = $1 WHERE persistence_id = $2 AND sequence_number = ANY ($3)"
             );
-            foreach (
-                var value in (object[])
-                    [byWriter.Key, events[0].PersistenceId, byWriter.Select(e => e.SequenceNr).ToArray()]
-            )
-                update.Parameters.AddWithValue(value);
+            update.Parameters.AddWithValue(byWriter.Key);
+            update.Parameters.AddWithValue(events[0].PersistenceId);
+            update.Parameters.AddWithValue(byWriter.Select(e => e.SequenceNr).ToArray());
             await update.ExecuteNonQueryAsync(cancel);
         }
     }
@@ -107,11 +105,8 @@ internal sealed class TargetJournal : IAsyncDisposable
     )
     {
         var events = new List<IPersistentRepresentation>();
-        var answer = await AskAsync(
-            journal,
-            new ReplayMessages(from, through, long.MaxValue, id, replyListener),
-            cancel
-        );
+        var replay = new ReplayMessages(from, through, long.MaxValue, id, replyListener);
+        var answer = await AskAsync(journal, replay, cancel);
         for (; answer is ReplayedMessage replayed; answer = await ReceiveReplyAsync(cancel))
             events.Add(replayed.Persistent);
         return (events, ((RecoverySuccess)answer).HighestSequenceNr);
@@ -141,10 +136,8 @@ internal sealed class TargetJournal : IAsyncDisposable
 
     private async Task<object> ReceiveReplyAsync(CancellationToken cancel)
     {
-        var answer = await replies
-            .Reader.ReadAsync(cancel)
-            .AsTask()
-            .WaitAsync(ReplyTimeout, TimeProvider.System, cancel);
+        var reading = replies.Reader.ReadAsync(cancel).AsTask();
+        var answer = await reading.WaitAsync(ReplyTimeout, TimeProvider.System, cancel);
         var fault = answer switch
         {
             WriteMessagesFailed m => m.Cause,

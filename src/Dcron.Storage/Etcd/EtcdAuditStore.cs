@@ -43,11 +43,8 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
             foreach (var id in some)
                 read.Read(new RangeRequest { Key = BuildKey(EntriesPrefix, id), Revision = revision });
             var answers = (await connection.Value.TxnAsync(OperationName, read, cancel)).Responses;
-            found.AddRange(
-                answers
-                    .SelectMany(answer => answer.ResponseRange.Kvs)
-                    .Select(entry => AuditJson.Read(entry.Value.ToStringUtf8()))
-            );
+            foreach (var entry in answers.SelectMany(answer => answer.ResponseRange.Kvs))
+                found.Add(AuditJson.Read(entry.Value.ToStringUtf8()));
         }
 
         return found;
@@ -55,9 +52,8 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
 
     public async Task DeleteOlderThanAsync(DateTimeOffset before, CancellationToken cancel)
     {
-        while (
-            await ReadAsync(null, AuditEntry.GetIdPrefix(before), EntriesPerTransaction, cancel) is { Count: > 0 } old
-        )
+        var idPrefix = AuditEntry.GetIdPrefix(before);
+        while (await ReadAsync(null, idPrefix, EntriesPerTransaction, cancel) is { Count: > 0 } old)
             await CommitAsync(old.Select(BuildDelete), cancel);
     }
 
@@ -88,12 +84,11 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
         return removal;
     }
 
-    private Task<TxnResponse> CommitAsync(IEnumerable<TxnRequest> parts, CancellationToken cancel) =>
-        connection.Value.TxnAsync(
-            OperationName,
-            new TxnRequest { Success = { parts.Select(part => new RequestOp { RequestTxn = part }) } },
-            cancel
-        );
+    private Task<TxnResponse> CommitAsync(IEnumerable<TxnRequest> parts, CancellationToken cancel)
+    {
+        var operations = parts.Select(part => new RequestOp { RequestTxn = part });
+        return connection.Value.TxnAsync(OperationName, new TxnRequest { Success = { operations } }, cancel);
+    }
 
     private async Task<(List<string> Values, long Revision)> ReadValuesAsync(
         string folder,

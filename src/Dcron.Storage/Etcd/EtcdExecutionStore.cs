@@ -131,15 +131,8 @@ public sealed class EtcdExecutionStore : IRowStore
         bool MatchesOutcomeAndTrigger(AttemptRecord a) =>
             (query.Outcomes.IsEmpty || query.Outcomes.Contains(a.Result.Outcome))
             && a.Trigger == (query.Trigger ?? a.Trigger);
-        return WrapErrorsAsync(() =>
-            search.FindAsync(
-                query,
-                e => otherFilters.Matches(e) && e.Attempts.Any(MatchesOutcomeAndTrigger),
-                startAfter,
-                limit,
-                cancel
-            )
-        );
+        bool Matches(RecordedExecution e) => otherFilters.Matches(e) && e.Attempts.Any(MatchesOutcomeAndTrigger);
+        return WrapErrorsAsync(() => search.FindAsync(query, Matches, startAfter, limit, cancel));
     }
 
     public Task AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel) =>
@@ -186,9 +179,8 @@ public sealed class EtcdExecutionStore : IRowStore
             var ids = new HashSet<ExecutionId>();
             var start = keys.GetIndexRangeStart(through);
             var end = keys.GetIndexRangeStart(from - 1);
-            await foreach (
-                var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize)
-            )
+            var index = reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize);
+            await foreach (var kv in index)
                 if (keys.ParseIndexKey(kv.Key) is (false, var path))
                     ids.Add(EtcdHistoryKeys.ParseExecutionId(path));
             return ids;
@@ -276,10 +268,7 @@ public sealed class EtcdExecutionStore : IRowStore
         }
         catch (EtcdException e)
         {
-            throw new StoreUnavailableException(
-                string.Create(CultureInfo.InvariantCulture, $"Cannot access the history in etcd: {e.Message}"),
-                e
-            );
+            throw new StoreUnavailableException($"Cannot access the history in etcd: {e.Message}", e);
         }
     }
 }

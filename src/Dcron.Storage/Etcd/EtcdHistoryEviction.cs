@@ -40,21 +40,14 @@ internal sealed class EtcdHistoryEviction(
         {
             var toDelete = new List<ByteString>();
             var withOutput = new List<(JobHistory Job, int Index)>();
-            foreach (
-                var (job, cut) in jobs.Zip(
-                    HistoryShares.PlanRetention([.. jobs.Select(job => job.Entries)], targetBytes)
-                )
-            )
+            var cuts = HistoryShares.PlanRetention([.. jobs.Select(job => job.Entries)], targetBytes);
+            foreach (var (job, cut) in jobs.Zip(cuts))
             {
                 toDelete.AddRange(job.Keys.Skip(cut.KeptRecordCount).Reverse());
                 job.Keys.RemoveRange(cut.KeptRecordCount, job.Keys.Count - cut.KeptRecordCount);
                 job.Entries.RemoveRange(cut.KeptRecordCount, job.Entries.Count - cut.KeptRecordCount);
-                withOutput.AddRange(
-                    Enumerable
-                        .Range(cut.KeptOutputCount, cut.KeptRecordCount - cut.KeptOutputCount)
-                        .Where(i => job.Entries[i].OutputBytes > 0)
-                        .Select(i => (job, i))
-                );
+                var indexes = Enumerable.Range(cut.KeptOutputCount, cut.KeptRecordCount - cut.KeptOutputCount);
+                withOutput.AddRange(indexes.Where(i => job.Entries[i].OutputBytes > 0).Select(i => (job, i)));
             }
 
             foreach (var some in toDelete.Chunk(RowsPerDeleteBatch))
@@ -63,12 +56,8 @@ internal sealed class EtcdHistoryEviction(
                 await RemoveOutputAsync(some, cancel);
         }
 
-        return
-        [
-            .. jobs.Where(job => job.Bytes < before[job.Name])
-                .OrderByDescending(job => before[job.Name] - job.Bytes)
-                .Select(job => job.Name),
-        ];
+        var trimmed = jobs.Where(job => job.Bytes < before[job.Name]);
+        return [.. trimmed.OrderByDescending(job => before[job.Name] - job.Bytes).Select(job => job.Name)];
     }
 
     private async Task<List<JobHistory>> MeasureJobSizesAsync(CancellationToken cancel)
@@ -83,9 +72,8 @@ internal sealed class EtcdHistoryEviction(
                 jobs[name] = job = new JobHistory(name);
             var output = !isSkip && size > LargeEntryThresholdBytes ? size - TypicalRecordBytes : 0;
             job.Keys.Add(kv.Key);
-            job.Entries.Add(
-                new HistoryEntry(due / 1000, !isSkip, size - output + EstimateKeyOverheadBytes(kv.Key), output)
-            );
+            var recordBytes = size - output + EstimateKeyOverheadBytes(kv.Key);
+            job.Entries.Add(new HistoryEntry(due / 1000, !isSkip, recordBytes, output));
         }
 
         return [.. jobs.Values];

@@ -32,11 +32,8 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public static ExecutionId ParseExecutionId(string path)
     {
         var (job, due) = ParseJobAndDueTime(isSkip: false, path);
-        return new ExecutionId(
-            JobId.Parse(job),
-            DateTimeOffset.FromUnixTimeMilliseconds(due),
-            path.Split('/')[1].Split('.')[1]
-        );
+        var suffix = path.Split('/')[1].Split('.')[1];
+        return new ExecutionId(JobId.Parse(job), DateTimeOffset.FromUnixTimeMilliseconds(due), suffix);
     }
 
     public static string GetRecordPath(AttemptRow row) =>
@@ -112,11 +109,8 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public static (string Job, long Due) ParseJobAndDueTime(bool isSkip, string path)
     {
         var parts = path.Split('/');
-        var number = long.Parse(
-            isSkip ? parts[1] : parts[1].Split('.')[0],
-            NumberStyles.None,
-            CultureInfo.InvariantCulture
-        );
+        var digits = isSkip ? parts[1] : parts[1].Split('.')[0];
+        var number = long.Parse(digits, NumberStyles.None, CultureInfo.InvariantCulture);
         return (parts[0], isSkip ? number - (UnixEpochOffsetSeconds * 1000) : (number - UnixEpochOffsetSeconds) * 1000);
     }
 

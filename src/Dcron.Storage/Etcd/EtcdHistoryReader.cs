@@ -30,34 +30,21 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
             : EtcdHistoryKeys.GetPrefixRangeEnd(start);
         var executions = await ReadExecutionsAsync(start, end, limit + 1, newestFirst: true, cancel);
         var shown = executions.Take(limit).ToImmutableArray();
-        return new Page<RecordedExecution>(
-            shown,
-            executions.Count > limit ? ExecutionCursor.After(shown[^1].Id).ToString() : null
-        );
+        var next = executions.Count > limit ? ExecutionCursor.After(shown[^1].Id).ToString() : null;
+        return new Page<RecordedExecution>(shown, next);
     }
 
     public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
     {
-        var execution = EtcdHistoryKeys.GetExecutionPathPrefix(
-            id.Job.Value,
-            id.Due.ToUnixTimeSeconds(),
-            id.Suffix ?? ""
-        );
-        var ranges = await ReadRangesAsync(
-            [PrefixRange(keys.GetAttemptKey(execution)), PrefixRange(keys.GetOutputPrefix(execution))],
-            cancel
-        );
+        var due = id.Due.ToUnixTimeSeconds();
+        var execution = EtcdHistoryKeys.GetExecutionPathPrefix(id.Job.Value, due, id.Suffix ?? "");
+        var attempts = PrefixRange(keys.GetAttemptKey(execution));
+        var ranges = await ReadRangesAsync([attempts, PrefixRange(keys.GetOutputPrefix(execution))], cancel);
         var outputs = ranges[1].ToLookup(kv => keys.GetPathFromOutputKey(kv.Key), kv => kv.Value);
+        string JoinOutput(AttemptRow row) => EtcdHistoryValues.JoinOutput(outputs[EtcdHistoryKeys.GetRecordPath(row)]);
         var rows = ranges[0]
             .Select(kv => EtcdHistoryValues.ParseAttempt(kv.Value))
-            .Select(r =>
-                r.Output.Length > 0
-                    ? r
-                    : r with
-                    {
-                        Output = EtcdHistoryValues.JoinOutput(outputs[EtcdHistoryKeys.GetRecordPath(r)]),
-                    }
-            );
+            .Select(row => row.Output.Length > 0 ? row : row with { Output = JoinOutput(row) });
         return GroupIntoExecutions(rows).SingleOrDefault();
     }
 
@@ -72,20 +59,11 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         var from = keys.GetAttemptRangeStart(job.Value, after.ToUnixTimeSeconds() + 1);
         var end = keys.GetAttemptRangeStart(job.Value, through.ToUnixTimeSeconds() + 1);
         var executions = await ReadExecutionsAsync(from, end, most, newestFirst: false, cancel);
-        var skips = await ReadSkipsAsync(
-            job,
-            after.ToUnixTimeMilliseconds(),
-            through.ToUnixTimeMilliseconds(),
-            most,
-            cancel
-        );
-        return new RecordedRange(
-            [.. executions],
-            [.. skips],
-            (await ReadTrimPointsAsync([job.Value], cancel))[0] is { } mark
-                ? DateTimeOffset.FromUnixTimeMilliseconds(mark.Through)
-                : null
-        );
+        var afterMillis = after.ToUnixTimeMilliseconds();
+        var skips = await ReadSkipsAsync(job, afterMillis, through.ToUnixTimeMilliseconds(), most, cancel);
+        var trimPoint = (await ReadTrimPointsAsync([job.Value], cancel))[0];
+        DateTimeOffset? trimmed = trimPoint is { } mark ? DateTimeOffset.FromUnixTimeMilliseconds(mark.Through) : null;
+        return new RecordedRange([.. executions], [.. skips], trimmed);
     }
 
     /// <summary>Returns each job's trim point in Unix milliseconds with its etcd revision, or null if the job was never
@@ -95,10 +73,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         CancellationToken cancel
     )
     {
-        var ranges = await ReadRangesAsync(
-            jobs.Select(job => new RangeRequest { Key = keys.GetTrimPointKey(job) }),
-            cancel
-        );
+        var requests = jobs.Select(job => new RangeRequest { Key = keys.GetTrimPointKey(job) });
+        var ranges = await ReadRangesAsync(requests, cancel);
         return ranges.ConvertAll<(long, long)?>(kvs =>
             kvs is [var kv] ? (long.Parse(kv.Value.ToStringUtf8(), CultureInfo.InvariantCulture), kv.ModRevision) : null
         );
@@ -159,14 +135,9 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     )
     {
         var skips = new List<SkipRecord>();
-        await foreach (
-            var kv in ScanAsync(
-                keys.GetSkipRangeStart(job.Value, after + 1),
-                EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobSkipsPrefix(job.Value)),
-                descending: false,
-                cancel
-            )
-        )
+        var start = keys.GetSkipRangeStart(job.Value, after + 1);
+        var end = EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobSkipsPrefix(job.Value));
+        await foreach (var kv in ScanAsync(start, end, descending: false, cancel))
         {
             var skip = EtcdHistoryValues.ParseSkip(kv.Value);
             if (skip.After < through)

@@ -5,13 +5,11 @@ namespace Dcron.Storage.Etcd;
 /// <summary>Helpers that build etcd transactions.</summary>
 internal static class EtcdHistoryRequest
 {
-    public static void Put(this TxnRequest request, ByteString key, ByteString value) =>
-        request.Success.Add(
-            new RequestOp
-            {
-                RequestPut = new PutRequest { Key = key, Value = value },
-            }
-        );
+    public static void Put(this TxnRequest request, ByteString key, ByteString value)
+    {
+        var put = new PutRequest { Key = key, Value = value };
+        request.Success.Add(new RequestOp { RequestPut = put });
+    }
 
     public static void Read(this TxnRequest request, RangeRequest range) =>
         request.Success.Add(new RequestOp { RequestRange = range });
@@ -19,13 +17,11 @@ internal static class EtcdHistoryRequest
     public static void Delete(this TxnRequest request, ByteString key) =>
         request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } });
 
-    public static void Delete(this TxnRequest request, ByteString from, ByteString end) =>
-        request.Success.Add(
-            new RequestOp
-            {
-                RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end },
-            }
-        );
+    public static void Delete(this TxnRequest request, ByteString from, ByteString end)
+    {
+        var delete = new DeleteRangeRequest { Key = from, RangeEnd = end };
+        request.Success.Add(new RequestOp { RequestDeleteRange = delete });
+    }
 
     /// <summary>Makes the transaction conditional on the key's last revision. Revision 0 means that the key must not
     /// exist.</summary>

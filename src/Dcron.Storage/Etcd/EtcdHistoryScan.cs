@@ -13,13 +13,8 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     public async Task SummarizeAsync(SummaryBuilder summary, CancellationToken cancel)
     {
         var name = new char[JobId.MaxLength];
-        await foreach (
-            var page in ReadPagesAsync(
-                summary.After.ToUnixTimeSeconds() + 1,
-                summary.Through.ToUnixTimeSeconds(),
-                cancel
-            )
-        )
+        var from = summary.After.ToUnixTimeSeconds() + 1;
+        await foreach (var page in ReadPagesAsync(from, summary.Through.ToUnixTimeSeconds(), cancel))
         foreach (var kv in page)
         {
             if (!Entry.TryRead(kv, keys.IndexPrefix.Length, out var entry))
@@ -34,15 +29,12 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         await foreach (var kv in ScanPrefixAsync(keys.AllSkipsPrefix, EtcdHistoryReader.PageSize * 4, cancel))
             if (EtcdHistoryValues.ParseSkip(kv.Value) is var skip)
                 summary.Add(skip.ToRecord(JobId.Parse(skip.Job)));
-        await foreach (var kv in ScanPrefixAsync(keys.GetTrimPointKey(""), PageSize, cancel))
+        var trimPoints = keys.GetTrimPointKey("");
+        await foreach (var kv in ScanPrefixAsync(trimPoints, PageSize, cancel))
         {
-            var through = DateTimeOffset.FromUnixTimeMilliseconds(
-                long.Parse(kv.Value.Span, CultureInfo.InvariantCulture)
-            );
-            summary.RecordTrimmedThrough(
-                Encoding.UTF8.GetString(kv.Key.Span[keys.GetTrimPointKey("").Length..]),
-                through
-            );
+            var millis = long.Parse(kv.Value.Span, CultureInfo.InvariantCulture);
+            var jobName = Encoding.UTF8.GetString(kv.Key.Span[trimPoints.Length..]);
+            summary.RecordTrimmedThrough(jobName, DateTimeOffset.FromUnixTimeMilliseconds(millis));
         }
     }
 
@@ -77,11 +69,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
 
         void Count()
         {
-            if (
-                attempts.Count == 1
-                && Entry.TryRead(attempts[0], prefix, out var only)
-                && !exceptDue.Contains(only.Due)
-            )
+            if (attempts is [var first] && Entry.TryRead(first, prefix, out var only) && !exceptDue.Contains(only.Due))
             {
                 chart.Add((int)((only.Due - from) / step), only.Outcome, only.StartDelayMs, 1);
                 return;
@@ -96,13 +84,11 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     }
 
     /// <summary>Enumerates all index entries, newest first.</summary>
-    public IAsyncEnumerable<KeyValue> ReadAllEntriesAsync(CancellationToken cancel) =>
-        ReadPagesAsync(
-                DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1,
-                DateTimeOffset.MaxValue.ToUnixTimeSeconds(),
-                cancel
-            )
-            .SelectMany(page => page);
+    public IAsyncEnumerable<KeyValue> ReadAllEntriesAsync(CancellationToken cancel)
+    {
+        var from = DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1;
+        return ReadPagesAsync(from, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel).SelectMany(page => page);
+    }
 
     private IAsyncEnumerable<KeyValue> ScanPrefixAsync(ByteString start, int page, CancellationToken cancel) =>
         reader.ScanAsync(start, EtcdHistoryKeys.GetPrefixRangeEnd(start), descending: false, cancel, page);

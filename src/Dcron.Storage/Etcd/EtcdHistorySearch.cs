@@ -84,11 +84,10 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
     )
     {
         var attempts = new List<AttemptRow>();
-        await foreach (
-            var row in job is { } one
-                ? ScanJobAsync(one.Value, startAfter, from, to, cancel)
-                : ScanIndexAsync(startAfter, from, to, cancel)
-        )
+        var rows = job is { } one
+            ? ScanJobAsync(one.Value, startAfter, from, to, cancel)
+            : ScanIndexAsync(startAfter, from, to, cancel);
+        await foreach (var row in rows)
         {
             if (attempts is [var first, ..] && (first.Job, first.Due, first.Suffix) != (row.Job, row.Due, row.Suffix))
             {

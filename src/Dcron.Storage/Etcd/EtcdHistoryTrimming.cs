@@ -30,11 +30,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         foreach (var some in jobs.Chunk(JobsPerTransaction))
         {
             var toDelete = new List<TrimCandidate>();
-            foreach (
-                var ((job, keep), contents) in some.Zip(
-                    await ReadFirstKeysPerJobAsync(some.Select(job => job.Key.Value), cancel)
-                )
-            )
+            var firstKeys = await ReadFirstKeysPerJobAsync([.. some.Select(job => job.Key.Value)], cancel);
+            foreach (var ((job, keep), contents) in some.Zip(firstKeys))
             {
                 var ofJob = await FindExpiredAsync(contents, keep, now, most, cancel);
                 if (ofJob.Count >= most)
@@ -60,11 +57,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         var more = new List<JobId>();
         foreach (var id in newest)
         {
-            var end = EtcdHistoryKeys.GetPrefixRangeEnd(
-                keys.GetAttemptKey(
-                    EtcdHistoryKeys.GetExecutionPathPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix)
-                )
-            );
+            var path = EtcdHistoryKeys.GetExecutionPathPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix);
+            var end = EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetAttemptKey(path));
             var ofJob = await FindAttemptsAsync(keys.GetJobAttemptsPrefix(id.Job.Value), end, _ => true, most, cancel);
             if (ofJob.Count >= most)
                 more.Add(id.Job);
@@ -80,14 +74,9 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     public async Task<int> TrimOlderThanAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
         var toDelete = new List<TrimCandidate>();
-        await foreach (
-            var kv in reader.ScanAsync(
-                keys.GetIndexRangeStart(before.ToUnixTimeSeconds()),
-                EtcdHistoryKeys.GetPrefixRangeEnd(keys.IndexPrefix),
-                descending: false,
-                cancel
-            )
-        )
+        var start = keys.GetIndexRangeStart(before.ToUnixTimeSeconds());
+        var end = EtcdHistoryKeys.GetPrefixRangeEnd(keys.IndexPrefix);
+        await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel))
         {
             if (toDelete.Count == most)
                 break;
@@ -103,12 +92,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) =>
         DeleteAsync([.. entries.Select(entry => ToCandidate(entry))], cancel);
 
-    private async Task<IEnumerable<Contents>> ReadFirstKeysPerJobAsync(
-        IEnumerable<string> jobs,
-        CancellationToken cancel
-    )
+    private async Task<IEnumerable<Contents>> ReadFirstKeysPerJobAsync(List<string> names, CancellationToken cancel)
     {
-        var names = jobs.ToList();
         var request = new TxnRequest();
         foreach (var job in names)
         {
@@ -167,30 +152,16 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         {
             var start = EtcdHistoryKeys.GetNextKey(attempts[^1]);
             var end = EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobAttemptsPrefix(contents.Job));
-            await foreach (
-                var kv in reader.ScanAsync(
-                    start,
-                    end,
-                    descending: false,
-                    cancel,
-                    EtcdHistoryReader.LargePageSize,
-                    keysOnly: true
-                )
-            )
+            const int pageSize = EtcdHistoryReader.LargePageSize;
+            await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel, pageSize, keysOnly: true))
                 attempts.Add(kv.Key);
         }
 
         var excess = attempts
             .GroupBy(EtcdHistoryKeys.GetExecutionKey)
             .SkipLast(keep)
-            .SelectMany(execution => execution)
-            .Take(most);
-        return
-        [
-            .. excess
-                .Select(keys.GetPathFromAttemptKey)
-                .Select(path => new TrimCandidate(false, path, keys.GetIndexKey(false, path))),
-        ];
+            .SelectMany(execution => execution);
+        return [.. excess.Take(most).Select(keys.GetPathFromAttemptKey).Select(ToAttemptCandidate)];
     }
 
     private async Task<List<TrimCandidate>> FindExcessSkipsAsync(
@@ -200,11 +171,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         CancellationToken cancel
     )
     {
-        var start = keys.GetJobSkipsPrefix(job);
         var skips = new List<TrimCandidate>();
-        await foreach (
-            var kv in reader.ScanAsync(start, EtcdHistoryKeys.GetPrefixRangeEnd(start), descending: false, cancel)
-        )
+        await foreach (var kv in ScanSkipsAsync(job, cancel))
             skips.Add(ToCandidate(EtcdHistoryValues.ParseSkip(kv.Value)));
         return [.. skips.Take(Math.Min(most, skips.Count - keep))];
     }
@@ -226,14 +194,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             most,
             cancel
         );
-        await foreach (
-            var kv in reader.ScanAsync(
-                keys.GetJobSkipsPrefix(job),
-                EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobSkipsPrefix(job)),
-                descending: false,
-                cancel
-            )
-        )
+        await foreach (var kv in ScanSkipsAsync(job, cancel))
         {
             if (toDelete.Count >= most)
                 break;
@@ -260,17 +221,19 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
                 break;
             var row = EtcdHistoryValues.ParseAttempt(kv.Value);
             if (which(row))
-                toDelete.Add(
-                    new TrimCandidate(
-                        false,
-                        EtcdHistoryKeys.GetRecordPath(row),
-                        keys.GetIndexKey(false, EtcdHistoryKeys.GetRecordPath(row))
-                    )
-                );
+                toDelete.Add(ToAttemptCandidate(EtcdHistoryKeys.GetRecordPath(row)));
         }
 
         return toDelete;
     }
+
+    private IAsyncEnumerable<Mvccpb.KeyValue> ScanSkipsAsync(string job, CancellationToken cancel)
+    {
+        var start = keys.GetJobSkipsPrefix(job);
+        return reader.ScanAsync(start, EtcdHistoryKeys.GetPrefixRangeEnd(start), descending: false, cancel);
+    }
+
+    private TrimCandidate ToAttemptCandidate(string path) => new(false, path, keys.GetIndexKey(isSkip: false, path));
 
     private TrimCandidate ToCandidate(SkipRow skip) =>
         new(true, EtcdHistoryKeys.GetRecordPath(skip), keys.GetIndexKey(true, EtcdHistoryKeys.GetRecordPath(skip)));
@@ -298,11 +261,10 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             {
                 request.Delete(row.IndexKey);
                 request.Delete(row.IsSkip ? keys.GetSkipKey(row.Path) : keys.GetAttemptKey(row.Path));
-                if (!row.IsSkip)
-                    request.Delete(
-                        keys.GetOutputPrefix(row.Path + "/"),
-                        EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetOutputPrefix(row.Path + "/"))
-                    );
+                if (row.IsSkip)
+                    continue;
+                var outputs = keys.GetOutputPrefix(row.Path + "/");
+                request.Delete(outputs, EtcdHistoryKeys.GetPrefixRangeEnd(outputs));
             }
 
             await connection.TxnAsync(OperationName, request, c);

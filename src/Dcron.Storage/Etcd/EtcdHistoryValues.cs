@@ -22,15 +22,8 @@ internal static class EtcdHistoryValues
             row = row with { Request = StoredRequest.ReplaceOverridesWithPlaceholder(request) };
         if (Encoding.UTF8.GetByteCount(row.Output) <= MaxInlineOutputBytes)
             return (ToJson(row), []);
-        return (
-            ToJson(row with { Output = "" }),
-            [
-                .. Encoding
-                    .UTF8.GetBytes(row.Output)
-                    .Chunk(OutputChunkBytes)
-                    .Select(c => UnsafeByteOperations.UnsafeWrap(c)),
-            ]
-        );
+        var chunks = Encoding.UTF8.GetBytes(row.Output).Chunk(OutputChunkBytes);
+        return (ToJson(row with { Output = "" }), [.. chunks.Select(chunk => UnsafeByteOperations.UnsafeWrap(chunk))]);
     }
 
     public static ByteString Serialize(SkipRow row) => ToJson(row);

@@ -75,11 +75,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         var answer = await connection.TxnAsync("Writing the history", request, cancel);
         if (answer.Succeeded)
             return [];
-        return
-        [
-            .. pack.Select((p, i) => p.WithStoredRow(answer.Responses[i].ResponseRange))
-                .Where(p => p.StoredRow is null || p.Row.Evidence >= p.StoredRow.Evidence),
-        ];
+        var reread = pack.Select((p, i) => p.WithStoredRow(answer.Responses[i].ResponseRange));
+        return [.. reread.Where(p => p.StoredRow is null || p.Row.Evidence >= p.StoredRow.Evidence)];
     }
 
     private void AddUpsertOperations(TxnRequest request, Pending pending)
@@ -122,14 +119,10 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         foreach (var pending in all)
         {
             var puts = pending.OutputChunks.Count > 0 ? 3 : 2;
-            var size =
-                pending.SerializedRow.Length
-                + (pending.OutputChunks.Count > 0 ? pending.OutputChunks[0].Length : 0)
-                + (4 * pending.Path.Length);
-            if (
-                operations + puts > MaxOperationsPerTransaction
-                || (pack.Count > 0 && bytes + size > BytesPerTransaction)
-            )
+            var firstChunkBytes = pending.OutputChunks.Count > 0 ? pending.OutputChunks[0].Length : 0;
+            var size = pending.SerializedRow.Length + firstChunkBytes + (4 * pending.Path.Length);
+            var isTooLarge = pack.Count > 0 && bytes + size > BytesPerTransaction;
+            if (isTooLarge || operations + puts > MaxOperationsPerTransaction)
             {
                 yield return pack;
                 pack = [];
@@ -161,28 +154,16 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         public static Pending FromRow(AttemptRow row)
         {
             var (value, chunks) = EtcdHistoryValues.Serialize(row);
-            return new Pending(
-                row,
-                EtcdHistoryKeys.GetRecordPath(row),
-                value,
-                chunks,
-                value.Length + chunks.Sum(c => c.Length),
-                null,
-                0
-            );
+            var size = value.Length + chunks.Sum(c => c.Length);
+            var path = EtcdHistoryKeys.GetRecordPath(row);
+            return new(row, path, value, chunks, size, StoredRow: null, StoredRevision: 0);
         }
 
-        public Pending WithStoredRow(RangeResponse found) =>
-            found.Kvs is [var kv]
-                ? this with
-                {
-                    StoredRow = EtcdHistoryValues.ParseAttempt(kv.Value),
-                    StoredRevision = kv.ModRevision,
-                }
-                : this with
-                {
-                    StoredRow = null,
-                    StoredRevision = 0,
-                };
+        public Pending WithStoredRow(RangeResponse found)
+        {
+            if (found.Kvs is not [var kv])
+                return this with { StoredRow = null, StoredRevision = 0 };
+            return this with { StoredRow = EtcdHistoryValues.ParseAttempt(kv.Value), StoredRevision = kv.ModRevision };
+        }
     }
 }

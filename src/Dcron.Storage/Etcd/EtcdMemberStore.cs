@@ -22,14 +22,8 @@ internal sealed class EtcdMemberStore : IMemberStore
     public EtcdMemberStore(EtcdSettings settings, TimeProvider clock)
     {
         this.settings = settings;
-        connection = new EtcdConnection(
-            settings with
-            {
-                AttemptTimeout = AttemptTimeout,
-                Deadline = RequestDeadline,
-            },
-            clock
-        );
+        var withShortTimeouts = settings with { AttemptTimeout = AttemptTimeout, Deadline = RequestDeadline };
+        connection = new EtcdConnection(withShortTimeouts, clock);
         tableKey = BuildKey("cluster/list");
         heartbeatRangeStart = BuildKey("cluster/beats/");
         heartbeatRangeEnd = BuildKey("cluster/beats0");
@@ -47,21 +41,15 @@ internal sealed class EtcdMemberStore : IMemberStore
         look.Read(new RangeRequest { Key = tableKey });
         look.Read(new RangeRequest { Key = heartbeatRangeStart, RangeEnd = heartbeatRangeEnd });
         look.Read(new RangeRequest { Key = schedulerStreamKey, CountOnly = true });
-        var answers = (await connection.TxnAsync("Reading the membership table", look, cancel))
-            .Responses.Where(r => r.ResponseRange is not null)
-            .Select(r => r.ResponseRange)
-            .ToList();
+        var response = await connection.TxnAsync("Reading the membership table", look, cancel);
+        var answers = response.Responses.Select(r => r.ResponseRange).Where(range => range is not null).ToList();
         var found = answers[0].Kvs.SingleOrDefault();
         var read = found is null ? null : StoredList.Deserialize(found.Value.ToStringUtf8());
         lastReadVersion = new TableVersion(read?.Number ?? 0, found?.ModRevision ?? 0);
         var taken = own is null ? 0 : answers[1].Kvs.Single(b => b.Key == HeartbeatKey(own.Node.Name)).Version;
         var isNew = read is null && answers[2].Count == 0;
-        return new StoredMembers(
-            read,
-            [.. answers[1].Kvs.Select(b => StoredList.DeserializeHeartbeat(b.Value.ToStringUtf8()))],
-            isNew,
-            taken
-        );
+        var heartbeats = answers[1].Kvs.Select(b => StoredList.DeserializeHeartbeat(b.Value.ToStringUtf8()));
+        return new StoredMembers(read, [.. heartbeats], isNew, taken);
     }
 
     public async Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel)

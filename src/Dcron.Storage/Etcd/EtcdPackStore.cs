@@ -49,18 +49,11 @@ internal sealed class EtcdPackStore(
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var range = reader.ScanAsync(
-            keys.GetPackHeaderRangeStart(shelf, Pack.SliceEnd(through)),
-            keys.GetPackHeaderRangeStart(shelf, from - 1),
-            descending: false,
-            cancel
-        );
-        await using var heads = range.GetAsyncEnumerator(cancel);
-        for (
-            var most = shelf == Shelves.LogShelf ? PacksPerTransaction : InitialPageSize;
-            ;
-            most = Math.Min(4 * most, PacksPerTransaction)
-        )
+        var start = keys.GetPackHeaderRangeStart(shelf, Pack.SliceEnd(through));
+        var end = keys.GetPackHeaderRangeStart(shelf, from - 1);
+        await using var heads = reader.ScanAsync(start, end, descending: false, cancel).GetAsyncEnumerator(cancel);
+        var firstPageSize = shelf == Shelves.LogShelf ? PacksPerTransaction : InitialPageSize;
+        for (var most = firstPageSize; ; most = Math.Min(4 * most, PacksPerTransaction))
         {
             var page = new List<Pack>();
             var request = new TxnRequest();
@@ -89,10 +82,8 @@ internal sealed class EtcdPackStore(
         WrapErrorsAsync(async () =>
         {
             var untouched = old.ToDictionary(pack => pack.Id);
-            var steps = new Queue<Pack>([
-                .. fresh,
-                .. old.ExceptBy(fresh.Select(p => p.Id), p => p.Id).Select(p => p with { Data = default }),
-            ]);
+            var removed = old.ExceptBy(fresh.Select(p => p.Id), p => p.Id).Select(p => p with { Data = default });
+            var steps = new Queue<Pack>([.. fresh, .. removed]);
             while (steps.Count > 0)
             {
                 var request = new TxnRequest();
@@ -119,9 +110,8 @@ internal sealed class EtcdPackStore(
             var sizes = new Dictionary<long, long>();
             var start = keys.GetPackHeaderRangeStart(0, Pack.MaxDueTime);
             var end = keys.GetPackHeaderRangeStart(Shelves.LogShelf, Pack.MaxDueTime);
-            await foreach (
-                var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize)
-            )
+            var headers = reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize);
+            await foreach (var kv in headers)
             {
                 var (pack, size) = ParseHeader(kv);
                 sizes[pack.LastDueTime] = sizes.GetValueOrDefault(pack.LastDueTime) + size + (2 * kv.Key.Length);
@@ -140,10 +130,8 @@ internal sealed class EtcdPackStore(
             return;
         }
 
-        request.Put(
-            keys.GetPackHeaderKey(pack),
-            ByteString.CopyFromUtf8($"{pack.Shelf} {pack.FirstDueTime} {pack.LastDueTime} {pack.Id} {pack.Data.Length}")
-        );
+        var header = $"{pack.Shelf} {pack.FirstDueTime} {pack.LastDueTime} {pack.Id} {pack.Data.Length}";
+        request.Put(keys.GetPackHeaderKey(pack), ByteString.CopyFromUtf8(header));
         request.Put(keys.GetPackDataKey(pack), UnsafeByteOperations.UnsafeWrap(pack.Data));
     }
 
@@ -153,17 +141,10 @@ internal sealed class EtcdPackStore(
         return (new Pack((int)numbers[0], numbers[1], numbers[2], numbers[3], default), numbers[4]);
     }
 
-    private async Task<(long? Due, long Revision)> ReadUpperBoundAndRevisionAsync(CancellationToken cancel) =>
-        (
-            await WrapErrorsAsync(() =>
-                connection.RangeAsync(
-                    ReadOperationName,
-                    new RangeRequest { Key = keys.PackedDueTimeUpperBoundKey },
-                    cancel
-                )
-            )
-        ).Kvs
-            is [var kv]
-            ? (long.Parse(kv.Value.Span), kv.ModRevision)
-            : (null, 0);
+    private async Task<(long? Due, long Revision)> ReadUpperBoundAndRevisionAsync(CancellationToken cancel)
+    {
+        var request = new RangeRequest { Key = keys.PackedDueTimeUpperBoundKey };
+        var found = await WrapErrorsAsync(() => connection.RangeAsync(ReadOperationName, request, cancel));
+        return found.Kvs is [var kv] ? (long.Parse(kv.Value.Span), kv.ModRevision) : (null, 0);
+    }
 }

@@ -60,12 +60,10 @@ internal static class MemberRules
         if (left.Count(m => m.IsHealthy) > left.Count / 2)
             return null;
         var away = string.Join(", ", left.Where(m => !m.IsHealthy).Select(m => m.Name));
-        return $"Without {name} the store would lose quorum and scheduling would stop. "
-            + (
-                isOnlyVoter
-                    ? "Start another scheduler node first so that it can take over the store."
-                    : $"Start or revoke {away} first."
-            );
+        var remedy = isOnlyVoter
+            ? "Start another scheduler node first so that it can take over the store."
+            : $"Start or revoke {away} first.";
+        return $"Without {name} the store would lose quorum and scheduling would stop. {remedy}";
     }
 
     /// <summary>The next step if the node's learner has an outdated peer address, otherwise null. Before etcd 3.5.31

@@ -21,11 +21,8 @@ public static class StoreCertificates
     public static string CreateCaPem(DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(
-            $"CN=Dcron store {RandomNumberGenerator.GetHexString(16)}",
-            key,
-            HashAlgorithmName.SHA256
-        );
+        var subject = $"CN=Dcron store {RandomNumberGenerator.GetHexString(16)}";
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
@@ -69,12 +66,10 @@ public static class StoreCertificates
         return new SslClientAuthenticationOptions
         {
             CertificateChainPolicy = policy,
-            LocalCertificateSelectionCallback = (_, _, _, _, _) => GetClientCertificate(folder),
+            LocalCertificateSelectionCallback = (_, _, _, _, _) =>
+                folder.CertificateCache.Get(folder.MemberCertificateFile),
         };
     }
-
-    private static X509Certificate2 GetClientCertificate(StoreFolder folder) =>
-        folder.CertificateCache.Get(folder.MemberCertificateFile);
 
     private static string IssueMemberCertificate(X509Certificate2 authority, string host, DateTimeOffset now)
     {
@@ -85,25 +80,19 @@ public static class StoreCertificates
         else
             names.AddDnsName(host);
         var request = new CertificateRequest("CN=Dcron store member", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(names.Build());
-        request.CertificateExtensions.Add(
-            new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true)
-        );
-        request.CertificateExtensions.Add(
+        var extensions = request.CertificateExtensions;
+        extensions.Add(names.Build());
+        extensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
+        extensions.Add(
             new X509EnhancedKeyUsageExtension([new Oid(ServerAuthOid), new Oid(ClientAuthOid)], critical: false)
         );
 
         // Valid from the CA's start date, so that peers accept a certificate signed while this clock was ahead.
         var from = new DateTimeOffset(authority.NotBefore);
         var last = new DateTimeOffset(authority.NotAfter);
-        var until = new DateTimeOffset(
-            Math.Clamp(
-                (now + MemberCertificateLifetime).UtcTicks,
-                (from + MemberCertificateLifetime).UtcTicks,
-                last.UtcTicks
-            ),
-            TimeSpan.Zero
-        );
+        var wanted = (now + MemberCertificateLifetime).UtcTicks;
+        var earliest = (from + MemberCertificateLifetime).UtcTicks;
+        var until = new DateTimeOffset(Math.Clamp(wanted, earliest, last.UtcTicks), TimeSpan.Zero);
         using var certificate = request.Create(authority, from, until, RandomNumberGenerator.GetBytes(16));
         return ExportPem(certificate, key);
     }

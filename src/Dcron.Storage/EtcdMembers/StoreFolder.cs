@@ -86,11 +86,8 @@ public sealed class StoreFolder(string dataDir)
         }
         catch (IOException e)
         {
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
-                $"Cannot lock {Root}: {e.Message} If the node is running, stop it first.",
-                e
-            );
+            var message = $"Cannot lock {Root}: {e.Message} If the node is running, stop it first.";
+            throw new StartException(NodeExitCode.StoreUnavailable, message, e);
         }
     }
 

@@ -46,19 +46,15 @@ public sealed record StoreReport(string Text, bool IsWarning)
             IsQuorumLost = true,
         };
 
-    /// <summary>
-    /// What to do about a member that keeps crashing. On a full disk etcd cannot log the reason, and its data is
-    /// intact.
-    /// </summary>
+    /// <summary>What to do about a member that keeps crashing. On a full disk etcd cannot log the reason, and its data
+    /// is intact.</summary>
     /// <param name="diskWarning">Null if the disk has enough free space.</param>
     public static string FormatCrashAdvice(string crash, string? diskWarning, StoreFolder folder)
     {
         if (diskWarning is not null)
             return $"{diskWarning} {crash}";
-        var isDiskFull = Array.Exists(["no space left", "disk quota"], sign =>
-            crash.Contains(sign, StringComparison.OrdinalIgnoreCase)
-        );
-        if (isDiskFull)
+        string[] diskFullSigns = ["no space left", "disk quota"];
+        if (diskFullSigns.Any(sign => crash.Contains(sign, StringComparison.OrdinalIgnoreCase)))
             return $"{crash} Free up space on the disk of {folder.Root}.";
         return $"{crash} Unless this node was revoked, stop dcrond, delete {folder.EtcdDataDirectory} and start it again to resync from the other members.";
     }

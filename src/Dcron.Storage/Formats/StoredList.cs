@@ -16,29 +16,23 @@ internal sealed record StoredList(
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     };
 
-    public static string Serialize(MemberList list) =>
-        JsonSerializer.Serialize(
-            new StoredList(
-                list.Cluster,
-                list.Name,
-                list.Number,
-                [.. list.Members.Select(StoredNode.From)],
-                [.. list.Changes.Select(StoredChange.From)]
-            ),
+    public static string Serialize(MemberList list)
+    {
+        var members = list.Members.Select(StoredNode.From).ToList();
+        var changes = list.Changes.Select(StoredChange.From).ToList();
+        return JsonSerializer.Serialize(
+            new StoredList(list.Cluster, list.Name, list.Number, members, changes),
             JsonOptions
         );
+    }
 
     public static MemberList Deserialize(string text)
     {
         var stored = JsonSerializer.Deserialize<StoredList>(text, JsonOptions)
             ?? throw new JsonException("The membership table is null.");
-        return new MemberList(
-            stored.Cluster,
-            stored.Name,
-            stored.Number,
-            StoredNode.ToListedNode(stored.Members),
-            [.. stored.Changes.Select(c => c.ToListChange())]
-        );
+        var members = StoredNode.ToListedNode(stored.Members);
+        var changes = stored.Changes.Select(change => change.ToListChange());
+        return new MemberList(stored.Cluster, stored.Name, stored.Number, members, [.. changes]);
     }
 
     public static string SerializeHeartbeat(StoreHeartbeat beat) =>
@@ -74,17 +68,11 @@ internal sealed record StoredChange(
     bool Free
 )
 {
-    public static StoredChange From(ListChange change) =>
-        new(
-            change.Id,
-            (int)change.Kind,
-            change.By,
-            change.Why,
-            change.At,
-            [.. change.Nodes.Select(StoredNode.From)],
-            change.Number,
-            change.Free
-        );
+    public static StoredChange From(ListChange change)
+    {
+        var nodes = change.Nodes.Select(StoredNode.From).ToList();
+        return new(change.Id, (int)change.Kind, change.By, change.Why, change.At, nodes, change.Number, change.Free);
+    }
 
     public ListChange ToListChange() =>
         new(Id, (ListChangeKind)Kind, By, Why ?? "", At, StoredNode.ToListedNode(Nodes))

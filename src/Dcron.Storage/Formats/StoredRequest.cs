@@ -9,35 +9,26 @@ internal sealed record StoredRequest(
     string? InPlaceOf = null
 )
 {
-    public static string Serialize(RunRequest request) =>
-        JsonSerializer.Serialize(
-            new StoredRequest(
-                request.Forced,
-                request.Overrides.Environment,
-                request.Overrides.Arguments,
-                request.By,
-                request.InPlaceOf
-            )
-        );
+    public static string Serialize(RunRequest request)
+    {
+        var environment = request.Overrides.Environment;
+        var arguments = request.Overrides.Arguments;
+        var stored = new StoredRequest(request.Forced, environment, arguments, request.By, request.InPlaceOf);
+        return JsonSerializer.Serialize(stored);
+    }
 
     public static string ReplaceOverridesWithPlaceholder(string text)
     {
-        var request = Deserialize(text);
-        return Serialize(
-            request with
-            {
-                Overrides = RunOverrides.None with { Arguments = ["(too long to be kept here)"] },
-            }
-        );
+        var placeholder = RunOverrides.None with { Arguments = ["(too long to be kept here)"] };
+        return Serialize(Deserialize(text) with { Overrides = placeholder });
     }
 
     public static RunRequest Deserialize(string text)
     {
         var stored = JsonSerializer.Deserialize<StoredRequest>(text)
             ?? throw new JsonException("A run request in the history is null.");
-        var environment = (
-            stored.Environment ?? ImmutableSortedDictionary<string, string>.Empty
-        ).ToImmutableSortedDictionary(StringComparer.Ordinal);
+        var variables = stored.Environment ?? ImmutableSortedDictionary<string, string>.Empty;
+        var environment = variables.ToImmutableSortedDictionary(StringComparer.Ordinal);
         return new RunRequest(stored.Forced, new RunOverrides(environment, [.. stored.Arguments ?? []]))
         {
             By = stored.By ?? "",

@@ -41,12 +41,8 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     public async Task<IReadOnlyList<StoreMember>?> ListMembersAsync(CancellationToken cancel)
     {
         CertificateError = null;
-        foreach (
-            var url in settings
-                .KnownEtcdMembers.LastSavedMembership.Voters.Prepend(currentUrl)
-                .Append(settings.ClientUrl)
-                .Distinct()
-        )
+        var voters = settings.KnownEtcdMembers.LastSavedMembership.Voters;
+        foreach (var url in voters.Prepend(currentUrl).Append(settings.ClientUrl).Distinct())
         {
             try
             {
@@ -90,15 +86,12 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
 
     public Maintenance.MaintenanceClient GetMaintenanceClient(string url) => new(GetChannel(url));
 
-    public async Task RegisterSelfAsync(string name, string key, CancellationToken cancel) =>
-        await new KV.KVClient(GetChannel(currentUrl)).PutAsync(
-            new PutRequest
-            {
-                Key = ToByteString(RegistrationPrefix + settings.PeerUrl),
-                Value = ToByteString($"{name} {key}"),
-            },
-            DefaultCallOptions(cancel)
-        );
+    public async Task RegisterSelfAsync(string name, string key, CancellationToken cancel)
+    {
+        var registrationKey = ToByteString(RegistrationPrefix + settings.PeerUrl);
+        var put = new PutRequest { Key = registrationKey, Value = ToByteString($"{name} {key}") };
+        await new KV.KVClient(GetChannel(currentUrl)).PutAsync(put, DefaultCallOptions(cancel));
+    }
 
     public async Task AddSelfAsLearnerAsync(CancellationToken cancel) =>
         await ClusterApi.MemberAddAsync(

@@ -99,29 +99,25 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quotaByte
         if (!alarmed || size > quotaBytes * 0.8)
             return;
         // Clear other members' alarms too, since they may be gone. A member that is still full raises its alarm again.
-        foreach (
-            var alarm in (await own.AlarmAsync(new AlarmRequest(), options)).Alarms.Where(a =>
-                a.Alarm == AlarmType.Nospace
-            )
-        )
-            await own.AlarmAsync(
-                new AlarmRequest
-                {
-                    Action = AlarmRequest.Types.AlarmAction.Deactivate,
-                    MemberID = alarm.MemberID,
-                    Alarm = alarm.Alarm,
-                },
-                options
-            );
+        var alarms = (await own.AlarmAsync(new AlarmRequest(), options)).Alarms;
+        foreach (var alarm in alarms.Where(a => a.Alarm == AlarmType.Nospace))
+        {
+            var request = new AlarmRequest
+            {
+                Action = AlarmRequest.Types.AlarmAction.Deactivate,
+                MemberID = alarm.MemberID,
+                Alarm = alarm.Alarm,
+            };
+            await own.AlarmAsync(request, options);
+        }
     }
 
     // The stream's last message is the SHA-256 hash of the preceding data.
     private async Task DownloadSnapshotAsync(string url, FileStream file, CancellationToken cancel)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var call = admin
-            .GetMaintenanceClient(url)
-            .Snapshot(new SnapshotRequest(), EtcdAdmin.CreateCallOptions(OperationTimeout, cancel));
+        var client = admin.GetMaintenanceClient(url);
+        using var call = client.Snapshot(new SnapshotRequest(), EtcdAdmin.CreateCallOptions(OperationTimeout, cancel));
         var last = ReadOnlyMemory<byte>.Empty;
         await foreach (var part in call.ResponseStream.ReadAllAsync(cancel))
         {

@@ -56,21 +56,12 @@ internal sealed class EtcdMemberReconciler(
         if (await admin.ListMembersAsync(cancel) is not { } members)
             return null;
         string[] voters = [.. members.Where(m => m.IsVoter).Select(m => m.ClientUrl).OfType<string>()];
-        settings.KnownEtcdMembers.Save(
-            new SavedMembership(voters, members.Count, members.Min(m => m.Version))
-            {
-                Votes = FindOwnMember(members)?.IsVoter ?? settings.KnownEtcdMembers.LastSavedMembership.Votes,
-            }
-        );
-        return
-        [
-            .. members.Select(m =>
-                m with
-                {
-                    IsRevoked = m.KeyFingerprint.Length > 0 && revocations.IsRevoked(m.KeyFingerprint),
-                }
-            ),
-        ];
+        var known = settings.KnownEtcdMembers;
+        var votes = FindOwnMember(members)?.IsVoter ?? known.LastSavedMembership.Votes;
+        known.Save(new SavedMembership(voters, members.Count, members.Min(m => m.Version)) { Votes = votes });
+        return [.. members.Select(m => m with { IsRevoked = IsKeyRevoked(m.KeyFingerprint) })];
+
+        bool IsKeyRevoked(string key) => key.Length > 0 && revocations.IsRevoked(key);
     }
 
     /// <param name="isJoining">True if this node has no etcd data and must join.</param>
@@ -83,10 +74,8 @@ internal sealed class EtcdMemberReconciler(
     {
         var key = revocations.GetOwnKeyFingerprint();
         var belongs = !IsRevoked;
-        var relocation =
-            belongs && settings.Folder.HasData
-                ? MemberRules.NextRelocationStep(members, nodeName, settings.PeerUrl)
-                : null;
+        var mayRelocate = belongs && settings.Folder.HasData;
+        var relocation = mayRelocate ? MemberRules.NextRelocationStep(members, nodeName, settings.PeerUrl) : null;
         IsRejoiningAtNewAddress |= relocation is not null;
         var step = relocation
             ?? MemberRules.NextMaintenanceStep(members)
@@ -129,12 +118,8 @@ internal sealed class EtcdMemberReconciler(
                 break;
             case MemberStep.Remove(var member, var why):
                 await admin.RemoveAsync(member, cancel);
-                log.Information(
-                    "Removed member {Member:l} at {Peer:l} from the store: {Why:l}",
-                    member.Name,
-                    member.PeerUrl,
-                    why
-                );
+                const string removed = "Removed member {Member:l} at {Peer:l} from the store: {Why:l}";
+                log.Information(removed, member.Name, member.PeerUrl, why);
                 break;
         }
     }

@@ -32,18 +32,10 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
         try
         {
             const string hostKey = "akka.remote.dot-netty.tcp.hostname";
-            PortCheck.EnsureBindable(
-                new IPEndPoint(address, settings.ClientPort),
-                "etcd client",
-                ManagedEtcdKeys.ClientPortKey,
-                hostKey
-            );
-            PortCheck.EnsureBindable(
-                new IPEndPoint(address, settings.PeerPort),
-                "etcd peer",
-                ManagedEtcdKeys.PeerPortKey,
-                hostKey
-            );
+            var client = new IPEndPoint(address, settings.ClientPort);
+            PortCheck.EnsureBindable(client, "etcd client", ManagedEtcdKeys.ClientPortKey, hostKey);
+            var peer = new IPEndPoint(address, settings.PeerPort);
+            PortCheck.EnsureBindable(peer, "etcd peer", ManagedEtcdKeys.PeerPortKey, hostKey);
         }
         catch (StartException e)
             when (e.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
@@ -65,10 +57,8 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     public async Task<bool> AdoptAsync()
     {
         sidecarProcess = SidecarProcess.Find(Folder.PidFile);
-        if (
-            sidecarProcess?.ConfigurationFingerprint == GetLaunchFingerprint(BuildArguments(Folder.EtcdDataDirectory))
-            && Folder.HasData
-        )
+        var fingerprint = GetLaunchFingerprint(BuildArguments(Folder.EtcdDataDirectory));
+        if (sidecarProcess?.ConfigurationFingerprint == fingerprint && Folder.HasData)
             return true;
         await StopAsync();
         return false;
@@ -100,19 +90,15 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
             "permanently removed",
             "flag provided but",
         ];
-        var line = reader
-            .ReadToEnd()
-            .Split('\n')
-            .FirstOrDefault(l => signs.Any(s => l.Contains(s, StringComparison.Ordinal)));
+        var lines = reader.ReadToEnd().Split('\n');
+        var line = lines.FirstOrDefault(l => signs.Any(s => l.Contains(s, StringComparison.Ordinal)));
         if (line is null)
             return "no reason given";
         try
         {
             using var entry = JsonDocument.Parse(line);
-            return string.Join(
-                ": ",
-                entry.RootElement.EnumerateObject().Where(p => p.Name is "msg" or "error").Select(p => p.Value)
-            );
+            var fields = entry.RootElement.EnumerateObject().Where(p => p.Name is "msg" or "error");
+            return string.Join(": ", fields.Select(p => p.Value));
         }
         catch (JsonException)
         {

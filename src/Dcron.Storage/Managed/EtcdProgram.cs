@@ -45,11 +45,10 @@ public sealed partial record EtcdProgram(string ExecutablePath, Version Version)
     public static ProcessStartInfo CreateStartInfo(string file, IEnumerable<string> arguments)
     {
         var call = new ProcessStartInfo(file, arguments) { UseShellExecute = false };
-        foreach (
-            var name in call
-                .Environment.Keys.Where(n => n != "ETCD_UNSUPPORTED_ARCH" && ExcludedVariableRegex().IsMatch(n))
-                .ToList()
-        )
+        var excluded = call.Environment.Keys.Where(n =>
+            n != "ETCD_UNSUPPORTED_ARCH" && ExcludedVariableRegex().IsMatch(n)
+        );
+        foreach (var name in excluded.ToList())
             call.Environment.Remove(name);
         return call;
     }
@@ -80,11 +79,8 @@ public sealed partial record EtcdProgram(string ExecutablePath, Version Version)
     {
         // From etcd 3.6, only etcdutl can restore.
         string[] names = ["etcdutl", "etcdctl"];
-        var tool = names
-            .Select(n => Path.Combine(Path.GetDirectoryName(ExecutablePath)!, n))
-            .Concat(names)
-            .Select(FindExecutable)
-            .FirstOrDefault(f => f is not null)
+        var besideEtcd = names.Select(name => Path.Combine(Path.GetDirectoryName(ExecutablePath)!, name));
+        var tool = besideEtcd.Concat(names).Select(FindExecutable).FirstOrDefault(f => f is not null)
             ?? throw ConfigurationError(
                 "This command requires etcdutl or etcdctl, but neither was found. They ship with etcd (Debian, Ubuntu: 'apt install etcd-client')."
             );
@@ -99,16 +95,9 @@ public sealed partial record EtcdProgram(string ExecutablePath, Version Version)
     private static string? FindExecutable(string name)
     {
         var file = OperatingSystem.IsWindows() && !Path.HasExtension(name) ? name + ".exe" : name;
-        var folders =
-            Path.GetFileName(name) != name
-                ? ["."]
-                : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(
-                    Path.PathSeparator,
-                    StringSplitOptions.RemoveEmptyEntries
-                );
-        return folders
-            .Select(folder => Path.GetFullPath(Path.Combine(folder, file)))
-            .FirstOrDefault(System.IO.File.Exists);
+        var path = Path.GetFileName(name) != name ? "." : Environment.GetEnvironmentVariable("PATH") ?? "";
+        var folders = path.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+        return folders.Select(folder => Path.GetFullPath(Path.Combine(folder, file))).FirstOrDefault(File.Exists);
     }
 
     private static async Task<(bool Succeeded, string Said)> RunAsync(string file, string[] arguments)
@@ -119,18 +108,15 @@ public sealed partial record EtcdProgram(string ExecutablePath, Version Version)
         {
             using var process = Process.Start(call)!;
             process.StandardInput.Close();
-            var said = await Task.WhenAll(
-                process.StandardOutput.ReadToEndAsync(),
-                process.StandardError.ReadToEndAsync()
-            );
+            var output = process.StandardOutput.ReadToEndAsync();
+            var said = await Task.WhenAll(output, process.StandardError.ReadToEndAsync());
             await process.WaitForExitAsync();
             return (process.ExitCode == 0, string.Concat(said).Trim());
         }
         catch (Win32Exception e)
         {
-            throw ConfigurationError(
-                $"Cannot run {file}: {new Win32Exception(e.NativeErrorCode).Message}. {InstallHint}"
-            );
+            var reason = new Win32Exception(e.NativeErrorCode).Message;
+            throw ConfigurationError($"Cannot run {file}: {reason}. {InstallHint}");
         }
     }
 

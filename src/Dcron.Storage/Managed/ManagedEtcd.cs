@@ -88,11 +88,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
             EnsureDataAllowsStartup(settings, program);
             if (program.GetUpgradeWarning(settings.KnownEtcdMembers.LastSavedMembership.Version) is { } warning)
                 log.Warning("{Warning:l}", warning);
-            var process = new EtcdProcess(
-                config,
-                program,
-                StoreCertificates.RenewIfNeeded(settings.Folder, settings.Host, clock.GetUtcNow())
-            );
+            var caSubjectName = StoreCertificates.RenewIfNeeded(settings.Folder, settings.Host, clock.GetUtcNow());
+            var process = new EtcdProcess(config, program, caSubjectName);
             if (await process.AdoptAsync())
                 log.Information("Adopted the running etcd process {Pid}", process.Pid);
             else
@@ -211,12 +208,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
                 ? TimeSpan.FromTicks(Math.Min(restartDelay.Ticks * 2, MaxRestartDelay.Ticks))
                 : FastPollInterval;
             var why = process.ReadExitReason();
-            log.Warning(
-                "etcd exited ({Why:l}); restarting it in {Seconds} s. See {Log:l}",
-                why,
-                restartDelay.TotalSeconds,
-                settings.Folder.LogFile
-            );
+            const string exited = "etcd exited ({Why:l}); restarting it in {Seconds} s. See {Log:l}";
+            log.Warning(exited, why, restartDelay.TotalSeconds, settings.Folder.LogFile);
             if (again)
                 processError = $"etcd on {config.NodeName} keeps crashing ({why}).";
             return restartDelay;
@@ -236,12 +229,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         process.Start(settings.Folder.EtcdDataDirectory, how);
         wasRunning = true;
         startedAt = clock.GetTimestamp();
-        log.Information(
-            "Started etcd as process {Pid} (client {Client:l}, peer {Peer:l})",
-            process.Pid,
-            settings.ClientUrl,
-            settings.PeerUrl
-        );
+        const string started = "Started etcd as process {Pid} (client {Client:l}, peer {Peer:l})";
+        log.Information(started, process.Pid, settings.ClientUrl, settings.PeerUrl);
         return FastPollInterval;
     }
 
@@ -257,12 +246,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         {
             if (clock.GetElapsedTime(lastProgressAt) < WarningDelay)
                 return FastPollInterval;
-            PublishReport(
-                StoreReport
-                    .NoQuorum(settings.KnownEtcdMembers.LastSavedMembership)
-                    .WithWarning(admin.CertificateError)
-                    .WithWarning(processError)
-            );
+            var noQuorum = StoreReport.NoQuorum(settings.KnownEtcdMembers.LastSavedMembership);
+            PublishReport(noQuorum.WithWarning(admin.CertificateError).WithWarning(processError));
             return PollInterval;
         }
 
@@ -294,9 +279,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
             && reconciler.FindOwnMember(seen) is not { IsRevoked: true }
                 ? StoreReport.FormatCrashAdvice(trouble, maintenance.GetDiskWarning(), settings.Folder)
                 : processError;
-        PublishReport(
-            StoreReport.FromMembers(seen).WithWarning(maintenanceError).WithWarning(hindrance).WithWarning(broken)
-        );
+        var report = StoreReport.FromMembers(seen);
+        PublishReport(report.WithWarning(maintenanceError).WithWarning(hindrance).WithWarning(broken));
         return step is null ? 2 * PollInterval
             : step is MemberStep.Wait ? PollInterval
             : FastPollInterval;

@@ -31,11 +31,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             CreateMissingFiles();
         using var held = Folder.AcquireLock();
         var program = await EtcdProgram.FindAsync(settings.Program);
-        var process = new EtcdProcess(
-            config,
-            program,
-            StoreCertificates.RenewIfNeeded(Folder, settings.Host, clock.GetUtcNow())
-        );
+        var caSubjectName = StoreCertificates.RenewIfNeeded(Folder, settings.Host, clock.GetUtcNow());
+        var process = new EtcdProcess(config, program, caSubjectName);
         var source = snapshot ?? Folder.DatabaseFile;
         if (!File.Exists(source))
             throw CreateMissingSourceException(source);
@@ -116,9 +113,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     private async Task<bool> IsMajorityListeningAsync(CancellationToken cancel)
     {
         var voters = settings.KnownEtcdMembers.VoterUrls;
-        var listening = await Task.WhenAll(
-            voters.Where(voter => voter != new Uri(settings.ClientUrl)).Select(ListensAsync)
-        );
+        var others = voters.Where(voter => voter != new Uri(settings.ClientUrl));
+        var listening = await Task.WhenAll(others.Select(ListensAsync));
         return 2 * listening.Count(listens => listens) > voters.Count;
 
         async Task<bool> ListensAsync(Uri voter)
@@ -126,10 +122,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             using var client = new TcpClient();
             try
             {
-                await client
-                    .ConnectAsync(voter.DnsSafeHost, voter.Port, cancel)
-                    .AsTask()
-                    .WaitAsync(ConnectTimeout, clock, cancel);
+                var connecting = client.ConnectAsync(voter.DnsSafeHost, voter.Port, cancel).AsTask();
+                await connecting.WaitAsync(ConnectTimeout, clock, cancel);
                 return true;
             }
             catch (Exception e) when (e is SocketException or TimeoutException)
@@ -190,10 +184,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
 
     private async Task<bool> TryBecomeOnlyMemberAsync(EtcdAdmin admin, CancellationToken cancel)
     {
-        if (
-            await admin.GetStatusAsync(settings.ClientUrl, cancel) is not { } own
-            || await admin.ListMembersAsync(cancel) is not { } members
-        )
+        var own = await admin.GetStatusAsync(settings.ClientUrl, cancel);
+        if (own is null || await admin.ListMembersAsync(cancel) is not { } members)
             return false;
         if (members.Any(m => m.IsVoter && m.Id != own.Header.MemberId))
             return false;

@@ -15,19 +15,14 @@ public static class StoreSetup
 
     /// <summary>Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own
     /// etcd.</summary>
-    public static string? CreateJoinGrant(StorageOptions own) =>
-        own.Etcd?.ManagedSettings is { } settings
-            ? JsonSerializer.Serialize(
-                new Grant(
-                    File.ReadAllText(settings.Folder.CaFile),
-                    settings.KnownEtcdMembers.LastSavedMembership with
-                    {
-                        Founds = false,
-                        Votes = false,
-                    }
-                )
-            )
-            : null;
+    public static string? CreateJoinGrant(StorageOptions own)
+    {
+        if (own.Etcd?.ManagedSettings is not { } settings)
+            return null;
+        var authority = File.ReadAllText(settings.Folder.CaFile);
+        var store = settings.KnownEtcdMembers.LastSavedMembership with { Founds = false, Votes = false };
+        return JsonSerializer.Serialize(new Grant(authority, store));
+    }
 
     /// <exception cref="StartException">This machine cannot run the member.</exception>
     public static Task EnsureMemberCanRunAsync(StorageOptions options, string grant) =>

@@ -28,13 +28,9 @@ public sealed class AbandonedTransactions : IAsyncDisposable
     public AbandonedTransactions(StorageOptions config, ILogger log, TimeSpan? idleTimeout = null)
     {
         SqlStore?[] stores = config.IsScheduler ? [config.Journal, config.History] : [];
-        var databases = stores
-            .Where(store => store is { IsPostgreSql: true })
-            .Select(store => store!.ConnectionString)
-            .Distinct();
-        watchTask = Task.WhenAll(
-            databases.Select(database => WatchAsync(database, idleTimeout ?? TimeSpan.FromSeconds(5), log))
-        );
+        var databases = stores.Where(store => store is { IsPostgreSql: true }).Select(store => store!.ConnectionString);
+        var timeout = idleTimeout ?? TimeSpan.FromSeconds(5);
+        watchTask = Task.WhenAll(databases.Distinct().Select(database => WatchAsync(database, timeout, log)));
     }
 
     public async ValueTask DisposeAsync()

@@ -50,11 +50,10 @@ internal sealed class HistoryCounts
                 (await HistorySummary.SplitDueRangeAsync(database, from, end, cancel)).Select(ScanPartAsync)
             );
 
-        var dueTimes = counts
-            .executionsWithMixedOutcomes.Select(id => ExecutionId.Scheduled(id.Job, id.Due))
-            .ToHashSet();
+        var mixed = counts.executionsWithMixedOutcomes;
+        var dueTimes = mixed.Select(id => ExecutionId.Scheduled(id.Job, id.Due)).ToHashSet();
         foreach (var execution in await HistorySummary.ReadExecutionsAtDueTimesAsync(database, dueTimes, cancel))
-            if (counts.executionsWithMixedOutcomes.Contains(execution.Id))
+            if (mixed.Contains(execution.Id))
                 chart.Add(execution);
 
         Task ScanPartAsync((long From, long End) part) =>
@@ -80,21 +79,13 @@ internal sealed class HistoryCounts
             {
                 var all = attempts[next++];
                 var name = names.AsSpan(all.ExecutionNameRange);
-                for (
-                    ;
-                    next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].ExecutionNameRange));
-                    next++
-                )
-                    all = all.Merge(attempts[next]);
+                while (next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].ExecutionNameRange)))
+                    all = all.Merge(attempts[next++]);
                 if (leftOut?.Contains(name) == true)
                     continue;
+                var startDelay = all.IsBackfill ? null : all.StartedAtMs - (all.PlannedStart ?? due * 1000);
                 if (all.Outcome is { } outcome)
-                    chart.Add(
-                        number,
-                        outcome,
-                        all.IsBackfill ? null : all.StartedAtMs - (all.PlannedStart ?? due * 1000),
-                        1
-                    );
+                    chart.Add(number, outcome, startDelay, 1);
                 else
                     executionsWithMixedOutcomes.Add(IdOf(name.ToString().Split(' '), due));
             }
@@ -152,13 +143,8 @@ internal sealed class HistoryCounts
             text.Split(fields, ':');
             long? started = text[fields[1]].IsEmpty ? null : ParseNumber(text[fields[1]]);
             long? planned = started is null || text[fields[2]].IsEmpty ? null : ParseNumber(text[fields[2]]);
-            return new Attempt(
-                name,
-                (Outcome)ParseNumber(text[fields[0]]),
-                started,
-                planned,
-                ParseNumber(text[fields[3]]) == (long)Trigger.Backfill
-            );
+            var isBackfill = ParseNumber(text[fields[3]]) == (long)Trigger.Backfill;
+            return new Attempt(name, (Outcome)ParseNumber(text[fields[0]]), started, planned, isBackfill);
         }
 
         public Attempt Merge(Attempt other) =>

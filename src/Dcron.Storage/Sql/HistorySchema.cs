@@ -110,39 +110,36 @@ internal static class HistorySchema
         CreateDueIndexSql,
     ];
 
-    public static async Task<StoreFormat> ReadFormatAsync(HistoryDatabase database, CancellationToken cancel) =>
-        await database.QueryAsync(
-            "SELECT version FROM dcron_schema WHERE part = 'history'",
-            row => row.GetInt32(0),
-            cancel
-        ) switch
+    public static async Task<StoreFormat> ReadFormatAsync(HistoryDatabase database, CancellationToken cancel)
+    {
+        const string sql = "SELECT version FROM dcron_schema WHERE part = 'history'";
+        return await database.QueryAsync(sql, row => row.GetInt32(0), cancel) switch
         {
             [>= Format3SchemaVersion] => StoreFormat.V3,
             [>= CompressedJournalSchemaVersion] => StoreFormat.V2,
             _ => StoreFormat.V1,
         };
+    }
 
-    public static Task RaiseFormatAsync(DbTransaction transaction, StoreFormat format, CancellationToken cancel) =>
-        RaiseVersionAsync(
-            transaction,
-            format switch
-            {
-                StoreFormat.V1 => FirstSchemaVersion,
-                StoreFormat.V2 => CompressedJournalSchemaVersion,
-                _ => Format3SchemaVersion,
-            },
-            cancel
-        );
+    public static Task RaiseFormatAsync(DbTransaction transaction, StoreFormat format, CancellationToken cancel)
+    {
+        var version = format switch
+        {
+            StoreFormat.V1 => FirstSchemaVersion,
+            StoreFormat.V2 => CompressedJournalSchemaVersion,
+            _ => Format3SchemaVersion,
+        };
+        return RaiseVersionAsync(transaction, version, cancel);
+    }
 
     public static Task RaiseToPackedVersionAsync(DbTransaction transaction, CancellationToken cancel) =>
         RaiseVersionAsync(transaction, PackedResultsSchemaVersion, cancel);
 
-    private static Task RaiseVersionAsync(DbTransaction transaction, int version, CancellationToken cancel) =>
-        transaction.ExecuteAsync(
-            "UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version",
-            cancel,
-            ("version", version)
-        );
+    private static Task RaiseVersionAsync(DbTransaction transaction, int version, CancellationToken cancel)
+    {
+        const string sql = "UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version";
+        return transaction.ExecuteAsync(sql, cancel, ("version", version));
+    }
 
     /// <summary>Migrates the database to the current version within the given transaction.</summary>
     /// <exception cref="StoreUnavailableException">A newer release wrote the schema.</exception>
@@ -152,8 +149,8 @@ internal static class HistorySchema
             "CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)",
             cancel
         );
-        var found = await ReadVersionAsync(transaction, "history", cancel);
-        var added = await ReadVersionAsync(transaction, "history-additions", cancel);
+        var found = await ReadVersionAsync("history");
+        var added = await ReadVersionAsync("history-additions");
         if (found > Format3SchemaVersion)
         {
             throw new StoreUnavailableException(
@@ -165,41 +162,25 @@ internal static class HistorySchema
         // A store with compatible migrations has the version 5 tables, regardless of its recorded version.
         var tables = added > 0 ? CompressedJournalSchemaVersion : found;
         var additions = GetCompatibleMigrations(database);
-        foreach (
-            var statement in GetMigrations(database)
-                .Skip(tables - FirstSchemaVersion + 1)
-                .Concat(additions.Skip(added))
-                .SelectMany(statements => statements)
-        )
-            await transaction.ExecuteWithoutTimeoutAsync(
-                statement.Replace("(text)", database.OrdinalTextSqlType),
-                cancel
-            );
+        var pending = GetMigrations(database).Skip(tables - FirstSchemaVersion + 1).Concat(additions.Skip(added));
+        foreach (var sql in pending.SelectMany(statements => statements))
+            await transaction.ExecuteWithoutTimeoutAsync(sql.Replace("(text)", database.OrdinalTextSqlType), cancel);
         if (found < FirstSchemaVersion)
-            await WriteVersionAsync(transaction, "history", CompressedJournalSchemaVersion, cancel);
+            await WriteVersionAsync("history", CompressedJournalSchemaVersion);
         if (added < additions.Length)
-            await WriteVersionAsync(transaction, "history-additions", additions.Length, cancel);
-    }
+            await WriteVersionAsync("history-additions", additions.Length);
 
-    private static async Task<int> ReadVersionAsync(DbTransaction transaction, string part, CancellationToken cancel) =>
-        Convert.ToInt32(
-            await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = @part", cancel, ("part", part))
-                ?? 0
-        );
+        async Task<int> ReadVersionAsync(string part)
+        {
+            const string query = "SELECT version FROM dcron_schema WHERE part = @part";
+            return Convert.ToInt32(await transaction.ScalarAsync(query, cancel, ("part", part)) ?? 0);
+        }
 
-    private static async Task WriteVersionAsync(
-        DbTransaction transaction,
-        string part,
-        int version,
-        CancellationToken cancel
-    )
-    {
-        await transaction.ExecuteAsync("DELETE FROM dcron_schema WHERE part = @part", cancel, ("part", part));
-        await transaction.ExecuteAsync(
-            "INSERT INTO dcron_schema (part, version) VALUES (@part, @version)",
-            cancel,
-            ("part", part),
-            ("version", version)
-        );
+        async Task WriteVersionAsync(string part, int version)
+        {
+            const string insert = "INSERT INTO dcron_schema (part, version) VALUES (@part, @version)";
+            await transaction.ExecuteAsync("DELETE FROM dcron_schema WHERE part = @part", cancel, ("part", part));
+            await transaction.ExecuteAsync(insert, cancel, ("part", part), ("version", version));
+        }
     }
 }

@@ -28,10 +28,8 @@ internal static class HistorySearch
         if (query.Output is not null)
             return await SearchOutputAsync(db, query, startAfter, limit, cancel);
         var found = await ReadExecutionsAsync(db, query, startAfter, limit + 1, cancel);
-        return new Page<RecordedExecution>(
-            [.. found.Take(limit)],
-            found.Count > limit ? found[limit - 1].Id.ToString() : null
-        );
+        var next = found.Count > limit ? found[limit - 1].Id.ToString() : null;
+        return new Page<RecordedExecution>([.. found.Take(limit)], next);
     }
 
     private static async Task<Page<RecordedExecution>> SearchOutputAsync(
@@ -74,11 +72,8 @@ internal static class HistorySearch
     )
     {
         var attempts = db.GetTable<AttemptRow>();
-        var keys = FilterByOutcomeAndNode(
-                attempts,
-                FilterAfterCursor(FilterByJobTimeAndTrigger(attempts, query), startAfter),
-                query
-            )
+        var candidates = FilterAfterCursor(FilterByJobTimeAndTrigger(attempts, query), startAfter);
+        var keys = FilterByOutcomeAndNode(attempts, candidates, query)
             .Select(a => new
             {
                 a.Due,
@@ -95,9 +90,8 @@ internal static class HistorySearch
             (k, a) => a.Job == k.Job && a.Due == k.Due && a.Suffix == k.Suffix,
             (k, a) => a
         );
-        var rows = await (query.Output is null ? SqlExecutionStore.WithoutOutput(fullRows) : fullRows).ToListAsync(
-            cancel
-        );
+        var selected = query.Output is null ? SqlExecutionStore.WithoutOutput(fullRows) : fullRows;
+        var rows = await selected.ToListAsync(cancel);
         rows.Sort(AttemptRow.CompareKeys);
         return [.. AttemptRow.GroupSortedByExecution(rows).OrderBy(e => e.Id, NewestFirst)];
     }
@@ -133,11 +127,11 @@ internal static class HistorySearch
             attempts = attempts.Where(a => a.Outcome > (int)Outcome.Succeeded);
         var outcomes = query.Outcomes.Select(o => (int)o).ToArray();
         attempts = attempts.Where(a => outcomes.Contains(a.Outcome));
-        return node is null
-            ? attempts
-            : attempts.Where(a =>
-                all.Any(b => b.Job == a.Job && b.Due == a.Due && b.Suffix == a.Suffix && b.Node == node)
-            );
+        if (node is null)
+            return attempts;
+        return attempts.Where(a =>
+            all.Any(b => b.Job == a.Job && b.Due == a.Due && b.Suffix == a.Suffix && b.Node == node)
+        );
     }
 
     private static IQueryable<AttemptRow> FilterAfterCursor(IQueryable<AttemptRow> attempts, ExecutionId? cursor)

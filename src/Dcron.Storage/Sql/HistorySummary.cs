@@ -27,55 +27,33 @@ internal static class HistorySummary
 
     public static async Task ScanAsync(HistoryDatabase database, SummaryBuilder summary, CancellationToken cancel)
     {
-        var after = summary.After;
-        var through = summary.Through;
+        var from = summary.After.ToUnixTimeSeconds() + 1;
+        var parts = await SplitDueRangeAsync(database, from, summary.Through.ToUnixTimeSeconds() + 1, cancel);
 
         // The builder is fastest with due times in order, so later ranges are buffered in memory.
-        var later = await Task.WhenAll(
-            (
-                await SplitDueRangeAsync(
-                    database,
-                    after.ToUnixTimeSeconds() + 1,
-                    through.ToUnixTimeSeconds() + 1,
-                    cancel
-                )
-            ).Select(
-                async (part, number) =>
-                {
-                    var seconds = new List<(long Due, string Jobs)>();
-                    await database.ScanAsync(
-                        AttemptsSql,
-                        number == 0
-                            ? row => AddToSummary(summary, row.GetInt64(0), row.GetString(1))
-                            : row => seconds.Add((row.GetInt64(0), row.GetString(1))),
-                        cancel,
-                        ("from", part.From),
-                        ("end", part.End)
-                    );
-                    return seconds;
-                }
-            )
-        );
+        var later = await Task.WhenAll(parts.Select(ScanPartAsync));
         foreach (var (due, jobs) in later.SelectMany(seconds => seconds))
             AddToSummary(summary, due, jobs);
 
-        await database.ScanAsync(
-            SkipsSql,
-            row => summary.Add(ReadSkip(row)),
-            cancel,
-            ("after", after.ToUnixTimeMilliseconds()),
-            ("through", through.ToUnixTimeMilliseconds())
-        );
-        await database.ScanAsync(
-            "SELECT job, through FROM dcron_trimmed WHERE through > @after",
-            row =>
-                summary.RecordTrimmedThrough(
-                    row.GetString(0),
-                    DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))
-                ),
-            cancel,
-            ("after", after.ToUnixTimeMilliseconds())
-        );
+        var after = ("after", (object)summary.After.ToUnixTimeMilliseconds());
+        var through = ("through", (object)summary.Through.ToUnixTimeMilliseconds());
+        await database.ScanAsync(SkipsSql, row => summary.Add(ReadSkip(row)), cancel, after, through);
+        const string trimmedSql = "SELECT job, through FROM dcron_trimmed WHERE through > @after";
+        await database.ScanAsync(trimmedSql, RecordTrimPoint, cancel, after);
+
+        async Task<List<(long Due, string Jobs)>> ScanPartAsync((long From, long End) part, int number)
+        {
+            var buffered = new List<(long Due, string Jobs)>();
+            Action<DbDataReader> read =
+                number == 0
+                    ? row => AddToSummary(summary, row.GetInt64(0), row.GetString(1))
+                    : row => buffered.Add((row.GetInt64(0), row.GetString(1)));
+            await database.ScanAsync(AttemptsSql, read, cancel, ("from", part.From), ("end", part.End));
+            return buffered;
+        }
+
+        void RecordTrimPoint(DbDataReader row) =>
+            summary.RecordTrimmedThrough(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1)));
     }
 
     /// <inheritdoc cref="Dcron.Actors.History.Packs.IRowStore.ReadExecutionsAtDueTimesAsync"/>
@@ -91,26 +69,18 @@ internal static class HistorySummary
             id.Due.ToUnixTimeSeconds().ToString("0000000000000;-000000000000", CultureInfo.InvariantCulture)
             + id.Job.Value
         );
-        var query = AttemptsByDueTimeSql.Replace(
-            "(texts)",
-            database.JsonArrayTableSql("@keys"),
-            StringComparison.Ordinal
-        );
-        var parts = await Task.WhenAll(
-            keys.Chunk(Math.Max(1_000, (dueTimes.Count / Parallelism) + 1))
-                .Select(async some =>
-                {
-                    var rows = new List<AttemptRow>(some.Length);
-                    await database.ScanAsync(
-                        query,
-                        row => rows.Add(AttemptRow.Read(row)),
-                        cancel,
-                        ("keys", JsonSerializer.Serialize(some))
-                    );
-                    return AttemptRow.SortAndGroupByExecution(rows);
-                })
-        );
+        var query = AttemptsByDueTimeSql.Replace("(texts)", database.JsonArrayTableSql("@keys"));
+        var chunks = keys.Chunk(Math.Max(1_000, (dueTimes.Count / Parallelism) + 1));
+        var parts = await Task.WhenAll(chunks.Select(ReadChunkAsync));
         return [.. parts.SelectMany(executions => executions)];
+
+        async Task<List<RecordedExecution>> ReadChunkAsync(string[] chunk)
+        {
+            var rows = new List<AttemptRow>(chunk.Length);
+            var json = JsonSerializer.Serialize(chunk);
+            await database.ScanAsync(query, row => rows.Add(AttemptRow.Read(row)), cancel, ("keys", json));
+            return AttemptRow.SortAndGroupByExecution(rows);
+        }
     }
 
     /// <summary>Splits the part of the range that has attempts into subranges for parallel scans.</summary>
@@ -121,15 +91,10 @@ internal static class HistorySummary
         CancellationToken cancel
     )
     {
-        var (first, last) = (
-            await database.QueryAsync(
-                DueRangeSql,
-                row => row.IsDBNull(0) || row.IsDBNull(1) ? (0, -1) : (row.GetInt64(0), row.GetInt64(1)),
-                cancel,
-                ("from", from),
-                ("end", end)
-            )
-        )[0];
+        static (long, long) ReadRange(DbDataReader row) =>
+            row.IsDBNull(0) || row.IsDBNull(1) ? (0, -1) : (row.GetInt64(0), row.GetInt64(1));
+        var ranges = await database.QueryAsync(DueRangeSql, ReadRange, cancel, ("from", from), ("end", end));
+        var (first, last) = ranges[0];
         var length = last - first + 1;
         return Enumerable
             .Range(0, Parallelism)

@@ -129,13 +129,8 @@ internal sealed record AttemptRow
     public AttemptRecord ToRecord(ExecutionId execution)
     {
         var id = new AttemptId(execution, Node, Number);
-        var result = new AttemptResult(
-            (Outcome)Outcome,
-            ExitCode,
-            Reason,
-            ToInstant(Started),
-            DateTimeOffset.FromUnixTimeMilliseconds(Finished)
-        )
+        var finished = DateTimeOffset.FromUnixTimeMilliseconds(Finished);
+        var result = new AttemptResult((Outcome)Outcome, ExitCode, Reason, ToInstant(Started), finished)
         {
             Usage = Cpu is { } cpu ? new ResourceUsage(TimeSpan.FromMilliseconds(cpu), PeakMemory) : null,
         };
@@ -150,15 +145,15 @@ internal sealed record AttemptRow
             milliseconds is { } value ? DateTimeOffset.FromUnixTimeMilliseconds(value) : null;
     }
 
+    private ExecutionId ToExecutionId() => new(JobId.Parse(Job), DateTimeOffset.FromUnixTimeSeconds(Due), Suffix);
+
+    private bool IsSameExecution(AttemptRow other) => Due == other.Due && Job == other.Job && Suffix == other.Suffix;
+
     /// <summary>Groups rows that are sorted by key into executions, preserving the order.</summary>
     public static IEnumerable<RecordedExecution> GroupSortedByExecution(IEnumerable<AttemptRow> rows) =>
         from row in rows
         group row by (row.Job, row.Due, row.Suffix) into rowsOfOne
-        let id = new ExecutionId(
-            JobId.Parse(rowsOfOne.Key.Job),
-            DateTimeOffset.FromUnixTimeSeconds(rowsOfOne.Key.Due),
-            rowsOfOne.Key.Suffix
-        )
+        let id = rowsOfOne.First().ToExecutionId()
         select new RecordedExecution(id, rowsOfOne.Select(r => r.ToRecord(id)).ToImmutableArray());
 
     public static List<RecordedExecution> SortAndGroupByExecution(List<AttemptRow> rows)
@@ -168,18 +163,9 @@ internal sealed record AttemptRow
         for (int from = 0, to = 0; from < rows.Count; from = to)
         {
             var first = rows[from];
-            while (
-                to < rows.Count
-                && rows[to].Due == first.Due
-                && rows[to].Job == first.Job
-                && rows[to].Suffix == first.Suffix
-            )
+            while (to < rows.Count && rows[to].IsSameExecution(first))
                 to++;
-            var id = new ExecutionId(
-                JobId.Parse(first.Job),
-                DateTimeOffset.FromUnixTimeSeconds(first.Due),
-                first.Suffix
-            );
+            var id = first.ToExecutionId();
             var attempts = ImmutableArray.CreateBuilder<AttemptRecord>(to - from);
             for (var i = from; i < to; i++)
                 attempts.Add(rows[i].ToRecord(id));
@@ -245,19 +231,13 @@ internal sealed record SkipRow
             At = skip.At.ToUnixTimeMilliseconds(),
         };
 
-    public SkipRecord ToRecord(JobId job) =>
-        new(
-            job,
-            DateTimeOffset.FromUnixTimeMilliseconds(After),
-            DateTimeOffset.FromUnixTimeMilliseconds(Through),
-            Reason,
-            Schedule,
-            TimeZone,
-            DateTimeOffset.FromUnixTimeMilliseconds(At)
-        )
-        {
-            Suffix = Suffix,
-        };
+    public SkipRecord ToRecord(JobId job)
+    {
+        var after = DateTimeOffset.FromUnixTimeMilliseconds(After);
+        var through = DateTimeOffset.FromUnixTimeMilliseconds(Through);
+        var at = DateTimeOffset.FromUnixTimeMilliseconds(At);
+        return new(job, after, through, Reason, Schedule, TimeZone, at) { Suffix = Suffix };
+    }
 
     public static int CompareKeys(SkipRow a, SkipRow b)
     {

@@ -3,9 +3,11 @@ namespace Dcron.Storage.Sql;
 /// <summary>Deletes old history in small batches, oldest first, and records each job's last deleted due time.</summary>
 internal static class HistoryTrimming
 {
-    private const string JobThroughExecutionFilterSql =
-        "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
-    private const string JobAndAgeFilterSql = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
+    private const string ThroughExecutionSql = "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
+    private const string ThroughDueTimeSql = "job = @job AND due <= @due ORDER BY due, suffix";
+    private const string OldAttemptsSql = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
+    private const string SkipsThroughSql = "job = @job AND through <= @through ORDER BY through";
+    private const string OldSkipsSql = "job = @job AND at < @before ORDER BY through";
 
     /// <summary>Deletes a limited number of rows per job, and returns the jobs that may have more to delete.</summary>
     public static async Task<IReadOnlyCollection<JobId>> TrimAsync(
@@ -23,11 +25,7 @@ internal static class HistoryTrimming
             SELECT value, (SELECT min(due) FROM dcron_attempts WHERE job = value), (SELECT min(through) FROM dcron_skips WHERE job = value)
             FROM {database.JsonArrayTableSql("@jobs")}
             """,
-            r => new Contents(
-                JobId.Parse(r.GetString(0)),
-                r.IsDBNull(1) ? null : r.GetInt64(1),
-                HasSkips: !r.IsDBNull(2)
-            ),
+            r => new Contents(JobId.Parse(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), !r.IsDBNull(2)),
             cancel,
             ("jobs", JsonSerializer.Serialize(jobs.Keys.Select(job => job.Value)))
         );
@@ -63,15 +61,11 @@ internal static class HistoryTrimming
         if (excess is [var (due, suffix)])
             deleted += await DeleteThroughExecutionAsync(sql, job, due, suffix, maxRows, cancel);
 
-        var excessSkips = !contents.HasSkips
-            ? []
-            : await sql.QueryAsync(
-                "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep",
-                r => r.GetInt64(0),
-                cancel,
-                name,
-                ("keep", keep.Keep)
-            );
+        const string skipSql =
+            "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep";
+        var excessSkips = contents.HasSkips
+            ? await sql.QueryAsync(skipSql, r => r.GetInt64(0), cancel, name, ("keep", keep.Keep))
+            : [];
         if (excessSkips is [var through])
             deleted += await DeleteSkipsThroughAsync(sql, job.Value, through, maxRows - deleted, cancel);
 
@@ -79,25 +73,19 @@ internal static class HistoryTrimming
         {
             var before = now - age;
             var instant = ("before", (object)before.ToUnixTimeMilliseconds());
+            var dueTime = ("due", (object)before.ToUnixTimeSeconds());
             if (contents.OldestDueUnixSeconds < before.ToUnixTimeSeconds())
                 deleted += await DeleteAttemptsAsync(
                     sql,
-                    JobAndAgeFilterSql,
+                    OldAttemptsSql,
                     maxRows - deleted,
                     cancel,
                     name,
-                    ("due", before.ToUnixTimeSeconds()),
+                    dueTime,
                     instant
                 );
             if (contents.HasSkips)
-                deleted += await DeleteSkipsAsync(
-                    sql,
-                    "job = @job AND at < @before ORDER BY through",
-                    maxRows - deleted,
-                    cancel,
-                    name,
-                    instant
-                );
+                deleted += await DeleteSkipsAsync(sql, OldSkipsSql, maxRows - deleted, cancel, name, instant);
         }
 
         return deleted;
@@ -113,7 +101,7 @@ internal static class HistoryTrimming
     ) =>
         DeleteAttemptsAsync(
             sql,
-            JobThroughExecutionFilterSql,
+            ThroughExecutionSql,
             most,
             cancel,
             ("job", job.Value),
@@ -127,15 +115,7 @@ internal static class HistoryTrimming
         long due,
         int most,
         CancellationToken cancel
-    ) =>
-        DeleteAttemptsAsync(
-            sql,
-            "job = @job AND due <= @due ORDER BY due, suffix",
-            most,
-            cancel,
-            ("job", job),
-            ("due", due)
-        );
+    ) => DeleteAttemptsAsync(sql, ThroughDueTimeSql, most, cancel, ("job", job), ("due", due));
 
     public static Task<int> DeleteSkipsThroughAsync(
         ReusedCommands sql,
@@ -143,15 +123,7 @@ internal static class HistoryTrimming
         long through,
         int most,
         CancellationToken cancel
-    ) =>
-        DeleteSkipsAsync(
-            sql,
-            "job = @job AND through <= @through ORDER BY through",
-            most,
-            cancel,
-            ("job", job),
-            ("through", through)
-        );
+    ) => DeleteSkipsAsync(sql, SkipsThroughSql, most, cancel, ("job", job), ("through", through));
 
     public static async Task<int> TrimOlderThanAsync(
         ReusedCommands sql,
@@ -161,14 +133,9 @@ internal static class HistoryTrimming
     )
     {
         var instant = ("before", (object)before.ToUnixTimeMilliseconds());
-        var deleted = await DeleteAttemptsAsync(
-            sql,
-            "due < @due AND finished < @before ORDER BY due",
-            most,
-            cancel,
-            instant,
-            ("due", before.ToUnixTimeSeconds() + 1)
-        );
+        var due = ("due", (object)(before.ToUnixTimeSeconds() + 1));
+        const string oldAttempts = "due < @due AND finished < @before ORDER BY due";
+        var deleted = await DeleteAttemptsAsync(sql, oldAttempts, most, cancel, instant, due);
         return deleted + await DeleteSkipsAsync(sql, "at < @before ORDER BY at", most - deleted, cancel, instant);
     }
 
@@ -178,17 +145,11 @@ internal static class HistoryTrimming
         int most,
         CancellationToken cancel,
         params (string Name, object Value)[] parameters
-    ) =>
-        DeleteAsync(
-            sql,
-            "dcron_attempts",
-            "job, due, suffix, node, number",
-            "due * 1000",
-            which,
-            most,
-            cancel,
-            parameters
-        );
+    )
+    {
+        const string key = "job, due, suffix, node, number";
+        return DeleteAsync(sql, "dcron_attempts", key, "due * 1000", which, most, cancel, parameters);
+    }
 
     private static Task<int> DeleteSkipsAsync(
         ReusedCommands sql,
@@ -218,19 +179,13 @@ internal static class HistoryTrimming
             [.. parameters, ("most", most)]
         );
 
+        const string markTrimmed = """
+            INSERT INTO dcron_trimmed (job, through) VALUES (@job, @through)
+            ON CONFLICT (job) DO UPDATE SET through = excluded.through WHERE excluded.through > dcron_trimmed.through
+            """;
         // Update in key order, so that nodes that trim concurrently do not deadlock.
         foreach (var job in deleted.GroupBy(d => d.Job).OrderBy(g => g.Key, StringComparer.Ordinal))
-        {
-            await sql.ExecuteAsync(
-                """
-                INSERT INTO dcron_trimmed (job, through) VALUES (@job, @through)
-                ON CONFLICT (job) DO UPDATE SET through = excluded.through WHERE excluded.through > dcron_trimmed.through
-                """,
-                cancel,
-                ("job", job.Key),
-                ("through", job.Max(d => d.Due))
-            );
-        }
+            await sql.ExecuteAsync(markTrimmed, cancel, ("job", job.Key), ("through", job.Max(d => d.Due)));
 
         return deleted.Count;
     }

@@ -20,11 +20,10 @@ public static class PostgreSqlStart
     public static StorageOptions WithNamedSessions(StorageOptions config)
     {
         foreach (var (section, _) in GetPostgreSqlPlugins(config))
-            config = WithSetting(
-                config,
-                $"{section}.connection-string",
-                WithApplicationName(GetConnectionString(config, section))
-            );
+        {
+            var connectionString = WithApplicationName(GetConnectionString(config, section));
+            config = WithSetting(config, $"{section}.connection-string", connectionString);
+        }
         return config with
         {
             Journal = WithApplicationName(config.Journal),
@@ -62,24 +61,21 @@ public static class PostgreSqlStart
     private static string GetConnectionString(StorageOptions config, string section) =>
         config.Hocon.GetString($"{section}.connection-string");
 
-    private static SqlStore? WithApplicationName(SqlStore? store) =>
-        store is { IsPostgreSql: true }
-            ? store with
-            {
-                ConnectionString = WithApplicationName(store.ConnectionString),
-            }
-            : store;
+    private static SqlStore? WithApplicationName(SqlStore? store)
+    {
+        if (store is not { IsPostgreSql: true })
+            return store;
+        return store with { ConnectionString = WithApplicationName(store.ConnectionString) };
+    }
 
     private static string WithApplicationName(string connectionString) =>
         $"Application Name={ApplicationName};{connectionString}";
 
-    private static StorageOptions WithSetting(StorageOptions config, string key, string value) =>
-        config with
-        {
-            Hocon = ConfigurationFactory
-                .ParseString($"{key} = {JsonSerializer.Serialize(value)}")
-                .WithFallback(config.Hocon),
-        };
+    private static StorageOptions WithSetting(StorageOptions config, string key, string value)
+    {
+        var setting = ConfigurationFactory.ParseString($"{key} = {JsonSerializer.Serialize(value)}");
+        return config with { Hocon = setting.WithFallback(config.Hocon) };
+    }
 
     private static async Task<bool> TableExistsAsync(string connectionString, string table, CancellationToken cancel)
     {
@@ -87,10 +83,8 @@ public static class PostgreSqlStart
         {
             await using var connection = new NpgsqlConnection(connectionString);
             await connection.OpenAsync(cancel);
-            await using var command = new NpgsqlCommand(
-                "SELECT true FROM pg_tables WHERE schemaname = current_schema() AND tablename = $1",
-                connection
-            );
+            const string sql = "SELECT true FROM pg_tables WHERE schemaname = current_schema() AND tablename = $1";
+            await using var command = new NpgsqlCommand(sql, connection);
             command.Parameters.Add(new NpgsqlParameter { Value = table });
             return await command.ExecuteScalarAsync(cancel) is true;
         }

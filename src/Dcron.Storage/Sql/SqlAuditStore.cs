@@ -34,9 +34,8 @@ internal sealed class SqlAuditStore : IAuditStore
     {
         var file = Path.Combine(dataDir, "audit.db");
         SqliteFiles.PrepareDatabaseFile(file);
-        var source = SqliteFactory.Instance.CreateDataSource(
-            new SqliteConnectionStringBuilder { DataSource = file }.ToString()
-        );
+        var settings = new SqliteConnectionStringBuilder { DataSource = file };
+        var source = SqliteFactory.Instance.CreateDataSource(settings.ToString());
         return new(source, file, "PRAGMA journal_mode = WAL", "text");
     }
 
@@ -44,35 +43,12 @@ internal sealed class SqlAuditStore : IAuditStore
     {
         var settings = new NpgsqlConnectionStringBuilder(connectionString) { MinPoolSize = 0, MaxPoolSize = 4 };
         var where = PostgreSqlAddress.Describe(settings);
-        return new(
-            NpgsqlDataSource.Create(settings),
-            where,
-            $"SELECT pg_advisory_xact_lock({TableAdvisoryLockKey})",
-            "text COLLATE \"C\""
-        );
+        var lockSql = $"SELECT pg_advisory_xact_lock({TableAdvisoryLockKey})";
+        return new(NpgsqlDataSource.Create(settings), where, lockSql, "text COLLATE \"C\"");
     }
 
     public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel) =>
-        InTransactionAsync(
-            async transaction =>
-            {
-                // Write in ID order, so that a write and its retry through another node cannot deadlock.
-                foreach (var entry in entries.OrderBy(entry => entry.Id, StringComparer.Ordinal))
-                {
-                    var onConflict =
-                        entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry";
-                    var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id" : InsertSqlPrefix + onConflict;
-                    await transaction.ExecuteAsync(
-                        sql,
-                        cancel,
-                        ("id", entry.Id),
-                        ("thing", entry.Thing),
-                        ("entry", AuditJson.Serialize(entry))
-                    );
-                }
-            },
-            cancel
-        );
+        InTransactionAsync(transaction => WriteAsync(transaction, entries, cancel), cancel);
 
     public async Task<IReadOnlyList<AuditEntry>> ReadAsync(
         string? thing,
@@ -83,12 +59,8 @@ internal sealed class SqlAuditStore : IAuditStore
     {
         var sql =
             $"SELECT entry FROM dcron_audit WHERE id < @before {(thing is null ? "" : "AND thing = @thing")} ORDER BY id DESC LIMIT @limit";
-        (string, object)[] values =
-        [
-            ("before", before ?? "~"),
-            ("thing", StoredText.Sanitize(thing ?? "")),
-            ("limit", limit),
-        ];
+        var resource = StoredText.Sanitize(thing ?? "");
+        (string, object)[] values = [("before", before ?? "~"), ("thing", resource), ("limit", limit)];
         List<string> found = [];
         await InTransactionAsync(
             async transaction => found = await transaction.QueryAsync(sql, row => row.GetString(0), cancel, values),
@@ -119,6 +91,22 @@ internal sealed class SqlAuditStore : IAuditStore
         }
 
         await dataSource.DisposeAsync();
+    }
+
+    private static async Task WriteAsync(
+        DbTransaction transaction,
+        IEnumerable<AuditEntry> entries,
+        CancellationToken cancel
+    )
+    {
+        // Write in ID order, so that a write and its retry through another node cannot deadlock.
+        foreach (var entry in entries.OrderBy(entry => entry.Id, StringComparer.Ordinal))
+        {
+            var onConflict = entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry";
+            var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id" : InsertSqlPrefix + onConflict;
+            var json = AuditJson.Serialize(entry);
+            await transaction.ExecuteAsync(sql, cancel, ("id", entry.Id), ("thing", entry.Thing), ("entry", json));
+        }
     }
 
     private async Task InTransactionAsync(Func<DbTransaction, Task> work, CancellationToken cancel)

@@ -118,14 +118,10 @@ public sealed class SqlExecutionStore : IRowStore
                 var rows = await WithoutOutput(QueryAttempts(db, job).Where(a => a.Due <= newest && a.Due >= oldest))
                     .ToListAsync(cancel);
 
-                var items = AttemptRow
-                    .GroupSortedByExecution(rows.Where(r => shown.Contains((r.Due, r.Suffix))))
-                    .Reverse()
-                    .ToImmutableArray();
-                return new Page<RecordedExecution>(
-                    items,
-                    keys.Count > limit ? ExecutionCursor.After(items[^1].Id).ToString() : null
-                );
+                var shownRows = rows.Where(r => shown.Contains((r.Due, r.Suffix)));
+                var items = AttemptRow.GroupSortedByExecution(shownRows).Reverse().ToImmutableArray();
+                var next = keys.Count > limit ? ExecutionCursor.After(items[^1].Id).ToString() : null;
+                return new Page<RecordedExecution>(items, next);
             },
             cancel
         );
@@ -187,20 +183,16 @@ public sealed class SqlExecutionStore : IRowStore
         return counts.ToDictionary();
     }
 
-    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
-        AttemptRow
-            .SortAndGroupByExecution(
-                await database.QueryAsync(
-                    $"SELECT {AttemptRow.ColumnsBeforeOutput}, output FROM dcron_attempts "
-                        + "WHERE job = @job AND due = @due AND suffix = @suffix",
-                    AttemptRow.Read,
-                    cancel,
-                    ("job", id.Job.Value),
-                    ("due", id.Due.ToUnixTimeSeconds()),
-                    ("suffix", id.Suffix ?? "")
-                )
-            )
-            .SingleOrDefault();
+    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
+    {
+        const string sql =
+            $"SELECT {AttemptRow.ColumnsBeforeOutput}, output FROM dcron_attempts "
+            + "WHERE job = @job AND due = @due AND suffix = @suffix";
+        var due = id.Due.ToUnixTimeSeconds();
+        (string, object)[] key = [("job", id.Job.Value), ("due", due), ("suffix", id.Suffix ?? "")];
+        var rows = await database.QueryAsync(sql, AttemptRow.Read, cancel, key);
+        return AttemptRow.SortAndGroupByExecution(rows).SingleOrDefault();
+    }
 
     public Task<RecordedRange> ReadRangeAsync(
         JobId job,
@@ -271,30 +263,31 @@ public sealed class SqlExecutionStore : IRowStore
         IReadOnlyCollection<ExecutionId> newest,
         int maxRows,
         CancellationToken cancel
-    ) =>
-        database.WriteWithReusedCommandsAsync<IReadOnlyCollection<JobId>>(
-            async sql =>
-            {
-                var unfinishedJobs = new List<JobId>();
-                foreach (var id in newest.OrderBy(id => id.Job))
-                {
-                    var due = id.Due.ToUnixTimeSeconds();
-                    var deleted = await HistoryTrimming.DeleteThroughExecutionAsync(
-                        sql,
-                        id.Job,
-                        due,
-                        id.Suffix,
-                        maxRows,
-                        cancel
-                    );
-                    if (deleted >= maxRows)
-                        unfinishedJobs.Add(id.Job);
-                }
+    )
+    {
+        return database.WriteWithReusedCommandsAsync(TrimJobsAsync, cancel);
 
-                return unfinishedJobs;
-            },
-            cancel
-        );
+        async Task<IReadOnlyCollection<JobId>> TrimJobsAsync(ReusedCommands sql)
+        {
+            var unfinishedJobs = new List<JobId>();
+            foreach (var id in newest.OrderBy(id => id.Job))
+            {
+                var due = id.Due.ToUnixTimeSeconds();
+                var deleted = await HistoryTrimming.DeleteThroughExecutionAsync(
+                    sql,
+                    id.Job,
+                    due,
+                    id.Suffix,
+                    maxRows,
+                    cancel
+                );
+                if (deleted >= maxRows)
+                    unfinishedJobs.Add(id.Job);
+            }
+
+            return unfinishedJobs;
+        }
+    }
 
     public async Task RunMaintenanceAsync(CancellationToken cancel)
     {
@@ -317,13 +310,9 @@ public sealed class SqlExecutionStore : IRowStore
         database.WriteAsync(
             async transaction =>
             {
+                const string sql = "INSERT INTO dcron_trimmed (job, through) VALUES (@job, @through)";
                 foreach (var row in rows)
-                    await transaction.ExecuteAsync(
-                        "INSERT INTO dcron_trimmed (job, through) VALUES (@job, @through)",
-                        cancel,
-                        ("job", row.Job),
-                        ("through", row.Through)
-                    );
+                    await transaction.ExecuteAsync(sql, cancel, ("job", row.Job), ("through", row.Through));
                 return true;
             },
             cancel
@@ -340,9 +329,8 @@ public sealed class SqlExecutionStore : IRowStore
         foreach (var chunk in jobs.Chunk(JobsPerStatement))
         {
             (string Name, object Value)[] names = [.. chunk.Select((job, i) => ($"@j{i}", (object)job.Value))];
-            rows.AddRange(
-                await database.QueryAsync(sql(string.Join(", ", names.Select(n => n.Name))), read, cancel, names)
-            );
+            var query = sql(string.Join(", ", names.Select(n => n.Name)));
+            rows.AddRange(await database.QueryAsync(query, read, cancel, names));
         }
 
         return rows;

@@ -51,15 +51,12 @@ internal sealed class SqlHistoryEviction(
             .Select(each => (Job: each.First, Entries: each.Second, Cut: each.Third))
             .Where(each => each.Cut.KeptBytes < each.Job.Bytes)
             .ToList();
-        string[] names =
-        [
-            .. oversized.OrderByDescending(each => each.Job.Bytes - each.Cut.KeptBytes).Select(each => each.Job.Name),
-        ];
+        var largestFirst = oversized.OrderByDescending(each => each.Job.Bytes - each.Cut.KeptBytes);
+        string[] names = [.. largestFirst.Select(each => each.Job.Name)];
 
         // Jobs are in key order, the same order in which writes and trimming take their locks.
-        var changes = new Queue<(Change Apply, long RowCost)>(
-            oversized.SelectMany(each => PlanChanges(each.Job, each.Entries, each.Cut))
-        );
+        var planned = oversized.SelectMany(each => PlanChanges(each.Job, each.Entries, each.Cut));
+        var changes = new Queue<(Change Apply, long RowCost)>(planned);
         while (changes.Count > 0)
         {
             await database.WriteWithReusedCommandsAsync(sql => ApplyBatchAsync(sql, changes, cancel), cancel);

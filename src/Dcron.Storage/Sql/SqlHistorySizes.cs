@@ -76,9 +76,8 @@ internal static class SqlHistorySizes
 
         var jobs = new SortedDictionary<string, JobSize>(StringComparer.Ordinal);
         JobSize? current = null;
-        await foreach (
-            var (job, due, bytes, output) in ScanAsync(database, "dcron_attempts", "due", attempt, removable, cancel)
-        )
+        var attempts = ScanAsync(database, "dcron_attempts", "due", attempt, removable, cancel);
+        await foreach (var (job, due, bytes, output) in attempts)
             SizeOf(job).Add(new HistoryEntry(due * 1000, IsRun: true, bytes - output, output));
         await foreach (var (job, through, bytes, _) in ScanAsync(database, "dcron_skips", "through", skip, "0", cancel))
             SizeOf(job).Add(new HistoryEntry(through, IsRun: false, bytes, 0));
@@ -112,14 +111,7 @@ internal static class SqlHistorySizes
         {
             var page = await database.QueryAsync(
                 sql,
-                r =>
-                    (
-                        Job: r.GetString(0),
-                        Due: r.GetInt64(1),
-                        Bytes: r.GetInt64(2),
-                        Output: r.GetInt64(3),
-                        Rows: r.GetInt64(4)
-                    ),
+                ReadRow,
                 cancel,
                 ("job", before.Job),
                 ("due", before.Due),
@@ -137,6 +129,9 @@ internal static class SqlHistorySizes
             else
                 most *= 2;
         }
+
+        static (string Job, long Due, long Bytes, long Output, long Rows) ReadRow(DbDataReader row) =>
+            (row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), row.GetInt64(4));
     }
 
     private static int GetUtf8ByteCount(string? text) => Encoding.UTF8.GetByteCount(text ?? "");

@@ -56,11 +56,8 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     {
         var last = Pack.SliceEnd(through);
         var id = long.MaxValue;
-        for (
-            var most = shelf == Shelves.LogShelf ? MaxPageSize : InitialPageSize;
-            ;
-            most = Math.Min(4 * most, MaxPageSize)
-        )
+        var firstPageSize = shelf == Shelves.LogShelf ? MaxPageSize : InitialPageSize;
+        for (var most = firstPageSize; ; most = Math.Min(4 * most, MaxPageSize))
         {
             var page = await database.QueryAsync(
                 PageSql,
@@ -93,12 +90,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
                     return false;
                 foreach (var some in fresh.Chunk(PacksPerStatement))
                 {
-                    var values = string.Join(
-                        ", ",
-                        some.Select(
-                            (p, i) => $"({p.Shelf}, {p.LastDueTime}, {p.Id}, {p.FirstDueTime}, {p.Version + 1}, @d{i})"
-                        )
-                    );
+                    var values = string.Join(", ", some.Select(FormatRow));
                     await transaction.ExecuteAsync(
                         $"INSERT INTO dcron_packs (shelf, last_due, id, first_due, version, data) VALUES {values}",
                         cancel,
@@ -106,11 +98,9 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
                     );
                 }
 
+                var addedBytes = Math.Max(0, EstimateBytes(fresh) - EstimateBytes(old));
                 if (limit is not null)
-                    Interlocked.Add(
-                        ref bytesWrittenSinceMeasurement,
-                        Math.Max(0, EstimateBytes(fresh) - EstimateBytes(old))
-                    );
+                    Interlocked.Add(ref bytesWrittenSinceMeasurement, addedBytes);
                 return true;
             },
             cancel
@@ -131,6 +121,9 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
         return lastEvictionCutoff = limit.FindPackEvictionCutoff(sizes.ToDictionary());
     }
 
+    private static string FormatRow(Pack pack, int index) =>
+        $"({pack.Shelf}, {pack.LastDueTime}, {pack.Id}, {pack.FirstDueTime}, {pack.Version + 1}, @d{index})";
+
     private static long EstimateBytes(IReadOnlyList<Pack> packs) =>
         packs.Sum(pack => (long)RowOverheadBytes + pack.Data.Length);
 
@@ -141,12 +134,10 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     )
     {
         await transaction.SaveAsync("untouched", cancel);
+        var ids = string.Join(", ", old.Select(p => p.Id));
         var deleted = await transaction.QueryAsync(
             $"""
-            DELETE FROM dcron_packs WHERE shelf = @shelf AND last_due BETWEEN @from AND @through AND id IN ({string.Join(
-                ", ",
-                old.Select(p => p.Id)
-            )})
+            DELETE FROM dcron_packs WHERE shelf = @shelf AND last_due BETWEEN @from AND @through AND id IN ({ids})
             RETURNING id, version
             """,
             r => (r.GetInt64(0), r.GetInt64(1)),

@@ -53,13 +53,8 @@ public sealed class SqliteFolder(string dataDir)
     public static void MarkIfJournalLost(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
-        if (
-            !IsUsedBy(config)
-            || folder.HasJournal
-            || !File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName))
-        )
-            return;
-        PrivateFile.CreateIfMissing(folder.LostJournalMarkerFile);
+        if (IsUsedBy(config) && !folder.HasJournal && File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName)))
+            PrivateFile.CreateIfMissing(folder.LostJournalMarkerFile);
     }
 
     /// <summary>Keeps a connection open, so that a store copy can detect the running node. Null if the node does not
@@ -90,11 +85,8 @@ public sealed class SqliteFolder(string dataDir)
         }
         catch (Exception e) when (e is IOException or SqliteException { SqliteErrorCode: SqliteBusyErrorCode })
         {
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
-                $"{dataDir} is in use by a running node or another copy. Stop the node and try again.",
-                e
-            );
+            var message = $"{dataDir} is in use by a running node or another copy. Stop the node and try again.";
+            throw new StartException(NodeExitCode.StoreUnavailable, message, e);
         }
     }
 

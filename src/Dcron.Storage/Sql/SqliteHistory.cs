@@ -49,16 +49,14 @@ internal sealed class SqliteHistory : HistoryDatabase
     // An UPDATE would leave each shrunken row alone on its page. Replacing the row frees the page.
     public override string ReplaceOutputSql(string condition)
     {
-        var values = AttemptColumns
-            .Split(", ")
-            .Select(column =>
-                column switch
-                {
-                    "output" => "@output",
-                    "output_cut" => "output_cut + octet_length(output)",
-                    _ => column,
-                }
-            );
+        static string ValueOf(string column) =>
+            column switch
+            {
+                "output" => "@output",
+                "output_cut" => "output_cut + octet_length(output)",
+                _ => column,
+            };
+        var values = AttemptColumns.Split(", ").Select(ValueOf);
         return $"REPLACE INTO dcron_attempts ({AttemptColumns}) SELECT {string.Join(", ", values)} FROM dcron_attempts WHERE {condition}";
     }
 
@@ -186,10 +184,8 @@ internal sealed class SqliteHistory : HistoryDatabase
     )
     {
         var values = string.Join(", ", columns.Split(", ").Select(_ => "?"));
-        using var statement = new SqliteStatement(
-            (SqliteConnection)transaction.Connection!,
-            $"INSERT INTO {table} ({columns}) VALUES ({values}) {onConflict}"
-        );
+        var sql = $"INSERT INTO {table} ({columns}) VALUES ({values}) {onConflict}";
+        using var statement = new SqliteStatement((SqliteConnection)transaction.Connection!, sql);
         foreach (var row in rows)
         {
             cancel.ThrowIfCancellationRequested();

@@ -29,11 +29,8 @@ internal static class SqliteSpace
         if (!isIncremental && size - free > MaxFullVacuumBytes)
             return false;
 
-        await RunAsync(
-            isIncremental
-                ? $"PRAGMA incremental_vacuum({MaxBytesPerStep / pageSize})"
-                : "PRAGMA auto_vacuum = INCREMENTAL; VACUUM"
-        );
+        const string fullVacuum = "PRAGMA auto_vacuum = INCREMENTAL; VACUUM";
+        await RunAsync(isIncremental ? $"PRAGMA incremental_vacuum({MaxBytesPerStep / pageSize})" : fullVacuum);
 
         // Truncate the WAL, or it would keep the space just freed. This does not wait for readers.
         await RunAsync("PRAGMA wal_checkpoint(TRUNCATE)");

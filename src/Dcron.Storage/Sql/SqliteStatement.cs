@@ -18,19 +18,11 @@ internal sealed class SqliteStatement : IDisposable
 
     /// <summary>Binds the next parameter.</summary>
     public SqliteStatement Bind(string? text) =>
-        ThrowIfError(
-            text is null
-                ? raw.sqlite3_bind_null(statement, ++boundCount)
-                : raw.sqlite3_bind_text(statement, ++boundCount, text)
-        );
+        text is null ? BindNull() : ThrowIfError(raw.sqlite3_bind_text(statement, ++boundCount, text));
 
     /// <inheritdoc cref="Bind(string)"/>
     public SqliteStatement Bind(long? number) =>
-        ThrowIfError(
-            number is { } value
-                ? raw.sqlite3_bind_int64(statement, ++boundCount, value)
-                : raw.sqlite3_bind_null(statement, ++boundCount)
-        );
+        number is { } value ? ThrowIfError(raw.sqlite3_bind_int64(statement, ++boundCount, value)) : BindNull();
 
     public void ExecuteAndReset()
     {
@@ -40,6 +32,8 @@ internal sealed class SqliteStatement : IDisposable
     }
 
     public void Dispose() => statement.Dispose();
+
+    private SqliteStatement BindNull() => ThrowIfError(raw.sqlite3_bind_null(statement, ++boundCount));
 
     private SqliteStatement ThrowIfError(int code)
     {

@@ -15,12 +15,9 @@ internal sealed class CircuitCaller(CallerContext callerContext, AuthenticationS
     /// circuit's service scope.</summary>
     public static Task AttachCallerAsync(HttpContext http, RequestDelegate next)
     {
-        if (
-            http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase)
-            && http.RequestServices.GetRequiredService<CallerContext>()
-                is { Caller: { } caller, RemoteAddress: var from }
-        )
-            http.User = new ClaimsPrincipal(new CallerIdentity(caller, from));
+        var isCircuit = http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase);
+        if (isCircuit && http.RequestServices.GetRequiredService<CallerContext>() is { Caller: { } caller } context)
+            http.User = new ClaimsPrincipal(new CallerIdentity(caller, context.RemoteAddress));
         return next(http);
     }
 

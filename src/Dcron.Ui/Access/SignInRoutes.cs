@@ -70,15 +70,8 @@ internal sealed class SignInRoutes(
                 "left" => "You have signed out.",
                 _ => null,
             };
-            return RenderPage(
-                http,
-                Status200OK,
-                CreateForm(to) with
-                {
-                    InfoMessage = note,
-                    ErrorMessage = http.Connection.ClientCertificate is null ? null : proof?.FailureReason,
-                }
-            );
+            var error = http.Connection.ClientCertificate is null ? null : proof?.FailureReason;
+            return RenderPage(http, Status200OK, CreateForm(to) with { InfoMessage = note, ErrorMessage = error });
         });
 
     private async Task<IResult> SignInWithTokenAsync(HttpContext http, string? to)
@@ -146,10 +139,8 @@ internal sealed class SignInRoutes(
         // cookie is replaced.
         await EndSessionAsync(http);
         var session = await sessions.CreateSessionAsync(caller, TokenUse.Web, http.RequestAborted);
-        audit.RecordEvent(
-            CreateAuditEntry(http, session.Token.Caller, SignInAuditAction)
-                .WithOutcome(AuditOutcome.Done, $"as {caller.RoleDescription}")
-        );
+        var entry = CreateAuditEntry(http, session.Token.Caller, SignInAuditAction);
+        audit.RecordEvent(entry.WithOutcome(AuditOutcome.Done, $"as {caller.RoleDescription}"));
         cookie.Set(http, session);
         return RedirectToReturnUrl(http, to);
     }
@@ -167,12 +158,8 @@ internal sealed class SignInRoutes(
         if (!failedSignIns.IsBlocked(http))
             return await WithErrorPageAsync(http, to, attempt);
         http.Response.Headers.RetryAfter = $"{AuthenticationFailures.Window.TotalSeconds:0}";
-        return RejectSignIn(
-            http,
-            to,
-            $"{AuthenticationFailures.MaxFailures} sign-ins from your address have failed. Wait a minute.",
-            Status429TooManyRequests
-        );
+        var reason = $"{AuthenticationFailures.MaxFailures} sign-ins from your address have failed. Wait a minute.";
+        return RejectSignIn(http, to, reason, Status429TooManyRequests);
     }
 
     private async Task<IResult> WithErrorPageAsync(HttpContext http, string? to, Func<Task<IResult>> step)
@@ -183,12 +170,8 @@ internal sealed class SignInRoutes(
         }
         catch (SchedulerUnavailableException)
         {
-            return RenderErrorPage(
-                http,
-                Status503ServiceUnavailable,
-                to,
-                "Sign-in is unavailable because no scheduler is reachable. Try again in a moment."
-            );
+            const string problem = "Sign-in is unavailable because no scheduler is reachable. Try again in a moment.";
+            return RenderErrorPage(http, Status503ServiceUnavailable, to, problem);
         }
         catch (RefusalException e)
         {
@@ -232,10 +215,9 @@ internal sealed class SignInRoutes(
         }
     }
 
-    private AuditEntry CreateAuditEntry(HttpContext http, Caller? caller, string action) =>
-        new AuditEntry(
-            caller.ToAuditCaller(RequestAuthentication.GetClientAddress(http).ToString(), "ui"),
-            action,
-            ""
-        ).WithTokenCreator(sessions.FindTokenCreator(caller));
+    private AuditEntry CreateAuditEntry(HttpContext http, Caller? caller, string action)
+    {
+        var who = caller.ToAuditCaller(RequestAuthentication.GetClientAddress(http).ToString(), "ui");
+        return new AuditEntry(who, action, "").WithTokenCreator(sessions.FindTokenCreator(caller));
+    }
 }

@@ -27,16 +27,13 @@ internal sealed class AuditFilter
     public static AuditFilter FromUrl(string address)
     {
         var given = HttpUtility.ParseQueryString(new Uri(address).Query);
+        var hasOutcome = Enum.TryParse<AuditOutcome>(given["outcome"], ignoreCase: true, out var outcome);
         return new AuditFilter
         {
             Actor = given["who"],
             Action = given["action"],
             Resource = given["thing"],
-            Outcome =
-                Enum.TryParse<AuditOutcome>(given["outcome"], ignoreCase: true, out var outcome)
-                && Enum.IsDefined(outcome)
-                    ? outcome
-                    : null,
+            Outcome = hasOutcome && Enum.IsDefined(outcome) ? outcome : null,
             FirstDay = ParseDay(given["from"]),
             LastDay = ParseDay(given["through"]),
         };
@@ -72,12 +69,8 @@ internal sealed class AuditFilter
             ("outcome", $"{Outcome}".ToLowerInvariant()),
             .. more,
         ];
-        return QueryString
-            .Create(
-                all.Select(one => KeyValuePair.Create(one.Name, TrimToNull(one.Value)))
-                    .Where(one => one.Value is not null)
-            )
-            .ToString();
+        var trimmed = all.Select(one => KeyValuePair.Create(one.Name, TrimToNull(one.Value)));
+        return QueryString.Create(trimmed.Where(one => one.Value is not null)).ToString();
     }
 
     private static string? TrimToNull(string? text) => string.IsNullOrWhiteSpace(text) ? null : text.Trim();

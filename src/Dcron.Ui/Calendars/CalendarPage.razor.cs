@@ -62,11 +62,8 @@ public sealed partial class CalendarPage
             var asked = id;
             var before = storedCalendar;
             var found = await FetchCalendarAsync();
-            if (
-                (asked, before) == (id, storedCalendar)
-                && !IsDirty
-                && (displayedCalendar is null || found != storedCalendar)
-            )
+            var isUntouched = (asked, before) == (id, storedCalendar) && !IsDirty;
+            if (isUntouched && (displayedCalendar is null || found != storedCalendar))
                 ResetDraft(found);
         });
     }
@@ -88,10 +85,8 @@ public sealed partial class CalendarPage
         if (hasCheckedSavedDraft || displayedCalendar is null || !MayEdit)
             return;
         hasCheckedSavedDraft = true;
-        if (
-            await Script.InvokeAsync<JsonElement?>("dcron.kept", DraftStorageKey)
-            is not { ValueKind: JsonValueKind.Object } kept
-        )
+        var saved = await Script.InvokeAsync<JsonElement?>("dcron.kept", DraftStorageKey);
+        if (saved is not { ValueKind: JsonValueKind.Object } kept)
             return;
         draft = JsonSerializer.Deserialize<CalendarDraft>(kept.GetProperty("text").GetString()!)!;
         ValidateDraft();
@@ -111,19 +106,11 @@ public sealed partial class CalendarPage
     private void ValidateDraft()
     {
         request.Error = null;
-        displayedCalendar = draft.ToDefinition(id, out problems)
-            ?? displayedCalendar! with
-            {
-                Dates = [.. draft.Dates],
-            };
+        var valid = draft.ToDefinition(id, out problems);
+        displayedCalendar = valid ?? displayedCalendar! with { Dates = [.. draft.Dates] };
         var alone = CalendarCatalogue.Create(0, [displayedCalendar]);
-        affectedJobs =
-        [
-            .. Jobs
-                .Current.Jobs.Select(job => job.Definition)
-                .Where(job => !alone.GetApplicable(job).IsEmpty)
-                .Select(job => job.Name),
-        ];
+        var definitions = Jobs.Current.Jobs.Select(job => job.Definition);
+        affectedJobs = [.. definitions.Where(job => !alone.GetApplicable(job).IsEmpty).Select(job => job.Name)];
     }
 
     private void ToggleDay(DateOnly day)
@@ -147,13 +134,12 @@ public sealed partial class CalendarPage
             draft.BegunAs = present;
             request.Error = "Someone else changed this calendar. Save again to overwrite their version.";
         }
-        else if (
-            await ChangePrompt.ConfirmAndApplyAsync(
-                Proposal.EditCalendar(storedCalendar, wanted),
-                $"Calendar {id} saved"
-            )
-        )
-            ResetDraft(wanted);
+        else
+        {
+            var edit = Proposal.EditCalendar(storedCalendar, wanted);
+            if (await ChangePrompt.ConfirmAndApplyAsync(edit, $"Calendar {id} saved"))
+                ResetDraft(wanted);
+        }
     }
 
     private async Task DeleteAsync()
@@ -182,17 +168,13 @@ public sealed partial class CalendarPage
             ValidateDraft();
             var left =
                 $" Skipped: {Wording.FormatCount(days.TimedEventCount, "event")} with a time of day, {days.CancelledEventCount} cancelled.";
-            importResult = (
-                $"Imported {Wording.FormatCount(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.{(days.TimedEventCount + days.CancelledEventCount == 0 ? "" : left)}",
-                false
-            );
+            var imported = $"Imported {Wording.FormatCount(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.";
+            importResult = (days.TimedEventCount + days.CancelledEventCount == 0 ? imported : imported + left, false);
         }
         catch (RefusalException refusal)
         {
-            importResult = (
-                refusal.FieldErrors.Count == 0 ? refusal.Message : $"Import failed: {refusal.Message}",
-                true
-            );
+            var message = refusal.FieldErrors.Count == 0 ? refusal.Message : $"Import failed: {refusal.Message}";
+            importResult = (message, true);
         }
     }
 
@@ -203,13 +185,9 @@ public sealed partial class CalendarPage
             || Navigation.ToAbsoluteUri(change.TargetLocation).AbsolutePath == new Uri(Navigation.Uri).AbsolutePath
         )
             return;
-        var leave = await Dialogs.ShowMessageBoxAsync(
-            "Leave without saving?",
-            "Your changes will be lost.",
-            yesText: "Leave",
-            cancelText: "Stay"
-        );
-        if (leave != true)
+        const string title = "Leave without saving?";
+        const string warning = "Your changes will be lost.";
+        if (await Dialogs.ShowMessageBoxAsync(title, warning, yesText: "Leave", cancelText: "Stay") != true)
             change.PreventNavigation();
     }
 }

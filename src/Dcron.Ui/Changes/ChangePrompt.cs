@@ -30,19 +30,16 @@ internal sealed class ChangePrompt(
         return await (await dialogs.ShowAsync<ConfirmDialog>(proposal.Title, parameters)).Result is { Canceled: false };
     }
 
-    /// <summary>
-    /// Applies the change for a form that shows its own <see cref="NextDay"/> preview. Returns the error, or null on
-    /// success.
-    /// </summary>
+    /// <summary>Applies the change for a form that shows its own <see cref="NextDay"/> preview.</summary>
+    /// <returns>The error, or null on success.</returns>
     /// <param name="done">The snackbar's success message, without a final period.</param>
     public async Task<string?> ApplyAsync(Proposal proposal, string done)
     {
         var request = new PendingRequest();
         await request.RunAsync(async () =>
         {
-            var change = await changeService
-                .Start(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "")
-                .Completion;
+            var by = proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "";
+            var change = await changeService.Start(proposal, by: by).Completion;
             request.Error = await GetErrorOrRefreshAsync(change);
             if (request.Error is null)
                 ShowResult(done, change.LatestProgress, change.CanUndo ? () => UndoAsync(change) : null);

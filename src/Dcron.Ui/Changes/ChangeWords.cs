@@ -12,14 +12,11 @@ internal static class ChangeWords
             return change.State.Capitalize();
         var verb = change?.Undoing is null ? "done" : "reverted";
         var partly = run.Refused.Count(remark => remark.IsPartial);
+        var stop = run.IsOver ? "stopped" : "interrupted";
         return $"{BulkWords.FormatJobCount(run.Done)} {verb}"
             + (partly > 0 ? $", {partly:N0} partly {verb}" : "")
             + (run.Answered > run.Done + partly ? $", {run.Answered - run.Done - partly:N0} not {verb}" : "")
-            + (
-                run.Count > run.Answered
-                    ? $"; {(run.IsOver ? "stopped" : "interrupted")} with {run.Count - run.Answered:N0} remaining"
-                    : ""
-            );
+            + (run.Count > run.Answered ? $"; {stop} with {run.Count - run.Answered:N0} remaining" : "");
     }
 
     /// <summary>Null if all nodes have confirmed the change.</summary>

@@ -61,17 +61,13 @@ internal sealed class EditForm
         var removed = new JsonArray();
         foreach (var part in line.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
+            var sides = part.Split('=', StringSplitOptions.TrimEntries);
             if (part is ['-', _, ..] && !part.Contains('='))
                 removed.Add((JsonNode)part[1..]);
-            else if (
-                part[0] != '-'
-                && part.Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var value]
-            )
+            else if (part[0] != '-' && sides is [{ Length: > 0 } name, var value])
                 set[name] = value;
             else
-                problems.Add(
-                    new Problem(member, $"'{part}' must be name=value or -name; separate entries with commas")
-                );
+                problems.Add(new(member, $"'{part}' must be name=value or -name; separate entries with commas"));
         }
 
         return (set, removed);

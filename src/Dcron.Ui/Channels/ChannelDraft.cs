@@ -28,12 +28,11 @@ public sealed class ChannelDraft(ManagedChannel? storedChannel)
 
     public bool HasStoredCredential(string credential) => storedChannel?.Credentials.Contains(credential) == true;
 
-    public string? ErrorFor(string field) =>
-        Problems
-            .FirstOrDefault(problem =>
-                problem.Field == field || problem.Field.StartsWith(field + "[", StringComparison.Ordinal)
-            )
-            ?.Message;
+    public string? ErrorFor(string field)
+    {
+        bool IsAbout(string path) => path == field || path.StartsWith(field + "[", StringComparison.Ordinal);
+        return Problems.FirstOrDefault(problem => IsAbout(problem.Field))?.Message;
+    }
 
     public void ToggleListItem(string field, string item)
     {

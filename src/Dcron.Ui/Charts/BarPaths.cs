@@ -42,11 +42,8 @@ internal static class BarPaths
             var height = Math.Min(ground, Math.Max(MinHeight, 100.0 * count / maxCount));
             if (!paths.TryGetValue(kind, out var path))
                 paths[kind] = path = new StringBuilder();
-            path.Append(
-                CultureInfo.InvariantCulture,
-                $"M{place + .12:0.##} {ground - height:0.##}h.76v{height:0.##}h-.76z"
-            );
             ground -= height;
+            path.Append(CultureInfo.InvariantCulture, $"M{place + .12:0.##} {ground:0.##}h.76v{height:0.##}h-.76z");
         }
     }
 

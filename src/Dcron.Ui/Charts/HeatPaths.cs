@@ -40,10 +40,9 @@ internal static class HeatPaths
         {
             if (!paths.TryGetValue(kind, out var path))
                 paths[kind] = path = new StringBuilder();
-            path.Append(
-                CultureInfo.InvariantCulture,
-                $"M{(minute % MinutesPerRow) + .06:0.##} {(minute / MinutesPerRow) + .08 + below:0.##}h.88v{height:0.##}h-.88z"
-            );
+            var x = (minute % MinutesPerRow) + .06;
+            var y = (minute / MinutesPerRow) + .08 + below;
+            path.Append(CultureInfo.InvariantCulture, $"M{x:0.##} {y:0.##}h.88v{height:0.##}h-.88z");
         }
     }
 

@@ -18,20 +18,12 @@ internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
     {
         if (jobs is [var only])
             return await ReadAsync(window, only);
-        var steps = new ChartBuilder(window.From, window.To, window.StepDuration)
-            .Build()
-            .Steps.Select(step => new TimelineStep(step, 0))
-            .ToArray();
+        var empty = new ChartBuilder(window.From, window.To, window.StepDuration).Build();
+        var steps = empty.Steps.Select(step => new TimelineStep(step, 0)).ToArray();
         var leftOut = 0;
         foreach (var job in jobs)
         {
-            var one = await timeline.ReadAsync(
-                window.From,
-                window.To,
-                window.StepDuration,
-                job,
-                CancellationToken.None
-            );
+            var one = await QueryAsync(window, job);
             leftOut += one.OmittedJobCount;
             foreach (var (i, step) in one.Steps.Index())
                 if (step.PastExecutions.Total + step.FutureDueTimeCount > 0)
@@ -47,10 +39,9 @@ internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
         foreach (var (key, read) in cachedQueries)
             if (now - read.At > CacheDuration || read.View.IsFaulted)
                 cachedQueries.TryRemove(key, out _);
-        return cachedQueries
-            .GetOrAdd((window, job), _ =>
-                (timeline.ReadAsync(window.From, window.To, window.StepDuration, job, CancellationToken.None), now)
-            )
-            .View;
+        return cachedQueries.GetOrAdd((window, job), _ => (QueryAsync(window, job), now)).View;
     }
+
+    private Task<TimelineView> QueryAsync(TimeWindow window, JobId? job) =>
+        timeline.ReadAsync(window.From, window.To, window.StepDuration, job, CancellationToken.None);
 }

@@ -31,9 +31,7 @@ internal static class StepWords
             .SelectMany(s => s.PastExecutions.Outcomes)
             .GroupBy(o => o.Key, o => o.Value)
             .ToImmutableSortedDictionary(g => g.Key, g => g.Sum());
-        return new TimelineStep(
-            new ChartStep(steps[0].From, outcomes, steps.Select(s => s.PastExecutions.Lateness).MaxBy(l => l?.P99)),
-            steps.Sum(s => s.FutureDueTimeCount)
-        );
+        var lateness = steps.Select(s => s.PastExecutions.Lateness).MaxBy(l => l?.P99);
+        return new TimelineStep(new ChartStep(steps[0].From, outcomes, lateness), steps.Sum(s => s.FutureDueTimeCount));
     }
 }

@@ -16,13 +16,9 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     public static TimeWindow? Parse(string? day, string? hour, string? minute, DateTimeOffset now, Viewer viewer)
     {
         if (minute is not null)
-            return ParseInstant(minute) is { } at
-                ? new TimeWindow(at, at.AddMinutes(1), TimeSpan.FromSeconds(1), null)
-                : null;
+            return ParseInstant(minute) is { } at ? new(at, at.AddMinutes(1), TimeSpan.FromSeconds(1), null) : null;
         if (hour is not null)
-            return ParseInstant(hour) is { } from
-                ? new TimeWindow(from, from.AddHours(1), TimeSpan.FromMinutes(1), null)
-                : null;
+            return ParseInstant(hour) is { } from ? new(from, from.AddHours(1), TimeSpan.FromMinutes(1), null) : null;
         if (day is null)
             return ForDay(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, viewer.TimeZone).Date), viewer);
         return
@@ -70,19 +66,16 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     }
 
     /// <summary>The running executions due in this window, newest first. A null job selects all jobs.</summary>
-    public IReadOnlyList<ExecutionView> GetRunningExecutions(JobReadModel readModel, JobId? job) =>
-        [
-            .. (
-                job is { } one
-                    ? readModel.GetOpenExecutions(one)
-                    : readModel
-                        .RunningJobs.SelectMany(j => j.OpenExecutions)
-                        .Concat(readModel.OpenExecutionsOfDeletedJobs)
-            )
-                .Where(o => o.Id.Due >= From && o.Id.Due < To && o.Attempts.Any(a => a.State == AttemptState.Running))
-                .OrderByDescending(o => o.Id.Due)
-                .Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false)),
-        ];
+    public IReadOnlyList<ExecutionView> GetRunningExecutions(JobReadModel readModel, JobId? job)
+    {
+        var open = job is { } one
+            ? readModel.GetOpenExecutions(one)
+            : readModel.RunningJobs.SelectMany(j => j.OpenExecutions).Concat(readModel.OpenExecutionsOfDeletedJobs);
+        var running = open.Where(o => o.Id.Due >= From && o.Id.Due < To)
+            .Where(o => o.Attempts.Any(a => a.State == AttemptState.Running))
+            .OrderByDescending(o => o.Id.Due);
+        return [.. running.Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false))];
+    }
 
     private static string BuildUrl(DateTimeOffset from, TimeSpan step) =>
         $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.FormatForUrl(from)}";
@@ -90,13 +83,11 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     private static string BuildDayUrl(DateOnly date) =>
         "timeline?day=" + date.ToString(DayFormat, CultureInfo.InvariantCulture);
 
-    private static TimeWindow ForDay(DateOnly date, Viewer viewer) =>
-        new(
-            StartOfDay(date, viewer.TimeZone),
-            StartOfDay(date.AddDays(1), viewer.TimeZone),
-            TimeSpan.FromMinutes(1),
-            date
-        );
+    private static TimeWindow ForDay(DateOnly date, Viewer viewer)
+    {
+        var zone = viewer.TimeZone;
+        return new(StartOfDay(date, zone), StartOfDay(date.AddDays(1), zone), TimeSpan.FromMinutes(1), date);
+    }
 
     // Some zones start daylight saving time at midnight, so the day begins an hour later.
     private static DateTimeOffset StartOfDay(DateOnly date, TimeZoneInfo zone)
@@ -108,14 +99,11 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
         return new DateTimeOffset(local, offset).ToUniversalTime();
     }
 
-    private static DateTimeOffset? ParseInstant(string text) =>
-        DateTimeOffset.TryParseExact(
-            text,
-            "yyyy-MM-dd'T'HH:mm'Z'",
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
-            out var at
-        ) && at.Year is > 1970 and < 9000
-            ? at
-            : null;
+    private static DateTimeOffset? ParseInstant(string text)
+    {
+        const string format = "yyyy-MM-dd'T'HH:mm'Z'";
+        const DateTimeStyles utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
+        var isValid = DateTimeOffset.TryParseExact(text, format, CultureInfo.InvariantCulture, utc, out var at);
+        return isValid && at.Year is > 1970 and < 9000 ? at : null;
+    }
 }

@@ -28,29 +28,22 @@ public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, O
     }
 
     /// <summary>The jobs to query one by one. A null entry means all jobs.</summary>
-    public IReadOnlyList<JobId?> GetJobsToQuery(JobReadModel readModel) =>
-        Label is { } label
-            ?
-            [
-                .. readModel
-                    .Jobs.Select(job => job.Definition)
-                    .Where(job => label.IsSetOn(job) && (Job is null || job.Name == Job))
-                    .Select(job => job.Name),
-            ]
-            : [Job];
+    public IReadOnlyList<JobId?> GetJobsToQuery(JobReadModel readModel)
+    {
+        if (Label is not { } label)
+            return [Job];
+        var labelled = readModel.Jobs.Select(job => job.Definition).Where(job => label.IsSetOn(job));
+        return [.. labelled.Where(job => Job is null || job.Name == Job).Select(job => job.Name)];
+    }
 
-    public TimelineStep FilterByOutcome(TimelineStep step) =>
-        Outcome is { } only
-            ? new TimelineStep(
-                step.PastExecutions with
-                {
-                    Outcomes = step.PastExecutions.Outcomes.RemoveRange(
-                        step.PastExecutions.Outcomes.Keys.Where(other => other != only)
-                    ),
-                },
-                0
-            )
-            : step;
+    public TimelineStep FilterByOutcome(TimelineStep step)
+    {
+        if (Outcome is not { } only)
+            return step;
+        var outcomes = step.PastExecutions.Outcomes;
+        var others = outcomes.Keys.Where(other => other != only);
+        return new TimelineStep(step.PastExecutions with { Outcomes = outcomes.RemoveRange(others) }, 0);
+    }
 
     public string AddToUrl(string address) =>
         QueryHelpers.AddQueryString(

@@ -105,25 +105,20 @@ public sealed partial class DraftField
         Draft.ClearPendingWrite(Path);
         text = typed ?? "";
         pendingText = null;
+        const StringSplitOptions trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
         switch (Kind)
         {
             case FieldKind.Number:
                 Draft.SetNumber(Path, text.Trim());
                 break;
             case FieldKind.Items:
-                Draft.Set(
-                    Path,
-                    text.Split([',', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                );
+                Draft.Set(Path, text.Split([',', '\n'], trimmed));
                 break;
             case FieldKind.Pairs:
                 Draft.SetPairs(Path, text);
                 break;
             case FieldKind.Numbers:
-                Draft.SetNumbers(
-                    Path,
-                    text.Split([',', ' '], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                );
+                Draft.SetNumbers(Path, text.Split([',', ' '], trimmed));
                 break;
             default:
                 Draft.Set(Path, text);

@@ -68,26 +68,16 @@ public sealed partial class DraftForm
 
     // Loads suggestions after the first render, so the form works if no scheduler responds.
     protected override Task OnAfterRenderAsync(bool firstRender) =>
-        !firstRender
-            ? Task.CompletedTask
-            : new PendingRequest().RunAsync(async () =>
-            {
-                suggestedLabels =
-                [
-                    .. LabelCounts
-                        .FromJobs(Jobs.Current.Jobs)
-                        .Find("", 1000)
-                        .OrderByDescending(one => one.Count)
-                        .Select(one => one.Label.ToString()),
-                ];
-                suggestedCalendars =
-                [
-                    .. (await Client.ListCalendarsAsync(CancellationToken.None)).Select(calendar =>
-                        calendar.Name.Value
-                    ),
-                ];
-                StateHasChanged();
-            });
+        firstRender ? new PendingRequest().RunAsync(LoadSuggestionsAsync) : Task.CompletedTask;
+
+    private async Task LoadSuggestionsAsync()
+    {
+        var labels = LabelCounts.FromJobs(Jobs.Current.Jobs).Find("", 1000);
+        suggestedLabels = [.. labels.OrderByDescending(one => one.Count).Select(one => one.Label.ToString())];
+        var calendars = await Client.ListCalendarsAsync(CancellationToken.None);
+        suggestedCalendars = [.. calendars.Select(calendar => calendar.Name.Value)];
+        StateHasChanged();
+    }
 
     private static string AriaPressed(bool pressed) => pressed ? "true" : "false";
 
@@ -120,14 +110,8 @@ public sealed partial class DraftForm
             return Task.CompletedTask;
         if (Draft.Document["work"] is { } before)
             savedWorkByKind[now] = before.DeepClone();
-        return SetTopLevelFieldsAsync(
-            new JsonObject
-            {
-                ["work"] = savedWorkByKind.TryGetValue(kind, out var earlier)
-                    ? earlier.DeepClone()
-                    : new JsonObject { ["kind"] = kind },
-            }
-        );
+        var work = savedWorkByKind.GetValueOrDefault(kind)?.DeepClone() ?? new JsonObject { ["kind"] = kind };
+        return SetTopLevelFieldsAsync(new JsonObject { ["work"] = work });
     }
 
     private Task SetTopLevelFieldsAsync(JsonObject members)

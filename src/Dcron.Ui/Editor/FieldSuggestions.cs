@@ -14,18 +14,13 @@ internal static class FieldSuggestions
         var completing = known.Contains(written[^1]) ? [] : After(written[..^1], written[^1]);
         return completing.Count > 0 ? completing : After(written, "");
 
-        List<(string, string)> After(string[] kept, string begun) =>
-            [
-                .. known
-                    .Where(entry =>
-                        entry.Contains(begun, StringComparison.OrdinalIgnoreCase)
-                        && !kept.Any(other => GetEntryName(other) == GetEntryName(entry))
-                    )
-                    .Take(MaxSuggestions)
-                    .Select(entry =>
-                        (entry, string.Join(separator, kept.Where(other => other.Length > 0).Append(entry)))
-                    ),
-            ];
+        List<(string, string)> After(string[] kept, string begun)
+        {
+            var unused = known.Where(entry => !kept.Any(other => GetEntryName(other) == GetEntryName(entry)));
+            var matches = unused.Where(entry => entry.Contains(begun, StringComparison.OrdinalIgnoreCase));
+            var before = kept.Where(other => other.Length > 0);
+            return [.. matches.Take(MaxSuggestions).Select(one => (one, string.Join(separator, before.Append(one))))];
+        }
     }
 
     private static string GetEntryName(string entry) => entry.Split('=')[0];

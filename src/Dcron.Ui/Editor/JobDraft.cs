@@ -73,20 +73,15 @@ public sealed class JobDraft
             if (Definition is not null)
                 return Definition;
             var name = JobId.TryParse(GetText("name"), out var given) ? given : JobId.Parse("job");
-            return ScheduleParser.TryParse(
-                GetText("schedule"),
-                GetText("timezone") is { Length: > 0 } zone ? zone : null,
-                name,
-                out var schedule,
-                out _
-            )
-                ? new JobDefinition
-                {
-                    Name = name,
-                    Schedule = schedule,
-                    Work = new NoopWork(),
-                }
-                : null;
+            var zone = GetText("timezone") is { Length: > 0 } typed ? typed : null;
+            if (!ScheduleParser.TryParse(GetText("schedule"), zone, name, out var schedule, out _))
+                return null;
+            return new JobDefinition
+            {
+                Name = name,
+                Schedule = schedule,
+                Work = new NoopWork(),
+            };
         }
     }
 
@@ -107,13 +102,7 @@ public sealed class JobDraft
     public bool HasField(string path) => FindAtPath(path) is not null;
 
     /// <summary>A field's value as form text, or empty if it is not set.</summary>
-    public string GetText(string path) =>
-        FindAtPath(path) switch
-        {
-            null => "",
-            JsonValue value when value.GetValueKind() == JsonValueKind.String => value.GetValue<string>(),
-            var other => other.ToJsonString(SerializerOptions),
-        };
+    public string GetText(string path) => FormatValue(FindAtPath(path));
 
     /// <summary>The items of an array. A scalar counts as one item.</summary>
     public IReadOnlyList<string> GetItems(string path) =>
@@ -224,12 +213,8 @@ public sealed class JobDraft
     public Problem? FindProblem(string path) => Problems.FirstOrDefault(p => IsProblemUnderPath(p, path));
 
     /// <summary>A field's error message, or null if it is valid or untouched.</summary>
-    public string? ErrorFor(string path)
-    {
-        if (!isAllTouched && !touchedPaths.Contains(path))
-            return null;
-        return FindProblem(path)?.ToDisplayText();
-    }
+    public string? ErrorFor(string path) =>
+        isAllTouched || touchedPaths.Contains(path) ? FindProblem(path)?.ToDisplayText() : null;
 
     private static bool IsProblemUnderPath(Problem problem, string path) =>
         problem.Field.StartsWith(path, StringComparison.Ordinal)

@@ -15,11 +15,8 @@ public sealed record PastedLine(JobDefinition? Job, int JobLineCount, string? Me
         var options = new CrontabOptions(hasUserField, TimeZone: zone);
         var read = CrontabReader.Read(text, options);
         // Count invalid lines too, because one job cannot represent several lines.
-        var lines = read
-            .Jobs.Select(job => job.Line)
-            .Concat(read.Notes.Where(note => note.Severity == CrontabSeverity.Error).Select(note => note.Line))
-            .Distinct()
-            .Count();
+        var errors = read.Notes.Where(note => note.Severity == CrontabSeverity.Error);
+        var lines = read.Jobs.Select(job => job.Line).Union(errors.Select(note => note.Line)).Count();
         if (lines > 1)
             return new PastedLine(null, lines, null);
 
@@ -27,27 +24,16 @@ public sealed record PastedLine(JobDefinition? Job, int JobLineCount, string? Me
         if (unclear)
             read = CrontabReader.Read(text, options with { IsSystemFormat = true });
         if (read.Jobs is not [{ Definition: var job }])
-            return new PastedLine(
-                null,
-                lines,
-                read.Notes.FirstOrDefault(note => note.Severity == CrontabSeverity.Error)?.Message
-                    ?? "This line only sets a variable or option; it has no command"
-            );
+        {
+            var error = read.Notes.FirstOrDefault(note => note.Severity == CrontabSeverity.Error)?.Message;
+            return new(null, lines, error ?? "This line only sets a variable or option; it has no command");
+        }
 
         var account = (job.Work as ShellWork)?.User;
         if (unclear)
             return new PastedLine(job with { Work = new ShellWork() }, lines, null, account);
         var warnings = read.Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(note => note.Message);
-        return new PastedLine(
-            job,
-            lines,
-            string.Join(
-                ". ",
-                [
-                    .. warnings,
-                    account is null ? "Runs as the node's user" : $"Runs as {account}, the user named in the line",
-                ]
-            )
-        );
+        var runsAs = account is null ? "Runs as the node's user" : $"Runs as {account}, the user named in the line";
+        return new PastedLine(job, lines, string.Join(". ", warnings.Append(runsAs)));
     }
 }

@@ -39,11 +39,8 @@ public sealed partial class ScheduleAhead
     {
         var known = Job?.BindCalendars(CalendarCatalogue.Create(0, calendars.Values.OfType<CalendarDefinition>()));
         var found = new List<(DateTimeOffset, string?)>();
-        for (
-            var at = known?.NextDue(Clock.GetUtcNow());
-            at is { } next && found.Count < MaxShown;
-            at = known!.NextDue(next)
-        )
+        var first = known?.NextDue(Clock.GetUtcNow());
+        for (var at = first; at is { } next && found.Count < MaxShown; at = known!.NextDue(next))
             found.Add((next, known!.WhyExcluded(next)));
         nextDueTimes = found;
     }
@@ -56,9 +53,8 @@ public sealed partial class ScheduleAhead
             var wanted = (Job?.Calendars ?? []).Where(c => !calendars.ContainsKey(c)).ToList();
             if (!hasLoadedBlackouts)
             {
-                wanted.AddRange(
-                    (await Client.ListCalendarsAsync(CancellationToken.None)).Where(c => c.Blackout).Select(c => c.Name)
-                );
+                var all = await Client.ListCalendarsAsync(CancellationToken.None);
+                wanted.AddRange(all.Where(c => c.Blackout).Select(c => c.Name));
                 hasLoadedBlackouts = true;
             }
 

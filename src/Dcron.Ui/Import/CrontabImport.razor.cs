@@ -33,10 +33,8 @@ public sealed partial class CrontabImport
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (
-            !firstRender
-            || await Script.InvokeAsync<SavedText?>("dcron.kept", "dcron-crontab") is not { Text.Length: > 0 } kept
-        )
+        var saved = firstRender ? await Script.InvokeAsync<SavedText?>("dcron.kept", "dcron-crontab") : null;
+        if (saved is not { Text.Length: > 0 } kept)
             return;
         ParseCrontab(kept.Text);
         StateHasChanged();
@@ -57,10 +55,8 @@ public sealed partial class CrontabImport
             };
             var given = zone.Trim() is "" ? null : zone.Trim();
             // The viewer's time zone is only a default for new jobs. It must not change existing jobs.
-            parsedCrontab = CrontabReader.Read(
-                text,
-                isZoneSetByUser ? options with { TimeZone = given } : options with { MachineZone = given }
-            );
+            options = isZoneSetByUser ? options with { TimeZone = given } : options with { MachineZone = given };
+            parsedCrontab = CrontabReader.Read(text, options);
         }
         catch (ArgumentException)
         {
@@ -95,11 +91,9 @@ public sealed partial class CrontabImport
     private async Task ImportAsync()
     {
         var run = Jobs.ImportAll(parsedCrontab!.Jobs);
+        var parameters = new DialogParameters<ImportDialog> { { d => d.Run, run } };
         // The dialog stays open even when the page behind it changes to the job list.
-        var dialog = await Dialogs.ShowAsync<ImportDialog>(
-            "Import crontab",
-            new DialogParameters<ImportDialog> { { d => d.Run, run } }
-        );
+        var dialog = await Dialogs.ShowAsync<ImportDialog>("Import crontab", parameters);
         await dialog.Result;
         Navigation.NavigateInScope("jobs");
     }

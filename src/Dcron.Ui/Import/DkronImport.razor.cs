@@ -39,10 +39,8 @@ public sealed partial class DkronImport
     private async Task CopyAsync()
     {
         var run = Dkron.ImportAll(ImportableJobs, pauseCopies);
-        var dialog = await Dialogs.ShowAsync<ImportDialog>(
-            "Copy jobs",
-            new DialogParameters<ImportDialog> { { d => d.Run, run } }
-        );
+        var parameters = new DialogParameters<ImportDialog> { { d => d.Run, run } };
+        var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy jobs", parameters);
         await dialog.Result;
         Navigation.NavigateInScope("jobs");
     }

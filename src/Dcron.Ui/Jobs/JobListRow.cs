@@ -24,10 +24,7 @@ public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
             if (isGroup && !expanded.Contains(same.Key))
                 continue;
             foreach (var job in same)
-                yield return ForJob(job) with
-                {
-                    IsGroupMember = isGroup,
-                };
+                yield return new JobListRow(job.Definition.Name.Value, [job]) { IsGroupMember = isGroup };
         }
     }
 

@@ -59,10 +59,8 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
             : IsOrderFrozen ? ReorderIntervalWhenFrozen
             : TimeSpan.FromSeconds(latest.Count / 50_000d);
         // Reorder even if the read model is unchanged, because a job can start failing when its node goes down.
-        if (
-            clock.GetElapsedTime(lastReorderTimestamp)
-            < pace + TimeSpan.FromSeconds(latest.Version == modelAtLastReorder.Version ? 2 : 0)
-        )
+        var idleDelay = TimeSpan.FromSeconds(latest.Version == modelAtLastReorder.Version ? 2 : 0);
+        if (clock.GetElapsedTime(lastReorderTimestamp) < pace + idleDelay)
             return false;
         Reorder();
         return true;
@@ -89,19 +87,11 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
     private void Reorder()
     {
         var failing = summaries.GetSummary(Query.Label).FailingJobNames;
-        effectiveQuery =
-            Query.State == FailingStateName
-                ? Query with
-                {
-                    State = null,
-                    ExtraFilter = job => failing.Contains(job.Definition.Name),
-                }
-            : Query is { Sort: JobSort.Name, Descending: false } && failing.Count > 0
-                ? Query with
-                {
-                    PinnedJobs = failing,
-                }
-            : Query;
+        effectiveQuery = Query;
+        if (Query.State == FailingStateName)
+            effectiveQuery = Query with { State = null, ExtraFilter = job => failing.Contains(job.Definition.Name) };
+        else if (Query is { Sort: JobSort.Name, Descending: false } && failing.Count > 0)
+            effectiveQuery = Query with { PinnedJobs = failing };
         modelAtLastReorder = jobs.Current;
         lastReorderTimestamp = clock.GetTimestamp();
         RebuildRows();
@@ -109,15 +99,12 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
 
     private void RebuildRows()
     {
-        groupedRows = modelAtLastReorder.Jobs.Any(job => job.Definition.IsLocal)
-            ?
-            [
-                .. JobListRow.BuildGroupedRows(
-                    modelAtLastReorder.SelectPage(effectiveQuery, 0, int.MaxValue).Items,
-                    expandedGroupKeys
-                ),
-            ]
-            : null;
+        groupedRows = null;
+        if (modelAtLastReorder.Jobs.Any(job => job.Definition.IsLocal))
+        {
+            var matching = modelAtLastReorder.SelectPage(effectiveQuery, 0, int.MaxValue).Items;
+            groupedRows = [.. JobListRow.BuildGroupedRows(matching, expandedGroupKeys)];
+        }
         InitialRows = GetRows(0, InitialRowCount);
         MatchingJobCount = modelAtLastReorder.SelectPage(effectiveQuery, 0, InitialRowCount).Total;
     }

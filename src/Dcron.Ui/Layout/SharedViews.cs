@@ -35,11 +35,8 @@ internal sealed class SharedViews(
             {
                 SeesAllJobs = !caller.IsLimitedToLabels,
             };
-            return new Views(
-                cluster,
-                new JobSummaries(sight.Jobs, cluster, clock),
-                new SharedTimeline(sight.Timeline, clock)
-            );
+            var summaries = new JobSummaries(sight.Jobs, cluster, clock);
+            return new Views(cluster, summaries, new SharedTimeline(sight.Timeline, clock));
         });
 
     public sealed record Views(ClusterWatch Cluster, JobSummaries Summaries, SharedTimeline Timelines);

@@ -57,12 +57,11 @@ internal sealed record SidebarSection(string Name, string Icon, PageLink[] Tabs,
     public IEnumerable<PageLink> Pages => Tabs.Concat(OtherPages);
 
     /// <param name="path">The path relative to the base URL, without the query.</param>
-    public static SidebarSection? FindByPath(string path) =>
-        All.FirstOrDefault(place =>
-            place.Pages.Any(page =>
-                page.Url == path.Split('/')[0].Replace("executions", "runs", StringComparison.Ordinal)
-            )
-        );
+    public static SidebarSection? FindByPath(string path)
+    {
+        var url = path.Split('/')[0].Replace("executions", "runs", StringComparison.Ordinal);
+        return All.FirstOrDefault(place => place.Pages.Any(page => page.Url == url));
+    }
 }
 
 internal sealed record PageLink(string Name, string Url, Right RequiredRight = Right.See, bool NeedsSignIn = false)

@@ -55,18 +55,15 @@ internal sealed class ClusterWatch(
 
     private async Task<long> WaitForClusterChangeAsync(long place, CancellationToken ended)
     {
+        static bool IsClusterChange(Update update) =>
+            update is Update.TermBegan or Update.NodeUp or Update.NodeGone or Update.SchedulerSilent;
         var anew = Task.Delay(PollInterval, Clock, ended);
         while (true)
         {
             var found = recentUpdates.ReadAfter(place, int.MaxValue, out var missed, out var changed);
             if (found.Count > 0)
                 place = found[^1].Number;
-            if (
-                missed
-                || found.Any(f =>
-                    f.Update is Update.TermBegan or Update.NodeUp or Update.NodeGone or Update.SchedulerSilent
-                )
-            )
+            if (missed || found.Any(f => IsClusterChange(f.Update)))
                 return place;
             if (await Task.WhenAny(changed, anew) != anew)
                 continue;

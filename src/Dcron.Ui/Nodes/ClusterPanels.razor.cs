@@ -23,13 +23,9 @@ public sealed partial class ClusterPanels
     protected override IDisposable? Subscribe()
     {
         _ = RerenderAsync();
-        return Cluster
-            .Watch(RerenderAsync)
-            .CombineWith(
-                Ticker.Watch(() =>
-                    Clock.GetUtcNow() - lastRefreshAt > PollInterval ? RerenderAsync() : Task.CompletedTask
-                )
-            );
+        bool IsStale() => Clock.GetUtcNow() - lastRefreshAt > PollInterval;
+        var updates = Cluster.Watch(RerenderAsync);
+        return updates.CombineWith(Ticker.Watch(() => IsStale() ? RerenderAsync() : Task.CompletedTask));
     }
 
     protected override async Task RefreshAsync()
@@ -63,20 +59,11 @@ public sealed partial class ClusterPanels
             var node = (await Service.CheckHandOverAsync(force: false, CancellationToken.None)).SchedulerNode;
             var effect =
                 $"{node} will leave the cluster gracefully and rejoin immediately. Attempts that were already assigned still start on time.";
-            if (
-                await Dialogs.ShowMessageBoxAsync(
-                    "Hand over to a standby scheduler?",
-                    effect,
-                    "Hand over",
-                    cancelText: "Cancel"
-                ) != true
-            )
+            const string title = "Hand over to a standby scheduler?";
+            if (await Dialogs.ShowMessageBoxAsync(title, effect, "Hand over", cancelText: "Cancel") != true)
                 return;
-            var before = await Service.HandOverAsync(
-                new OperatorNote("handed over in the web UI", ""),
-                force: false,
-                CancellationToken.None
-            );
+            var note = new OperatorNote("handed over in the web UI", "");
+            var before = await Service.HandOverAsync(note, force: false, CancellationToken.None);
             Snackbar.Add($"{before.SchedulerNode} is handing over", Severity.Success);
         });
         if (request.Error is { } why)

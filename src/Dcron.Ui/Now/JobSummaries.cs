@@ -34,11 +34,8 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
         var now = clock.GetUtcNow();
         foreach (var expired in cache.Where(one => one.Value.Expires <= now))
             cache.TryRemove(expired);
-        return cache
-            .GetOrAdd($"{label}", _ =>
-                (Summarize(label, now), now + MinCacheDuration + (20 * (clock.GetUtcNow() - now)))
-            )
-            .Summary;
+        DateTimeOffset GetExpiry() => now + MinCacheDuration + (20 * (clock.GetUtcNow() - now));
+        return cache.GetOrAdd($"{label}", _ => (Summarize(label, now), GetExpiry())).Summary;
     }
 
     /// <summary>The overall status text and colour. Never green if it is unknown or no job is active.</summary>
@@ -77,11 +74,7 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
             && JobFindings.Evaluate(job, blockers.FindBlockingProblem(job)) is null
         );
         var view = NowView.Create(jobs, label is null ? model.OpenExecutionsOfDeletedJobs : [], now);
-        return new JobSummary(
-            JobsHealth.Evaluate(jobs, blockers),
-            view,
-            jobs.CountBy(job => job.State).ToDictionary(),
-            [.. recovered]
-        );
+        var health = JobsHealth.Evaluate(jobs, blockers);
+        return new JobSummary(health, view, jobs.CountBy(job => job.State).ToDictionary(), [.. recovered]);
     }
 }

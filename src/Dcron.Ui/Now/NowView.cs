@@ -51,22 +51,14 @@ public sealed record NowView(
                 running.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, ""));
             // A late attempt has reached its node, but is waiting for a slot there.
             else if (WaitingStates.Contains(attempt.State) || ExecutionViews.IsOverdueToStart(attempt, now))
-                waiting.Add(
-                    new ActiveAttemptRow(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, attempt.Reason)
-                );
+                waiting.Add(new(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, attempt.Reason));
 
         var together = next.GroupBy(n => n.Due, n => n.Job)
             .OrderBy(g => g.Key)
             .Take(MaxShown)
             .Select(g => new DueTimeGroup(g.Key, [.. g.Take(DueTimeGroup.MaxListedJobs)], g.Count()));
-        return new NowView(
-            TakeOldest(running),
-            running.Count,
-            TakeOldest(waiting),
-            waiting.Count,
-            [.. together],
-            next.Count(one => one.Due <= now + Lookahead)
-        );
+        var dueSoon = next.Count(one => one.Due <= now + Lookahead);
+        return new(TakeOldest(running), running.Count, TakeOldest(waiting), waiting.Count, [.. together], dueSoon);
     }
 
     private static ImmutableArray<ActiveAttemptRow> TakeOldest(List<ActiveAttemptRow> attempts) =>

@@ -29,15 +29,11 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
             var root = job;
             for (var depth = 0; depth < 1000; depth++)
             {
-                if (
-                    root.Finding.Code != MissReason.Upstream.ToCode()
-                    || root.Job.Definition.Schedule is not AfterSchedule after
-                )
+                var isBlocked = root.Finding.Code == MissReason.Upstream.ToCode();
+                if (!isBlocked || root.Job.Definition.Schedule is not AfterSchedule after)
                     return root;
-                if (
-                    after.Jobs.Select(byName.GetValueOrDefault).FirstOrDefault(upstream => upstream is not null)
-                    is not { } next
-                )
+                var next = after.Jobs.Select(byName.GetValueOrDefault).FirstOrDefault(upstream => upstream is not null);
+                if (next is null)
                     return root;
                 root = next;
             }
@@ -47,12 +43,10 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
     }
 
     // An exit code without an error message is no evidence of a shared cause, so such jobs stay separate.
-    private static (string, string, JobId?) GetGroupKey(FailingJob one) =>
-        (
-            one.Finding.Code,
-            one.Finding.Cause,
-            one.StatusText == "failed" && one.Job.LastOutcomes.Any(last => last.Reason == one.Finding.Cause)
-                ? one.Job.Definition.Name
-                : (JobId?)null
-        );
+    private static (string, string, JobId?) GetGroupKey(FailingJob one)
+    {
+        var cause = one.Finding.Cause;
+        var hasNoMessage = one.StatusText == "failed" && one.Job.LastOutcomes.Any(last => last.Reason == cause);
+        return (one.Finding.Code, cause, hasNoMessage ? one.Job.Definition.Name : (JobId?)null);
+    }
 }

@@ -106,10 +106,8 @@ public sealed partial class EditorPage
         if (hasCheckedSavedDraft || draft is null)
             return;
         hasCheckedSavedDraft = true;
-        if (
-            await Script.InvokeAsync<SavedDraft?>("dcron.kept", "dcron-draft") is not { } kept
-            || kept.Text == draft.Yaml
-        )
+        var kept = await Script.InvokeAsync<SavedDraft?>("dcron.kept", "dcron-draft");
+        if (kept is null || kept.Text == draft.Yaml)
             return;
         if (baseVersion is { } now && kept.Revision < now.Revision)
             await LoadBaseRevisionAsync(now, kept.Revision.Value);
@@ -121,23 +119,17 @@ public sealed partial class EditorPage
     // The job changed after the draft was saved. Load the draft's base revision, so that the page shows the conflict.
     private async Task LoadBaseRevisionAsync(JobView now, long revision)
     {
-        var earlier = (
-            await Client.ListEarlierDefinitionsAsync(now.Definition.Name, CancellationToken.None) ?? []
-        ).FirstOrDefault(one => one.Revision == revision);
+        var name = now.Definition.Name;
+        var revisions = await Client.ListEarlierDefinitionsAsync(name, CancellationToken.None) ?? [];
+        var earlier = revisions.FirstOrDefault(one => one.Revision == revision);
         using var document = earlier is null ? null : JsonDocument.Parse(earlier.Document.AsMemory());
-        if (
-            document is not null
-            && JobDocument.TryRead(document.RootElement, now.Definition.Name, out var definition, out _)
-        )
+        if (document is not null && JobDocument.TryRead(document.RootElement, name, out var definition, out _))
         {
             baseVersion = now with { Definition = definition, Revision = revision };
             latestVersion = now;
         }
         else
-            Snackbar.Add(
-                "Someone else changed this job. Compare the versions before you save.",
-                MudBlazor.Severity.Warning
-            );
+            ShowWarning("Someone else changed this job. Compare the versions before you save.");
     }
 
     /// <param name="Revision">The revision that the draft is based on, or null for a new job.</param>
@@ -166,14 +158,10 @@ public sealed partial class EditorPage
         StartEditing(view);
         if (Revision is null)
             return;
-        var earlier = (
-            await Client.ListEarlierDefinitionsAsync(view.Definition.Name, CancellationToken.None) ?? []
-        ).FirstOrDefault(one => one.Revision == Revision);
+        var revisions = await Client.ListEarlierDefinitionsAsync(view.Definition.Name, CancellationToken.None) ?? [];
+        var earlier = revisions.FirstOrDefault(one => one.Revision == Revision);
         if (earlier is null)
-            Snackbar.Add(
-                $"Revision {Revision} is no longer stored. Showing the current one.",
-                MudBlazor.Severity.Warning
-            );
+            ShowWarning($"Revision {Revision} is no longer stored. Showing the current one.");
         else
             draft = new JobDraft((JsonObject)JsonNode.Parse(earlier.Document.AsSpan())!, view.Definition.Name);
     }
@@ -229,18 +217,14 @@ public sealed partial class EditorPage
     {
         try
         {
-            var reply = await Client.SendAsync(
-                new JobCommand.Put(job) { Expected = JobVersion.Absent },
-                CancellationToken.None
-            );
+            var put = new JobCommand.Put(job) { Expected = JobVersion.Absent };
+            var reply = await Client.SendAsync(put, CancellationToken.None);
             if (reply is JobReply.Accepted)
                 ShowSavedAndOpenJob(job, reply);
+            else if (reply is JobReply.Changed)
+                ShowSaveError($"Job {job.Name} already exists. Choose another name or edit the existing job.");
             else
-                ShowSaveError(
-                    reply is JobReply.Changed
-                        ? $"Job {job.Name} already exists. Choose another name or edit the existing job."
-                        : $"{JobReplies.GetError(reply)}."
-                );
+                ShowSaveError($"{JobReplies.GetError(reply)}.");
         }
         catch (RefusalException e)
         {
@@ -256,13 +240,15 @@ public sealed partial class EditorPage
 
     private void ShowSaveError(string why) => lastSaveError = (draft!.Yaml, why);
 
+    private void ShowWarning(string message) => Snackbar.Add(message, MudBlazor.Severity.Warning);
+
     private void ShowSavedAndOpenJob(JobDefinition job, JobReply reply)
     {
         var note = JobReplies.GetWarning(reply);
-        Snackbar.Add(
-            $"{job.Name} saved{(note.Length > 0 ? ", but " + note : "")}.",
-            note.Length > 0 ? MudBlazor.Severity.Warning : MudBlazor.Severity.Success
-        );
+        if (note.Length > 0)
+            ShowWarning($"{job.Name} saved, but {note}.");
+        else
+            Snackbar.Add($"{job.Name} saved.", MudBlazor.Severity.Success);
         OpenSavedJob(job);
     }
 
@@ -277,13 +263,9 @@ public sealed partial class EditorPage
         draft?.FlushPendingWrites();
         if (!IsDirty)
             return;
-        var leave = await Dialogs.ShowMessageBoxAsync(
-            "Leave without saving?",
-            "Your changes will be lost.",
-            yesText: "Leave",
-            cancelText: "Stay"
-        );
-        if (leave != true)
+        const string title = "Leave without saving?";
+        const string warning = "Your changes will be lost.";
+        if (await Dialogs.ShowMessageBoxAsync(title, warning, yesText: "Leave", cancelText: "Stay") != true)
             change.PreventNavigation();
     }
 

@@ -105,11 +105,9 @@ public sealed partial class ExecutionPage
             var found = await Client.FindExecutionAsync(id, CancellationToken.None);
             if (Name != asked)
                 return;
-            execution = (
-                found is not null && CallerContext.Caller is { IsLimitedToLabels: true }
-                    ? new JobChains(Jobs.Current.Find).RedactHiddenUpstreamJob(found)
-                    : found
-            ) ?? execution;
+            if (found is not null && CallerContext.Caller is { IsLimitedToLabels: true })
+                found = new JobChains(Jobs.Current.Find).RedactHiddenUpstreamJob(found);
+            execution = found ?? execution;
             if (execution is not null)
                 SelectAttempt();
             hasFailed |= execution is { Outcome: not (null or Outcome.Succeeded) };
@@ -133,12 +131,10 @@ public sealed partial class ExecutionPage
     {
         var begun = StartedAttempts.ToList();
         var latest = begun.Count == 0 ? 0 : begun.Max(a => a.Id.Number);
+        var isOutdated = SelectedAttempt is null || selectedAttemptId.Number < latest;
         if (begun.Find(a => $"{a.Id.Node}/{a.Id.Number}" == Asked) is { } asked)
             selectedAttemptId = asked.Id;
-        else if (
-            (SelectedAttempt is null || selectedAttemptId.Number < latest)
-            && (begun.Find(a => a.Result is null) ?? begun.LastOrDefault()) is { } now
-        )
+        else if (isOutdated && (begun.Find(a => a.Result is null) ?? begun.LastOrDefault()) is { } now)
             selectedAttemptId = now.Id;
     }
 

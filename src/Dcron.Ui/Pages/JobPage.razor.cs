@@ -103,13 +103,10 @@ public sealed partial class JobPage
         if (Id.Value is null)
             return Task.CompletedTask;
         // A job that was just created may not be in the read model yet.
+        var isSettled = job?.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10);
         if (Jobs.Current.Find(Id) is { } found)
             job = found;
-        else if (
-            job is not null
-            && Jobs.Current is { IsComplete: true, StaleSince: null }
-            && job.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10)
-        )
+        else if (isSettled && Jobs.Current is { IsComplete: true, StaleSince: null })
             job = null;
         UpdateBlockers();
         return Task.CompletedTask;
@@ -126,10 +123,8 @@ public sealed partial class JobPage
 
     private async Task ShowActionDialogAsync(BulkKind kind)
     {
-        var dialog = await Dialogs.ShowAsync<BulkDialog>(
-            BulkWords.GetDialogTitle(kind, 1),
-            new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } }
-        );
+        var parameters = new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } };
+        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.GetDialogTitle(kind, 1), parameters);
         if (kind == BulkKind.Delete && await dialog.Result is { Data: true })
             Navigation.NavigateInScope("jobs");
     }

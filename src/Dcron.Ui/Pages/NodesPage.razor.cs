@@ -35,12 +35,11 @@ public sealed partial class NodesPage
         [
             ("Status", "status", NodeQuery.Statuses),
             ("Role", "role", NodeRoles.All),
-            (
-                "Group by tag",
-                "group",
-                [.. Nodes.SelectMany(node => node.Tags.Keys).Distinct().Order(StringComparer.Ordinal).Take(PageSize)]
-            ),
+            ("Group by tag", "group", TagNames),
         ];
+
+    private IReadOnlyList<string> TagNames =>
+        [.. Nodes.SelectMany(node => node.Tags.Keys).Distinct().Order(StringComparer.Ordinal).Take(PageSize)];
 
     /// <summary>The active filters, each with the URL that removes it.</summary>
     private IEnumerable<(string Words, string Without)> FilterChips
@@ -64,12 +63,11 @@ public sealed partial class NodesPage
     private IReadOnlyList<NodeView> Nodes => polledNodes ?? Cluster.Current?.Members ?? [];
 
     // Polls, because node load publishes no update events. Listing nodes needs no scheduler.
-    protected override IDisposable? Subscribe() =>
-        Cluster
-            .Watch(RerenderAsync)
-            .CombineWith(
-                Ticker.Watch(() => ++tickCount % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask)
-            );
+    protected override IDisposable? Subscribe()
+    {
+        Task PollAsync() => ++tickCount % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask;
+        return Cluster.Watch(RerenderAsync).CombineWith(Ticker.Watch(PollAsync));
+    }
 
     protected override async Task RefreshAsync() => polledNodes = await Client.ListNodesAsync(CancellationToken.None);
 

@@ -58,12 +58,9 @@ public sealed partial class TimelinePage
             )
             : "";
 
-    protected override IDisposable? Subscribe() =>
-        Ticker.Watch(() =>
-            Window.To > lastLoadedAt && Clock.GetUtcNow() - lastLoadedAt > RefreshInterval
-                ? RerenderAsync()
-                : Task.CompletedTask
-        );
+    private bool IsStale => Window.To > lastLoadedAt && Clock.GetUtcNow() - lastLoadedAt > RefreshInterval;
+
+    protected override IDisposable? Subscribe() => Ticker.Watch(() => IsStale ? RerenderAsync() : Task.CompletedTask);
 
     protected override Task OnParametersSetAsync()
     {

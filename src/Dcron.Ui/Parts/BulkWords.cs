@@ -13,19 +13,10 @@ public enum BulkKind
 /// <summary>Labels and descriptions of bulk actions.</summary>
 internal static class BulkWords
 {
-    public static string GetButtonLabel(BulkKind kind) =>
-        kind switch
-        {
-            BulkKind.Run => "Run now",
-            _ => kind.ToString(),
-        };
+    public static string GetButtonLabel(BulkKind kind) => kind == BulkKind.Run ? "Run now" : kind.ToString();
 
     public static string GetDialogTitle(BulkKind kind, int count) =>
-        kind switch
-        {
-            BulkKind.Run => $"Run {FormatJobCount(count)} now",
-            _ => $"{kind} {FormatJobCount(count)}",
-        };
+        kind == BulkKind.Run ? $"Run {FormatJobCount(count)} now" : $"{kind} {FormatJobCount(count)}";
 
     public static string DescribeEffect(BulkKind kind, int count) =>
         (kind, count) switch

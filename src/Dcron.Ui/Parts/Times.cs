@@ -12,18 +12,14 @@ internal static partial class Times
 
     /// <summary>Replaces the UTC timestamps in a cluster message with the viewer's local time, formatted by
     /// <see cref="Full"/>.</summary>
-    public static string LocalizeTimestamps(string sentence, Viewer viewer) =>
-        UtcTimestampRegex()
-            .Replace(sentence, found =>
-                DateTimeOffset.TryParse(
-                    found.Value,
-                    CultureInfo.InvariantCulture,
-                    DateTimeStyles.AssumeUniversal,
-                    out var at
-                )
-                    ? Full(at, viewer)
-                    : found.Value
-            );
+    public static string LocalizeTimestamps(string sentence, Viewer viewer)
+    {
+        string Localize(string text) =>
+            DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
+                ? Full(at, viewer)
+                : text;
+        return UtcTimestampRegex().Replace(sentence, found => Localize(found.Value));
+    }
 
     /// <summary>Only the time for today, otherwise the date and time.</summary>
     public static string FormatShort(DateTimeOffset at, DateTimeOffset now, Viewer viewer)

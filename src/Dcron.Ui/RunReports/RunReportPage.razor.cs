@@ -53,24 +53,14 @@ public sealed partial class RunReportPage
         errorMessage = null;
         cardOrder.Clear();
         JobLabel? label = JobLabel.TryParse(AskedLabel ?? "", out var read) ? read : null;
-        if (
-            !RunReportWindow.TryParse(
-                AskedWhen ?? "",
-                Clock.GetUtcNow(),
-                Viewer.TimeZone,
-                out var window,
-                out var wrong
-            )
-        )
+        var owner = AskedOwner is { Length: > 0 } ? AskedOwner : null;
+        var now = Clock.GetUtcNow();
+        if (!RunReportWindow.TryParse(AskedWhen ?? "", now, Viewer.TimeZone, out var window, out var wrong))
             errorMessage = wrong + ".";
         else if (label is null && AskedLabel is { Length: > 0 })
             errorMessage = $"'{AskedLabel}' is not a valid label. Use name=value, such as team=billing.";
         else
-            reportQuery = new RunReportQuery(window)
-            {
-                Label = label,
-                Owner = AskedOwner is { Length: > 0 } ? AskedOwner : null,
-            };
+            reportQuery = new RunReportQuery(window) { Label = label, Owner = owner };
         if (reportQuery is null && !isCustomFormOpen)
             ToggleCustomForm();
         // Skip prerendering, which would load the report twice.
@@ -134,14 +124,9 @@ public sealed partial class RunReportPage
     private void ToggleCustomForm()
     {
         isCustomFormOpen = !isCustomFormOpen;
-        var jobs = Projection.Current.Jobs;
-        suggestedOwners =
-        [
-            .. jobs.Select(job => job.Definition.Owner)
-                .Select(who => who.Name == "" ? who.Email : who.Name)
-                .Except([""])
-                .Take(MaxSuggestedOwners),
-        ];
+        var owners = Projection.Current.Jobs.Select(job => job.Definition.Owner);
+        var names = owners.Select(who => who.Name == "" ? who.Email : who.Name);
+        suggestedOwners = [.. names.Except([""]).Take(MaxSuggestedOwners)];
     }
 
     private void SubmitCustomForm() =>

@@ -69,12 +69,7 @@ internal sealed class AnsiText
     private void AppendCharacter(char c)
     {
         if (hasCarriageReturn)
-        {
-            currentLineSpans.Clear();
-            currentSpanText.Clear();
-            hasCarriageReturn = false;
-            currentLineLength = 0;
-        }
+            ClearCurrentLine();
 
         currentLineLength++;
         if (currentLineLength <= MaxLineLength)
@@ -89,6 +84,11 @@ internal sealed class AnsiText
         retainedCharacterCount += completedLines[^1].Length;
         if (completedLines.Count > MaxLines || retainedCharacterCount > MaxCharacters)
             DropOldestLines((completedLines.Count + 9) / 10);
+        ClearCurrentLine();
+    }
+
+    private void ClearCurrentLine()
+    {
         currentLineSpans.Clear();
         currentSpanText.Clear();
         hasCarriageReturn = false;
@@ -104,11 +104,9 @@ internal sealed class AnsiText
     }
 
     private AnsiLine BuildCurrentLine() =>
-        new(
-            currentSpanText.Length == 0
-                ? [.. currentLineSpans]
-                : [.. currentLineSpans, new AnsiSpan(currentStyle.CssClasses, currentSpanText.ToString())]
-        );
+        new(currentSpanText.Length == 0 ? [.. currentLineSpans] : [.. currentLineSpans, BuildCurrentSpan()]);
+
+    private AnsiSpan BuildCurrentSpan() => new(currentStyle.CssClasses, currentSpanText.ToString());
 
     // "ESC [ parameters letter" (CSI) carries colours, "ESC ] text" (OSC) sets titles and links and ends with BEL or
     // "ESC \", and "ESC (" or "ESC )" selects a character set with one more character. Any other escape has a single
@@ -127,14 +125,13 @@ internal sealed class AnsiText
         if (escapeSequence[0] != '[' || c != 'm')
             return;
         if (currentSpanText.Length > 0)
-            currentLineSpans.Add(new AnsiSpan(currentStyle.CssClasses, currentSpanText.ToString()));
+            currentLineSpans.Add(BuildCurrentSpan());
         currentSpanText.Clear();
-        currentStyle = currentStyle.ApplySgr([
-            .. escapeSequence
-                .ToString(1, escapeSequence.Length - 2)
-                .Split(';')
-                .Select(p => int.TryParse(p, NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : 0),
-        ]);
+        var codes = escapeSequence.ToString(1, escapeSequence.Length - 2).Split(';');
+        currentStyle = currentStyle.ApplySgr(Array.ConvertAll(codes, ParseCode));
+
+        static int ParseCode(string text) =>
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : 0;
     }
 
     private readonly record struct AnsiStyle(

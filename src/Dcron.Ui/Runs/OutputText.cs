@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace Dcron.Ui.Runs;
 
 /// <summary>The retained lines of an attempt's output, and an estimate of its total line count.</summary>
@@ -13,6 +15,8 @@ internal sealed class OutputText
     // Excludes the truncation markers.
     private int ReceivedLineCount => ansiText.DroppedLineCount + ansiText.Lines.Count - truncationCount;
 
+    private int RetainedLineCount => ansiText.Lines.Count - truncationCount;
+
     public void Add(OutputPart part)
     {
         if (part.Skipped > 0)
@@ -26,48 +30,40 @@ internal sealed class OutputText
     /// <summary>The lines that contain the text, or all lines if it is empty.</summary>
     public List<OutputLine> FilterLines(string? wanted)
     {
-        var lines = ansiText.Lines.Select(
-            (line, index) =>
-                new OutputLine(
-                    ansiText.DroppedLineCount + index,
-                    ansiText.DroppedLineCount + index < firstTruncationLineIndex
-                        ? ansiText.DroppedLineCount + index + 1
-                        : null,
-                    line
-                )
-        );
+        var lines = ansiText.Lines.Select((line, index) => NumberLine(line, ansiText.DroppedLineCount + index));
         return [.. string.IsNullOrEmpty(wanted) ? lines : lines.Where(l => l.Text.Contains(wanted))];
     }
 
     /// <summary>For example, "the last 20,000 of 25,000 lines".</summary>
-    public string LineCountText =>
-        FormattableString.Invariant(
-            (ansiText.DroppedLineCount, truncatedBytes) switch
-            {
-                (_, > 0) => (FormattableString)
-                    $"{ReceivedLineCount - ansiText.DroppedLineCount:N0} of about {RoundEstimate(ReceivedLineCount + (ReceivedLineCount * (double)truncatedBytes / Math.Max(1, receivedBytes))):N0} lines",
-                (> 0, _) =>
-                    $"the last {ReceivedLineCount - ansiText.DroppedLineCount:N0} of {ReceivedLineCount:N0} lines",
-                _ => $"{ReceivedLineCount:N0} {(ReceivedLineCount == 1 ? "line" : "lines")}",
-            }
-        );
+    public string LineCountText
+    {
+        get
+        {
+            var received = ReceivedLineCount;
+            var estimate = received + (received * (double)truncatedBytes / Math.Max(1, receivedBytes));
+            if (truncatedBytes > 0)
+                return Invariant($"{RetainedLineCount:N0} of about {RoundEstimate(estimate):N0} lines");
+            return ansiText.DroppedLineCount > 0
+                ? Invariant($"the last {RetainedLineCount:N0} of {received:N0} lines")
+                : Invariant($"{received:N0} {(received == 1 ? "line" : "lines")}");
+        }
+    }
 
     /// <summary>A warning that a filter has not seen all lines, or null if none were discarded.</summary>
     public string? IncompleteSearchWarning =>
         ansiText.DroppedLineCount == 0 && truncatedBytes == 0
             ? null
-            : FormattableString.Invariant(
-                $"Only {ReceivedLineCount - ansiText.DroppedLineCount:N0} lines were searched; the others were discarded. "
-            )
+            : Invariant($"Only {RetainedLineCount:N0} lines were searched; the others were discarded. ")
                 + "To keep more, raise dcron.executor.output-limit, or send a full copy elsewhere with the job's copyOutput.";
+
+    private OutputLine NumberLine(AnsiLine line, int index) =>
+        new(index, index < firstTruncationLineIndex ? index + 1 : null, line);
 
     private void AddTruncationMarker(long bytes)
     {
         ansiText.Add($"{(isMidLine ? "\n" : "")}\e[2m… {FormatSize(bytes)} truncated …\e[0m\n");
-        firstTruncationLineIndex = Math.Min(
-            firstTruncationLineIndex,
-            ansiText.DroppedLineCount + ansiText.Lines.Count - 1
-        );
+        var markerIndex = ansiText.DroppedLineCount + ansiText.Lines.Count - 1;
+        firstTruncationLineIndex = Math.Min(firstTruncationLineIndex, markerIndex);
         truncationCount++;
         truncatedBytes += bytes;
     }
@@ -80,14 +76,12 @@ internal sealed class OutputText
     }
 
     private static string FormatSize(long bytes) =>
-        FormattableString.Invariant(
-            bytes switch
-            {
-                < 1000 => (FormattableString)$"{bytes} bytes",
-                < 1_000_000 => $"{bytes / 1000d:0} kB",
-                _ => $"{bytes / 1_000_000d:0.0} MB",
-            }
-        );
+        bytes switch
+        {
+            < 1000 => Invariant($"{bytes} bytes"),
+            < 1_000_000 => Invariant($"{bytes / 1000d:0} kB"),
+            _ => Invariant($"{bytes / 1_000_000d:0.0} MB"),
+        };
 }
 
 /// <param name="ReceivedIndex">The line's position among the received lines.</param>

@@ -44,19 +44,16 @@ public sealed partial class RunDialog
     {
         useOriginalDueTime = ExecutionToRerun is not null && !Job.Definition.IsLocal;
         foreach (var input in Job.Definition.Inputs)
-            inputs[input.Variable] = InitialOverrides.Environment.GetValueOrDefault(input.Variable, input.Default ?? "")
-                is not SecretNames.Mask
-                    and var kept
-                ? kept
-                : "";
+        {
+            var value = InitialOverrides.Environment.GetValueOrDefault(input.Variable, input.Default ?? "");
+            inputs[input.Variable] = value is SecretNames.Mask ? "" : value;
+        }
         if (!MayOverride)
             return;
         showsOverrideFields = inputs.Count == 0 || InitialOverrides != InitialOverrides.WithOnlyInputVariables();
         var others = InitialOverrides.Environment.Where(v => !JobInput.IsInputVariableName(v.Key)).ToList();
-        environmentText = string.Join(
-            '\n',
-            others.Where(v => v.Value != SecretNames.Mask).Select(v => $"{v.Key}={v.Value}")
-        );
+        var unmasked = others.Where(v => v.Value != SecretNames.Mask);
+        environmentText = string.Join('\n', unmasked.Select(v => $"{v.Key}={v.Value}"));
         maskedVariableNames = [.. others.Where(v => v.Value == SecretNames.Mask).Select(v => v.Key)];
         argumentsText = string.Join('\n', InitialOverrides.Arguments);
     }
@@ -66,10 +63,8 @@ public sealed partial class RunDialog
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         variables.AddRange(inputs);
         // If the user cannot see an input's secret default, an empty field selects that default.
-        variables.RemoveRange(
-            Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0)
-                .Select(i => i.Variable)
-        );
+        var secretInputs = Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask).Select(i => i.Variable);
+        variables.RemoveRange(secretInputs.Where(name => inputs[name].Length == 0));
         foreach (var line in SplitLines(environmentText))
         {
             var at = line.IndexOf('=', StringComparison.Ordinal);

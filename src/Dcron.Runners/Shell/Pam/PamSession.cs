@@ -90,11 +90,8 @@ internal sealed unsafe class PamSession
         nullDevice = FromLibC("fcntl").Call(PamProgram.LastReservedDescriptor, duplicateCloseOnExec);
 
         nint pam = 0;
-        if (
-            pamMode != PamUse.Off
-            && PamProgram.FindService() is { } name
-            && NativeLibrary.TryLoad("libpam.so.0", out pam)
-        )
+        var name = pamMode == PamUse.Off ? null : PamProgram.FindService();
+        if (name is not null && NativeLibrary.TryLoad("libpam.so.0", out pam))
             service = Marshal.StringToCoTaskMemUTF8(name);
         pamStart = FromLibrary(pam, "pam_start");
         pamSetItem = FromLibrary(pam, "pam_set_item");
@@ -110,11 +107,8 @@ internal sealed unsafe class PamSession
     /// <summary>Runs the command in the session, then exits the process.</summary>
     public void Run()
     {
-        foreach (
-            var method in typeof(PamSession).GetMethods(
-                BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.DeclaredOnly
-            )
-        )
+        const BindingFlags privateMethods = BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+        foreach (var method in typeof(PamSession).GetMethods(privateMethods))
             RuntimeHelpers.PrepareMethod(method.MethodHandle);
         RunPrecompiled();
     }

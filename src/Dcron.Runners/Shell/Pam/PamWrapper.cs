@@ -25,23 +25,15 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         var channel = new NetworkStream(new Socket(ours), ownsSocket: true);
         try
         {
-            var process = UnixChild.Start(
-                new Launch(
-                    request.WrapperCommandLine[0],
-                    request.WrapperCommandLine[1..],
-                    null,
-                    "/",
-                    FixedEnvironment,
-                    launch.Stdin
-                )
-                {
-                    StreamOwner = (request.Account.Uid, request.Account.Gid),
-                    MarkStderr = launch.MarkStderr,
-                    SamplesMemory = false,
-                    PamChannel = theirs,
-                }
-            );
-            return new PamWrapper(launch, request, process, channel);
+            var commandLine = request.WrapperCommandLine;
+            var wrapper = new Launch(commandLine[0], commandLine[1..], null, "/", FixedEnvironment, launch.Stdin)
+            {
+                StreamOwner = (request.Account.Uid, request.Account.Gid),
+                MarkStderr = launch.MarkStderr,
+                SamplesMemory = false,
+                PamChannel = theirs,
+            };
+            return new PamWrapper(launch, request, UnixChild.Start(wrapper), channel);
         }
         catch
         {
@@ -62,28 +54,12 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
             ["PATH"] = Programs.DefaultPath,
             [PamProgram.MarkerVariableName] = "1",
         };
-        foreach (
-            var feature in new[]
-            {
-                "gcServer",
-                "gcConcurrent",
-                "TieredCompilation",
-                "EnableDiagnostics",
-                "EnableWriteXorExecute",
-            }
-        )
+        string[] off = ["gcServer", "gcConcurrent", "TieredCompilation", "EnableDiagnostics", "EnableWriteXorExecute"];
+        foreach (var feature in off)
             variables["DOTNET_" + feature] = "0";
         // The node may need these to find its runtime.
-        foreach (
-            var name in new[]
-            {
-                "DOTNET_ROOT",
-                "DOTNET_ROOT_X64",
-                "DOTNET_ROOT_ARM64",
-                "DOTNET_ROLL_FORWARD",
-                "LD_LIBRARY_PATH",
-            }
-        )
+        string[] roots = ["DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64"];
+        foreach (var name in roots.Concat(["DOTNET_ROLL_FORWARD", "LD_LIBRARY_PATH"]))
         {
             if (Environment.GetEnvironmentVariable(name) is { } value)
                 variables[name] = value;
@@ -134,12 +110,9 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     {
         if (await ReadUntilAsync(PamReport.CommandExited) is var (status, used))
         {
-            var exit = startFailure is null
-                ? ChildExit.FromWaitStatus(status)
-                : ChildExit.Unknown with
-                {
-                    StartFailure = startFailure,
-                };
+            var exit = ChildExit.FromWaitStatus(status);
+            if (startFailure is not null)
+                exit = ChildExit.Unknown with { StartFailure = startFailure };
             command.ReportExit(exit, MemoryMarshal.Read<Rusage>(used));
         }
         else

@@ -8,30 +8,18 @@ namespace Dcron.Runners.Shell.Shim;
 
 /// <summary>A command in its shim, from the start request until the node releases its result. Callers must hold the
 /// shim's lock to send updates.</summary>
-internal sealed class HeldCommand
+internal sealed class HeldCommand(Start start, TimeProvider clock)
 {
-    private readonly TimeProvider clock;
-    private readonly OutputBuffer output;
-    private readonly Held description;
-    private readonly long startedAt,
-        startRequestedAtMs;
-    private readonly TimeSpan? timeout;
-    private readonly Fence? fence;
+    private readonly Held description = start.Held;
+    private readonly long startedAt = clock.GetTimestamp();
+    private readonly long startRequestedAtMs = start.Stamp;
+    private readonly OutputBuffer output = new(start.Held.OutputLimit);
+    private readonly TimeSpan? timeout = start.HasTimeout ? TimeSpan.FromMilliseconds(start.Timeout) : null;
+    private readonly Fence? fence = start.HasFence ? new Fence(start.Fence) : null;
     private volatile int pid;
     private bool hasReportedPid,
         isOutputDropped;
     private long reportedOutputOffset;
-
-    public HeldCommand(Start start, TimeProvider clock)
-    {
-        this.clock = clock;
-        description = start.Held;
-        startedAt = clock.GetTimestamp();
-        startRequestedAtMs = start.Stamp;
-        output = new OutputBuffer(description.OutputLimit);
-        timeout = start.HasTimeout ? TimeSpan.FromMilliseconds(start.Timeout) : null;
-        fence = start.HasFence ? new Fence(start.Fence) : null;
-    }
 
     public ulong Key => description.Key;
 
@@ -124,32 +112,30 @@ internal sealed class HeldCommand
         if (Result is null && !hasReportedPid && pid != 0 && ProcessIdentity.Find(pid) is { } process)
         {
             hasReportedPid = true;
-            node.Send(
-                new Frame
+            var frame = new Frame
+            {
+                Began = new()
                 {
-                    Began = new()
-                    {
-                        Key = Key,
-                        Pid = process.Pid,
-                        Started = process.StartTicks,
-                    },
-                }
-            );
+                    Key = Key,
+                    Pid = process.Pid,
+                    Started = process.StartTicks,
+                },
+            };
+            node.Send(frame);
         }
 
         foreach (var (offset, bytes) in isOutputDropped ? [] : output.GetChunksSince(reportedOutputOffset))
         {
-            node.Send(
-                new Frame
+            var frame = new Frame
+            {
+                Output = new()
                 {
-                    Output = new()
-                    {
-                        Key = Key,
-                        Offset = offset,
-                        Bytes = UnsafeByteOperations.UnsafeWrap(bytes),
-                    },
-                }
-            );
+                    Key = Key,
+                    Offset = offset,
+                    Bytes = UnsafeByteOperations.UnsafeWrap(bytes),
+                },
+            };
+            node.Send(frame);
             reportedOutputOffset = offset + bytes.Length;
         }
 

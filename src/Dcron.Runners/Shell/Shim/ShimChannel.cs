@@ -98,14 +98,12 @@ internal sealed class ShimChannel
 
     private void RunWriter()
     {
-        for (
-            var writing = new ArrayBufferWriter<byte>();
-            WaitAndSwapSendBuffer(ref writing);
-            writing = RecycleBuffer(writing)
-        )
+        var writing = new ArrayBufferWriter<byte>();
+        while (WaitAndSwapSendBuffer(ref writing))
         {
             if (!TryRunIo(() => output.Write(writing.WrittenSpan)))
                 Close();
+            writing = RecycleBuffer(writing);
         }
 
         TryRunIo(closeOutput);

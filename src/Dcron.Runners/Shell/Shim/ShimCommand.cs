@@ -57,17 +57,16 @@ public sealed class ShimCommand
         using var stopping = stop.Register(() =>
         {
             var (outcome, reason) = run.GetStopReason?.Invoke() ?? new StopReason(Outcome.Cancelled, "stopped");
-            Shim.Send(
-                new Frame
+            var frame = new Frame
+            {
+                Stop = new()
                 {
-                    Stop = new()
-                    {
-                        Key = Key,
-                        Outcome = (int)outcome,
-                        Reason = reason,
-                    },
-                }
-            );
+                    Key = Key,
+                    Outcome = (int)outcome,
+                    Reason = reason,
+                },
+            };
+            Shim.Send(frame);
         });
         using var killing = run.KillToken.Register(() => Shim.Send(new Frame { Kill = Key }));
         var (end, usage) = await resultSource.Task;

@@ -102,15 +102,11 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
             if (isDead || isDetached)
                 return null;
             start.Held.Key = ++lastCommandKey;
-            var command = runningCommands[lastCommandKey] = new ShimCommand(
-                this,
-                run.Attempt.Id,
-                start.Held,
-                run.Output
-            )
+            var command = new ShimCommand(this, run.Attempt.Id, start.Held, run.Output)
             {
                 OnProcessStarted = run.OnProcessStarted,
             };
+            runningCommands[lastCommandKey] = command;
             channel.Send(new Frame { Start = start });
             return command;
         }
@@ -195,29 +191,20 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         switch (frame.KindCase)
         {
             case Frame.KindOneofCase.Held when AttemptId.TryParse(frame.Held.Attempt, out var id):
-                inheritedCommands.Add(
-                    runningCommands[frame.Held.Key] = new ShimCommand(
-                        this,
-                        id,
-                        frame.Held,
-                        new OutputBuffer(frame.Held.OutputLimit)
-                    )
-                );
+                var inherited = new ShimCommand(this, id, frame.Held, new OutputBuffer(frame.Held.OutputLimit));
+                runningCommands[frame.Held.Key] = inherited;
+                inheritedCommands.Add(inherited);
                 break;
             case Frame.KindOneofCase.Welcome:
                 OwnerIncarnation = new Incarnation(frame.Welcome.Owner);
                 IsListening &= frame.Welcome.WhyNoSocket.Length == 0;
                 handshakeCompletion.TrySetResult(frame.Welcome);
                 break;
-            case Frame.KindOneofCase.Began:
-                runningCommands
-                    .GetValueOrDefault(frame.Began.Key)
-                    ?.SetStarted(new(frame.Began.Pid, frame.Began.Started));
+            case Frame.KindOneofCase.Began when runningCommands.TryGetValue(frame.Began.Key, out var started):
+                started.SetStarted(new(frame.Began.Pid, frame.Began.Started));
                 break;
-            case Frame.KindOneofCase.Output:
-                runningCommands
-                    .GetValueOrDefault(frame.Output.Key)
-                    ?.Output.AppendReplicatedChunk(frame.Output.Offset, frame.Output.Bytes.Span);
+            case Frame.KindOneofCase.Output when runningCommands.TryGetValue(frame.Output.Key, out var writer):
+                writer.Output.AppendReplicatedChunk(frame.Output.Offset, frame.Output.Bytes.Span);
                 break;
             case Frame.KindOneofCase.Ended when runningCommands.Remove(frame.Ended.Key, out var command):
                 command.SetResult(frame.Ended.ToRunEnd(), frame.Ended.ToUsage());

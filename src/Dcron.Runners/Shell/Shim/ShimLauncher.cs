@@ -32,11 +32,8 @@ internal sealed class ShimLauncher(
     /// <exception cref="CannotStartException"/>
     public async Task<ShimConnection> StartAsync()
     {
-        if (
-            ShouldListen
-            && SystemdService.FindCurrent() is { } service
-            && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped
-        )
+        var service = ShouldListen ? SystemdService.FindCurrent() : null;
+        if (service is not null && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped)
             return scoped;
         return await StartAsync(options.ShimCommandLine, hasScope: false);
     }
@@ -45,10 +42,8 @@ internal sealed class ShimLauncher(
     {
         try
         {
-            return await StartAsync(
-                [.. service.GetScopeCommandPrefix(withOomPolicy), .. options.ShimCommandLine],
-                hasScope: true
-            );
+            var prefix = service.GetScopeCommandPrefix(withOomPolicy);
+            return await StartAsync([.. prefix, .. options.ShimCommandLine], hasScope: true);
         }
         catch (CannotStartException fault)
         {

@@ -39,11 +39,9 @@ public static class ShimProgram
                 if (signal == PosixSignal.SIGTERM)
                     server.Terminate();
             }));
-        var node = new ShimChannel(
-            OpenStandardStream(0, FileAccess.Read),
-            OpenStandardStream(1, FileAccess.Write),
-            () => LibC.RedirectToNull(1)
-        );
+        var input = OpenStandardStream(0, FileAccess.Read);
+        var output = OpenStandardStream(1, FileAccess.Write);
+        var node = new ShimChannel(input, output, () => LibC.RedirectToNull(1));
         if (node.Receive()?.Init is not { } init)
             return RejectDirectInvocation();
         server.Run(init, node);

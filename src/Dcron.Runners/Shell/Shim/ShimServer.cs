@@ -85,10 +85,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
             return "";
         try
         {
-            socketFile = new ShimSocket(
-                initMessage.SocketFolder,
-                ProcessIdentity.Find(Environment.ProcessId) ?? throw new IOException("/proc is not mounted")
-            );
+            var self = ProcessIdentity.Find(Environment.ProcessId) ?? throw new IOException("/proc is not mounted");
+            socketFile = new ShimSocket(initMessage.SocketFolder, self);
             listener = socketFile.Listen();
             return "";
         }
@@ -148,12 +146,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
             isNodeConfirmedByScheduler = isOwner;
             foreach (var command in commandsByKey.Values.Where(command => command.IsAdoptable))
                 command.SendFullState(channel);
-            channel.Send(
-                new Frame
-                {
-                    Welcome = new() { Owner = initMessage.Owner, WhyNoSocket = whyNoSocket },
-                }
-            );
+            var welcome = new Welcome { Owner = initMessage.Owner, WhyNoSocket = whyNoSocket };
+            channel.Send(new Frame { Welcome = welcome });
         }
 
         while (channel.Receive() is { } frame)
@@ -180,10 +174,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
             case Frame.KindOneofCase.Start:
                 StartCommand(frame.Start);
                 break;
-            case Frame.KindOneofCase.Stop:
-                commandsByKey
-                    .GetValueOrDefault(frame.Stop.Key)
-                    ?.StopControl.RequestStop((Outcome)frame.Stop.Outcome, frame.Stop.Reason);
+            case Frame.KindOneofCase.Stop when commandsByKey.TryGetValue(frame.Stop.Key, out var command):
+                command.StopControl.RequestStop((Outcome)frame.Stop.Outcome, frame.Stop.Reason);
                 break;
             case Frame.KindOneofCase.Kill:
                 commandsByKey.GetValueOrDefault(frame.Kill)?.StopControl.Kill();
@@ -209,12 +201,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         var command = new HeldCommand(start, clock);
         commandsByKey.Add(command.Key, command);
         runningCommands.Add(command);
-        tickTimer ??= clock.CreateTimer(
-            _ => EnforceDeadlinesAndSendUpdates(),
-            null,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan
-        );
+        var never = Timeout.InfiniteTimeSpan;
+        tickTimer ??= clock.CreateTimer(_ => EnforceDeadlinesAndSendUpdates(), null, never, never);
         if (!isTicking)
             ScheduleTick();
         // This process may have been frozen since the start request was sent, and the scheduler may have abandoned the

@@ -16,22 +16,18 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity ShimProcess)
     private string FileName =>
         string.Create(CultureInfo.InvariantCulture, $"{ShimProcess.Pid}-{ShimProcess.StartTicks}{Extension}");
 
-    public static IReadOnlyList<ShimSocket> FindAll(string folder) =>
-        !Directory.Exists(folder)
-            ? []
-            :
-            [
-                .. from file in Directory.EnumerateFiles(folder, "*" + Extension)
-                let parts = System.IO.Path.GetFileNameWithoutExtension(file).Split('-')
-                where parts.Length == 2 && int.TryParse(parts[0], out _) && long.TryParse(parts[1], out _)
-                select new ShimSocket(
-                    folder,
-                    new(
-                        int.Parse(parts[0], CultureInfo.InvariantCulture),
-                        long.Parse(parts[1], CultureInfo.InvariantCulture)
-                    )
-                ),
-            ];
+    public static IReadOnlyList<ShimSocket> FindAll(string folder)
+    {
+        if (!Directory.Exists(folder))
+            return [];
+        var sockets =
+            from file in Directory.EnumerateFiles(folder, "*" + Extension)
+            let parts = System.IO.Path.GetFileNameWithoutExtension(file).Split('-')
+            where parts.Length == 2 && int.TryParse(parts[0], out _) && long.TryParse(parts[1], out _)
+            let pid = int.Parse(parts[0], CultureInfo.InvariantCulture)
+            select new ShimSocket(folder, new(pid, long.Parse(parts[1], CultureInfo.InvariantCulture)));
+        return [.. sockets];
+    }
 
     /// <summary>Whether the peer runs as this process's user. Outside Linux, only the directory's mode restricts
     /// access.</summary>
@@ -82,13 +78,10 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity ShimProcess)
 
     private Socket CreateSocket(Action<Socket, UnixDomainSocketEndPoint> use)
     {
-        using var folder =
-            Encoding.UTF8.GetByteCount(Path) > MaxPathBytes && Unix.Current.HasProcFileSystem
-                ? LibC.OpenFolder(Folder)
-                : null;
-        var address = new UnixDomainSocketEndPoint(
-            folder is null ? Path : $"/proc/self/fd/{folder.DangerousGetHandle()}/{FileName}"
-        );
+        var isTooLong = Encoding.UTF8.GetByteCount(Path) > MaxPathBytes;
+        using var folder = isTooLong && Unix.Current.HasProcFileSystem ? LibC.OpenFolder(Folder) : null;
+        var path = folder is null ? Path : $"/proc/self/fd/{folder.DangerousGetHandle()}/{FileName}";
+        var address = new UnixDomainSocketEndPoint(path);
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {

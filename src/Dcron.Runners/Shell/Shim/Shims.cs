@@ -36,12 +36,9 @@ public sealed class Shims
         this.clock = clock;
         this.bootClock = bootClock;
         logWarning = warn;
-        pingTimer = clock.CreateTimer(
-            _ => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds)),
-            null,
-            PingInterval,
-            PingInterval
-        );
+        pingTimer = clock.CreateTimer(PingAll, null, PingInterval, PingInterval);
+
+        void PingAll(object? state) => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds));
     }
 
     /// <summary>The number of running commands that the node's next process could adopt.</summary>
@@ -55,13 +52,12 @@ public sealed class Shims
     }
 
     /// <inheritdoc cref="Dcron.Core.Executor.PulseRequest.ShimProblem"/>
-    public string? Problem =>
-        startupProblem
-        ?? (
-            lastCrash is { } death && clock.GetElapsedTime(death.Timestamp) < CrashReportDuration
-                ? death.Description
-                : null
-        );
+    public string? Problem => startupProblem ?? RecentCrash;
+
+    private string? RecentCrash =>
+        lastCrash is { } death && clock.GetElapsedTime(death.Timestamp) < CrashReportDuration
+            ? death.Description
+            : null;
 
     /// <summary>The pid of the shim that starts new commands, or null if none is running.</summary>
     public int? CurrentShimPid =>
@@ -147,11 +143,8 @@ public sealed class Shims
             foreach (var ofShim in acknowledgedCommands.GroupBy(command => command.Shim))
                 ofShim.Key.Send(new Frame { Forget = new() { Keys = { ofShim.Select(command => command.Key) } } });
             acknowledgedCommands.Clear();
-            foreach (
-                var done in previousShims.FindAll(shim =>
-                    !shim.IsBusy && !unacknowledgedCommands.Values.Any(command => command.Shim == shim)
-                )
-            )
+            bool HasResults(ShimConnection shim) => unacknowledgedCommands.Values.Any(command => command.Shim == shim);
+            foreach (var done in previousShims.FindAll(shim => !shim.IsBusy && !HasResults(shim)))
             {
                 previousShims.Remove(done);
                 _ = done.Detach();
@@ -242,13 +235,12 @@ public sealed class Shims
     {
         lock (gate)
         {
-            if (
-                !isDetached
-                && currentShim is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true }
-            )
-                currentShim = Task.Run(StartShimAsync);
             shim = currentShim;
-            return !isDetached && shim is not null;
+            if (isDetached)
+                return false;
+            if (shim is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true })
+                shim = currentShim = Task.Run(StartShimAsync);
+            return true;
         }
     }
 

@@ -75,9 +75,8 @@ internal sealed record SystemdService(string Unit, bool IsUserUnit)
 
     private static string RunAndReadOutput(string program, params string[] arguments)
     {
-        using var process = Process.Start(
-            new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true }
-        )!;
+        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true };
+        using var process = Process.Start(start)!;
         return process.StandardOutput.ReadToEnd();
     }
 }
