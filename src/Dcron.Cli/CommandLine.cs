@@ -76,12 +76,8 @@ internal static class CommandLine
         }
         catch (Exception e)
         {
-            return ReportError(
-                terminal,
-                $"internal error ({e.GetType().Name}): {CollapseWhitespace(e.Message)}",
-                [],
-                ExitCode.InternalError
-            );
+            var message = $"internal error ({e.GetType().Name}): {CollapseWhitespace(e.Message)}";
+            return ReportError(terminal, message, [], ExitCode.InternalError);
         }
     }
 
@@ -140,9 +136,8 @@ internal static class CommandLine
             option.Aliases.Add("-h");
         }
 
-        new ManPage("dcron", 1, "command-line client for Dcron, the distributed cron", command =>
-            (command as Verb)?.Example
-        ).AddTo(root);
+        const string summary = "command-line client for Dcron, the distributed cron";
+        new ManPage("dcron", 1, summary, command => (command as Verb)?.Example).AddTo(root);
         return root;
     }
 

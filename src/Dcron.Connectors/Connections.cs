@@ -23,11 +23,8 @@ internal static class Connections
             return null;
         return (_, certificate, chain, errors) =>
         {
-            if (
-                certificate is not X509Certificate2 shown
-                || chain is null
-                || errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-            )
+            var isWrongName = errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);
+            if (certificate is not X509Certificate2 shown || chain is null || isWrongName)
                 return false;
             chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
             chain.ChainPolicy.CustomTrustStore.AddRange(authorities);

@@ -29,19 +29,13 @@ public sealed class GrpcConnector : IConnector
             ConnectTimeout = Connections.ConnectTimeout,
         };
         handler.SslOptions.RemoteCertificateValidationCallback = Connections.CreateCertificateValidator(work);
-        using var channel = GrpcChannel.ForAddress(
-            url.GetLeftPart(UriPartial.Authority),
-            new GrpcChannelOptions { HttpHandler = handler }
-        );
-        var calls = new RawCalls(
-            channel.CreateCallInvoker(),
-            new CallOptions(CreateMetadata(work), cancellationToken: stop)
-        );
-        var (method, types) = await new ServerSchema(calls).FindMethodAsync(
-            url.Segments[1].TrimEnd('/'),
-            url.Segments[2],
-            requests.SelectMany(WellKnown.FindAnyTypeNames)
-        );
+        var address = url.GetLeftPart(UriPartial.Authority);
+        using var channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions { HttpHandler = handler });
+        var options = new CallOptions(CreateMetadata(work), cancellationToken: stop);
+        var calls = new RawCalls(channel.CreateCallInvoker(), options);
+        var service = url.Segments[1].TrimEnd('/');
+        var anyTypes = requests.SelectMany(WellKnown.FindAnyTypeNames);
+        var (method, types) = await new ServerSchema(calls).FindMethodAsync(service, url.Segments[2], anyTypes);
 
         var answers = new ProtobufToJson(types);
         var status = await calls.CallAsync(
@@ -58,25 +52,16 @@ public sealed class GrpcConnector : IConnector
             : throw new ConnectorException($"status {code} ({status.StatusCode}), expected {expected}{detail}", code);
     }
 
-    private static List<byte[]> EncodeRequests(
-        List<JsonElement> requests,
-        MethodDescriptor method,
-        TypeRegistry types
-    ) =>
-        requests.Count switch
-        {
-            0 when !method.IsClientStreaming =>
-            [
-                [],
-            ],
-            > 1 when !method.IsClientStreaming => throw new ConnectorException(
+    private static List<byte[]> EncodeRequests(List<JsonElement> requests, MethodDescriptor method, TypeRegistry types)
+    {
+        if (requests.Count == 0 && !method.IsClientStreaming)
+            return [Array.Empty<byte>()];
+        if (requests.Count > 1 && !method.IsClientStreaming)
+            throw new ConnectorException(
                 $"not sent: work.body has {requests.Count} requests, and {method.Name} takes one"
-            ),
-            _ =>
-            [
-                .. requests.Select(request => new JsonToProtobuf(types).Encode(method.InputType, request, "work.body")),
-            ],
-        };
+            );
+        return [.. requests.Select(json => new JsonToProtobuf(types).Encode(method.InputType, json, "work.body"))];
+    }
 
     private static Metadata CreateMetadata(ConnectorWork work)
     {

@@ -35,39 +35,31 @@ internal static class JetStreamPublish
         NatsMsg<byte[]> reply;
         try
         {
-            reply = await replies
-                .Msgs.ReadAsync(stop)
-                .AsTask()
-                .WaitAsync(Connections.ConnectTimeout, TimeProvider.System, stop);
+            var reading = replies.Msgs.ReadAsync(stop).AsTask();
+            reply = await reading.WaitAsync(Connections.ConnectTimeout, TimeProvider.System, stop);
         }
         catch (TimeoutException)
         {
-            throw NatsConnector.CreateNotConfirmedError(
-                subject,
+            throw NotConfirmed(
                 $"no stream acknowledged the message within {Connections.ConnectTimeout.TotalSeconds} s"
             );
         }
 
         if (reply.HasNoResponders)
-            throw NatsConnector.CreateNotConfirmedError(
-                subject,
-                "no stream listens on this subject; create one, or check that it is available"
-            );
+            throw NotConfirmed("no stream listens on this subject; create one, or check that it is available");
         return ParseAcknowledgement(reply.Data) switch
         {
-            { Error: { } error } => throw NatsConnector.CreateNotConfirmedError(
-                subject,
-                $"JetStream rejected the message: {error.Description}"
-            ),
+            { Error: { } error } => throw NotConfirmed($"JetStream rejected the message: {error.Description}"),
             { Stream: { } stream, Seq: > 0, Duplicate: true } ack =>
                 $"The stream '{stream}' already has this message: sequence {ack.Seq}.",
             { Stream: { } stream, Seq: > 0 } ack =>
                 $"The stream '{stream}' has stored {bytes} bytes for the subject '{subject}': sequence {ack.Seq}.",
-            _ => throw NatsConnector.CreateNotConfirmedError(
-                subject,
+            _ => throw NotConfirmed(
                 "the reply is not a JetStream acknowledgement; check whether another subscriber answers"
             ),
         };
+
+        ConnectorException NotConfirmed(string reason) => NatsConnector.CreateNotConfirmedError(subject, reason);
     }
 
     private static Acknowledgement? ParseAcknowledgement(byte[]? reply)

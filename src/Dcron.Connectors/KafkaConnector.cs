@@ -44,12 +44,10 @@ public sealed class KafkaConnector : IConnector
         {
             if (!report.Error.IsError)
                 delivered.TrySetResult(report.TopicPartitionOffset);
+            else if (report.Error.IsLocalError && lastError is not null)
+                Fail($"{report.Error.Reason}; {lastError}");
             else
-                Fail(
-                    report.Error.IsLocalError && lastError is not null
-                        ? $"{report.Error.Reason}; {lastError}"
-                        : report.Error.Reason
-                );
+                Fail(report.Error.Reason);
         });
 
         var position = await delivered.Task.WaitAsync(stop);
@@ -80,10 +78,8 @@ public sealed class KafkaConnector : IConnector
             EnableMetricsPush = false,
         };
         config.Set("partitioner", $"{work.Text("partitioner")}_random");
-        config.Set(
-            "security.protocol",
-            (user is null ? "" : "sasl_") + (ServerUrls.HasTls(servers[0]) ? "ssl" : "plaintext")
-        );
+        var transport = ServerUrls.HasTls(servers[0]) ? "ssl" : "plaintext";
+        config.Set("security.protocol", user is null ? transport : $"sasl_{transport}");
         if (Connections.LoadCaCertificates(work) is { } authorities)
             config.SslCaPem = authorities.ExportCertificatePems();
         if (work.Flag("tls.skipVerify"))

@@ -40,9 +40,8 @@ public sealed class NatsConnector : IConnector
         }
         catch (NatsException fault) when (connecting.IsFaulted)
         {
-            throw new ConnectorException(
-                $"not sent: {work.Text("url")}: {(fault.InnerException ?? errors.LastException ?? fault).GetBaseException().Message}"
-            );
+            var cause = (fault.InnerException ?? errors.LastException ?? fault).GetBaseException();
+            throw new ConnectorException($"not sent: {work.Text("url")}: {cause.Message}");
         }
         finally
         {

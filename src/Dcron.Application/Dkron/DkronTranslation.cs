@@ -39,15 +39,14 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         var work = sameWork
             ? new DkronWork(stored!.Definition.Work, stored.Definition.Timeout, [])
             : DkronWork.FromDkronJob(sent);
-        var definition = (
-            stored?.Definition
+        var initial = stored?.Definition
             ?? new JobDefinition
             {
                 Name = name,
                 Schedule = schedule,
                 Work = work.Work,
-            }
-        ) with
+            };
+        var definition = initial with
         {
             Schedule = schedule,
             Work = PreserveDcronOnlyFields(work.Work, stored?.Definition.Work),
@@ -138,12 +137,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         {
             0 => RetryPolicy.None,
             // Dkron retries almost immediately.
-            <= MaxRetries => new RetryPolicy(
-                (int)retries + 1,
-                TimeSpan.FromMilliseconds(500),
-                2,
-                TimeSpan.FromMinutes(1)
-            ),
+            <= MaxRetries => new((int)retries + 1, TimeSpan.FromMilliseconds(500), 2, TimeSpan.FromMinutes(1)),
             _ => throw CreateValidationError($"retries is more than {MaxRetries}"),
         };
 
@@ -156,21 +150,17 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     {
         var tally = stored?.Counters ?? Counters.None;
         var before = stored is null ? DkronExtraFields.Empty : DkronExtraFields.FromDefinition(stored.Definition);
-        return DkronExtraFields.FromDifference(
-            sent with
-            {
-                // As in Dkron, stored values take precedence and counters never decrease.
-                Status = stored is null ? sent.Status : before.Job.Status,
-                DependentJobs = shown?.DependentJobs is { IsEmpty: false }
-                    ? before.Job.DependentJobs
-                    : sent.DependentJobs,
-                SuccessCount = Math.Max(sent.SuccessCount, shown?.SuccessCount ?? 0) - tally.Succeeded,
-                ErrorCount = Math.Max(sent.ErrorCount, shown?.ErrorCount ?? 0) - tally.Failed,
-                LastSuccessAt = GetLatestExternalRunTime(sent.LastSuccessAt, shown?.LastSuccessAt, tally.LastSuccess),
-                LastErrorAt = GetLatestExternalRunTime(sent.LastErrorAt, shown?.LastErrorAt, tally.LastFailure),
-            },
-            DkronView.FromDefinition(definition)
-        );
+        var merged = sent with
+        {
+            // As in Dkron, stored values take precedence and counters never decrease.
+            Status = stored is null ? sent.Status : before.Job.Status,
+            DependentJobs = shown?.DependentJobs is { IsEmpty: false } ? before.Job.DependentJobs : sent.DependentJobs,
+            SuccessCount = Math.Max(sent.SuccessCount, shown?.SuccessCount ?? 0) - tally.Succeeded,
+            ErrorCount = Math.Max(sent.ErrorCount, shown?.ErrorCount ?? 0) - tally.Failed,
+            LastSuccessAt = GetLatestExternalRunTime(sent.LastSuccessAt, shown?.LastSuccessAt, tally.LastSuccess),
+            LastErrorAt = GetLatestExternalRunTime(sent.LastErrorAt, shown?.LastErrorAt, tally.LastFailure),
+        };
+        return DkronExtraFields.FromDifference(merged, DkronView.FromDefinition(definition));
     }
 
     private static DateTimeOffset? GetLatestExternalRunTime(

@@ -7,11 +7,6 @@ namespace Dcron.Application.Dkron;
 /// <param name="Notes">Describes settings that are ignored or behave differently in Dcron.</param>
 internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArray<string> Notes)
 {
-    private static readonly ImmutableSortedDictionary<string, string> EmptyConfig = ImmutableSortedDictionary<
-        string,
-        string
-    >.Empty;
-
     /// <summary>A configuration that Dkron accepts but cannot run becomes work that fails with the reason.</summary>
     /// <exception cref="DkronRefusal">The job must be rejected.</exception>
     public static DkronWork FromDkronJob(DkronJob job)
@@ -56,15 +51,15 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
             ),
         };
 
-    private static DkronWork CreateFailingWork(DkronJob job, string reason) =>
-        new(
-            new ForeignWork
-            {
-                Executor = job.Executor,
-                Config = job.ExecutorConfig ?? EmptyConfig,
-                Reason = reason,
-            },
-            null,
-            [$"each run will fail: {reason}"]
-        );
+    private static DkronWork CreateFailingWork(DkronJob job, string reason)
+    {
+        var config = job.ExecutorConfig ?? ImmutableSortedDictionary<string, string>.Empty;
+        var work = new ForeignWork
+        {
+            Executor = job.Executor,
+            Config = config,
+            Reason = reason,
+        };
+        return new(work, null, [$"each run will fail: {reason}"]);
+    }
 }

@@ -52,10 +52,8 @@ internal static class GoDuration
     /// <summary>Formats like Go: <c>1h0m0s</c>, <c>1m30s</c>, <c>1.5s</c>.</summary>
     public static string Format(TimeSpan duration)
     {
-        var seconds = (duration.Ticks % TimeSpan.TicksPerMinute / (decimal)TimeSpan.TicksPerSecond).ToString(
-            "0.#######",
-            CultureInfo.InvariantCulture
-        );
+        var exactSeconds = duration.Ticks % TimeSpan.TicksPerMinute / (decimal)TimeSpan.TicksPerSecond;
+        var seconds = exactSeconds.ToString("0.#######", CultureInfo.InvariantCulture);
         var hours = (long)duration.TotalHours;
         var minutes = duration.Minutes;
         if (hours > 0)

@@ -54,11 +54,8 @@ public static class GoJson
             JsonValueKind.Array => "array",
             _ => "object",
         };
-        return new GoJsonException(
-            field.Length == 0
-                ? $"json: cannot unmarshal {kind} into Go value of type {goType}"
-                : $"json: cannot unmarshal {kind} into Go struct field Job.{field} of type {goType}"
-        );
+        var target = field.Length == 0 ? "value" : $"struct field Job.{field}";
+        return new($"json: cannot unmarshal {kind} into Go {target} of type {goType}");
     }
 
     private static async Task<byte[]> ReadAllAsync(Stream body, int maxBytes, CancellationToken cancel)

@@ -29,15 +29,8 @@ public static class GoTime
     {
         time = null;
         var cut = TruncateFraction(text);
-        if (
-            !DateTimeOffset.TryParseExact(
-                cut,
-                InputFormats,
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
-                out var read
-            )
-        )
+        const DateTimeStyles styles = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
+        if (!DateTimeOffset.TryParseExact(cut, InputFormats, CultureInfo.InvariantCulture, styles, out var read))
             return false;
         if (read.Year > 1)
             time = read;

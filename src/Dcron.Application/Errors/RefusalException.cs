@@ -30,10 +30,7 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
         reply switch
         {
             JobReply.NotFound missing => JobNotFound(missing.Job),
-            JobReply.Refused refused => new RefusalException(
-                ProblemKind.Refused,
-                StoredReason.ToDisplayText(refused.Reason)
-            ),
+            JobReply.Refused refused => new(ProblemKind.Refused, StoredReason.ToDisplayText(refused.Reason)),
             _ => throw new InvalidOperationException($"Unexpected reply {reply.GetType().Name} to this command."),
         };
 

@@ -22,12 +22,8 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
         foreach (var (job, (_, at)) in recentlyChanged)
             if (clock.GetElapsedTime(at) > MaxReadModelLag)
                 recentlyChanged.Remove(job);
-        var names = updates
-            .Select(one => one.Update)
-            .OfType<Update.JobChanged>()
-            .Select(change => change.Job)
-            .Distinct()
-            .ToList();
+        var changes = updates.Select(one => one.Update).OfType<Update.JobChanged>();
+        var names = changes.Select(change => change.Job).Distinct().ToList();
         foreach (var (job, seen) in names.Zip(await Task.WhenAll(names.Select(job => LoadJobAsync(job, cancel)))))
             recentlyChanged[job] = (seen, clock.GetTimestamp());
 
@@ -35,12 +31,8 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
         var visible = updates
             .Where(one => UpdateJson.GetJobId(one.Update) is not { } job || Find(job) is not null)
             .ToList();
-        var doubtful = visible
-            .Select(one => GetExecution(one.Update))
-            .OfType<ExecutionId>()
-            .Distinct()
-            .Where(run => !Find(run.Job)!.OwnsExecution(run))
-            .ToList();
+        var runs = visible.Select(one => GetExecution(one.Update)).OfType<ExecutionId>().Distinct();
+        var doubtful = runs.Where(run => !Find(run.Job)!.OwnsExecution(run)).ToList();
         var hidden = new HashSet<ExecutionId>();
         foreach (var some in doubtful.Chunk(MaxParallelLookups))
         foreach (var (run, seen) in some.Zip(await Task.WhenAll(some.Select(id => IsVisibleAsync(id, cancel)))))

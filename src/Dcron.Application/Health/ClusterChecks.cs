@@ -5,21 +5,17 @@ internal static class ClusterChecks
 {
     private const string StoreRemedy = "Check the store (disk, database or etcd)";
 
-    public static Finding CreateNoResponseFinding(string check, string why) =>
-        new(
-            check,
-            "no-response",
-            Severity.Critical,
-            why,
-            check switch
-            {
-                "cluster" => "Check that node's log for the seed nodes that it cannot join.",
-                "scheduler" =>
-                    "Start a node with the scheduler role. After a crash, a standby takes over within seconds.",
-                "journal" => $"{StoreRemedy} and the log of the active scheduler.",
-                _ => "Check the log of the active scheduler.",
-            }
-        );
+    public static Finding CreateNoResponseFinding(string check, string why)
+    {
+        var remedy = check switch
+        {
+            "cluster" => "Check that node's log for the seed nodes that it cannot join.",
+            "scheduler" => "Start a node with the scheduler role. After a crash, a standby takes over within seconds.",
+            "journal" => $"{StoreRemedy} and the log of the active scheduler.",
+            _ => "Check the log of the active scheduler.",
+        };
+        return new(check, "no-response", Severity.Critical, why, remedy);
+    }
 
     public static Finding CheckMembership(ImmutableArray<NodeView> nodes)
     {
@@ -32,28 +28,22 @@ internal static class ClusterChecks
     }
 
     // A pause is not a fault, but it explains why nothing runs.
-    public static Finding CheckScheduler(ClusterView cluster) =>
-        Finding.Ok(
-            "scheduler",
-            $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}"
-                + (
-                    cluster.Pauses.IsEmpty
-                        ? ""
-                        : "; paused: " + string.Join(", ", cluster.Pauses.Select(pause => pause.ScopeDescription))
-                )
-        );
+    public static Finding CheckScheduler(ClusterView cluster)
+    {
+        var scopes = cluster.Pauses.Select(pause => pause.ScopeDescription);
+        var paused = cluster.Pauses.IsEmpty ? "" : "; paused: " + string.Join(", ", scopes);
+        return Finding.Ok("scheduler", $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}{paused}");
+    }
 
-    public static Finding CheckJournal(ClusterView cluster) =>
-        cluster.PartitionsDown == 0
-            ? Finding.Ok("journal", $"All {cluster.Partitions} partitions can write")
-            : CreateNoResponseFinding(
-                "journal",
-                $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts still run, "
-                    + "but their jobs make no other progress"
-            ) with
-            {
-                Code = "journal-down",
-            };
+    public static Finding CheckJournal(ClusterView cluster)
+    {
+        if (cluster.PartitionsDown == 0)
+            return Finding.Ok("journal", $"All {cluster.Partitions} partitions can write");
+        var cause =
+            $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. "
+            + "Armed attempts still run, but their jobs make no other progress";
+        return CreateNoResponseFinding("journal", cause) with { Code = "journal-down" };
+    }
 
     public static Finding CheckStoreHealth(StoreStatus store)
     {
@@ -63,17 +53,22 @@ internal static class ClusterChecks
         return new("store", "store-unhealthy", severity, store.Description, store.Remedy);
     }
 
-    public static Finding CreateUnknownFormatFinding(string why) =>
-        new(
+    public static Finding CreateUnknownFormatFinding(string why)
+    {
+        const string remedy = $"{StoreRemedy} and this node's connection to it.";
+        return new(
             "format",
             "store-unreachable",
             Severity.Warning,
             $"The store {why}, so its format is unknown",
-            $"{StoreRemedy} and this node's connection to it."
+            remedy
         );
+    }
 
     public static Finding CheckHistory(ImmutableArray<HistoryHealth> found)
     {
+        const string remedy =
+            "Jobs still run, but their history may be incomplete. See docs/operate/history-retention.md.";
         if (found.IsEmpty)
             return Warning("history-unreachable", "No history writer is responding");
         if (found.FirstOrDefault(one => one.Failing is not null) is { } failing)
@@ -102,14 +97,7 @@ internal static class ClusterChecks
         IEnumerable<string> First(Func<HistoryHealth, string> warning) =>
             found.Select(warning).Where(text => text.Length > 0).Take(1);
 
-        static Finding Warning(string code, string cause) =>
-            new(
-                "history",
-                code,
-                Severity.Warning,
-                cause,
-                "Jobs still run, but their history may be incomplete. See docs/operate/history-retention.md."
-            );
+        static Finding Warning(string code, string cause) => new("history", code, Severity.Warning, cause, remedy);
     }
 
     public static Finding CheckSettings(ImmutableArray<NodeView> nodes) =>
@@ -123,21 +111,18 @@ internal static class ClusterChecks
             )
             : Finding.Ok("settings", "Cluster-wide settings match on all nodes");
 
-    public static IEnumerable<Finding> CheckPauses(ClusterView cluster) =>
-        from pause in cluster.Pauses
-        where pause.Label is null
-        select pause.By == ClusterFindings.RestorePauseAuthor
-            ? ClusterFindings.UnfinishedRestore(pause.Reason)
-            : new Finding(
-                "pause",
-                "all-paused",
-                Severity.Warning,
-                DescribePause(pause),
-                "Run 'dcron cluster resume' to resume them."
-            )
-            {
-                Since = pause.At,
-            };
+    public static IEnumerable<Finding> CheckPauses(ClusterView cluster)
+    {
+        const string remedy = "Run 'dcron cluster resume' to resume them.";
+        return from pause in cluster.Pauses
+            where pause.Label is null
+            select pause.By == ClusterFindings.RestorePauseAuthor
+                ? ClusterFindings.UnfinishedRestore(pause.Reason)
+                : new Finding("pause", "all-paused", Severity.Warning, DescribePause(pause), remedy)
+                {
+                    Since = pause.At,
+                };
+    }
 
     public static IEnumerable<Finding> CheckNodesAwaitingRestart(IEnumerable<AwaitedNode> nodes) =>
         from node in nodes
@@ -150,24 +135,18 @@ internal static class ClusterChecks
             $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it."
         ).ForNodes(node.Name);
 
-    public static IEnumerable<Finding> CheckStalls(ClusterView cluster) =>
-        cluster.Stalls is { } stalls
-            ? stalls.Select(stall =>
-                new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy)
-                {
-                    Since = stall.Since,
-                }.ForNodes(stall.Node)
-            )
-            :
-            [
-                new Finding(
-                    "work",
-                    "stalls-unknown",
-                    Severity.Warning,
-                    "stalls are not detected by the release of the active scheduler",
-                    "Upgrade all nodes."
-                ),
-            ];
+    public static IEnumerable<Finding> CheckStalls(ClusterView cluster)
+    {
+        const string unsupported = "stalls are not detected by the release of the active scheduler";
+        if (cluster.Stalls is not { } stalls)
+            return [new("work", "stalls-unknown", Severity.Warning, unsupported, "Upgrade all nodes.")];
+        return from stall in stalls
+            let finding = new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy)
+            {
+                Since = stall.Since,
+            }
+            select finding.ForNodes(stall.Node);
+    }
 
     private static string DescribePause(PauseRule pause)
     {

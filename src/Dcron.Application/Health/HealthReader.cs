@@ -60,10 +60,8 @@ public sealed class HealthReader(
         var firing = 0;
         if (shown is not null && !isProbe)
             checks.AddRange(RunCheckAsync("alerts", ReadAlertsAsync), RunCheckAsync("channels", ReadChannelsAsync));
-        return new HealthReport([.. (await Task.WhenAll(checks)).SelectMany(found => found)])
-        {
-            FiringAlertCount = firing,
-        };
+        var results = await Task.WhenAll(checks);
+        return new([.. results.SelectMany(found => found)]) { FiringAlertCount = firing };
 
         async Task<IEnumerable<Finding>> ReadWorkAsync(ClusterView known)
         {
@@ -73,21 +71,16 @@ public sealed class HealthReader(
                 if (model.StaleSince is { } since)
                     throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Format(since)}");
                 var all = allJobs.CurrentWithoutRefresh;
-                var found = JobChecks.CheckJobs(model.Jobs, view.WarningProvider.CreateBlockers(known.Members), job =>
-                    all.Find(job) is not null
-                );
-                return JobChecks.WithOkFindings([
-                    .. ClusterChecks.CheckNodesAwaitingRestart(model.AwaitedNodes),
-                    .. found,
-                ]);
+                var blockers = view.WarningProvider.CreateBlockers(known.Members);
+                var found = JobChecks.CheckJobs(model.Jobs, blockers, job => all.Find(job) is not null);
+                var awaited = ClusterChecks.CheckNodesAwaitingRestart(model.AwaitedNodes);
+                return JobChecks.WithOkFindings([.. awaited, .. found]);
             });
             var stalls = ClusterChecks.CheckStalls(known).ToList();
-            return
-            [
-                .. ClusterChecks.CheckPauses(known),
-                .. stalls,
-                .. jobs.Where(one => stalls.Count == 0 || one is not { CheckName: "work", Severity: Severity.Ok }),
-            ];
+            var ofJobs = jobs.Where(one =>
+                stalls.Count == 0 || one is not { CheckName: "work", Severity: Severity.Ok }
+            );
+            return [.. ClusterChecks.CheckPauses(known), .. stalls, .. ofJobs];
         }
 
         async Task<IEnumerable<Finding>> ReadAlertsAsync() =>
@@ -106,10 +99,8 @@ public sealed class HealthReader(
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {
-                var finding = ClusterChecks.CreateNoResponseFinding(
-                    name,
-                    e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message
-                );
+                var why = e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message;
+                var finding = ClusterChecks.CreateNoResponseFinding(name, why);
                 return [name is "alerts" or "channels" ? finding with { Severity = Severity.Warning } : finding];
             }
         }
@@ -123,13 +114,8 @@ public sealed class HealthReader(
             .CurrentWithoutRefresh.Jobs.Where(job => job.Problem is not null)
             .Select(job => JobFindings.Evaluate(job, null)?.Finding)
             .OfType<Finding>();
-        return JobChecks.WithOkFindings(
-            [
-                .. ClusterChecks.CheckStalls(cluster),
-                .. JobFindings.LimitPerCode(stopped.Select(one => one with { CheckName = "work" })),
-            ],
-            checks: 1
-        );
+        var blocked = JobFindings.LimitPerCode(stopped.Select(one => one with { CheckName = "work" }));
+        return JobChecks.WithOkFindings([.. ClusterChecks.CheckStalls(cluster), .. blocked], checks: 1);
     }
 
     // The only check that reads the store, so an idle cluster needs it to notice an outage.
@@ -142,21 +128,13 @@ public sealed class HealthReader(
             return found;
         try
         {
-            return
-            [
-                .. found,
-                Finding.Ok("format", await gate.DescribeStoreFormatAsync(cancel).WaitAsync(timeout, clock, cancel)),
-            ];
+            var format = await gate.DescribeStoreFormatAsync(cancel).WaitAsync(timeout, clock, cancel);
+            return [.. found, Finding.Ok("format", format)];
         }
         catch (Exception e) when (e is StoreUnavailableException or TimeoutException or OperationCanceledException)
         {
-            return
-            [
-                .. found,
-                ClusterChecks.CreateUnknownFormatFinding(
-                    e is StoreUnavailableException ? "is unreachable" : "did not respond in time"
-                ),
-            ];
+            var why = e is StoreUnavailableException ? "is unreachable" : "did not respond in time";
+            return [.. found, ClusterChecks.CreateUnknownFormatFinding(why)];
         }
     }
 }

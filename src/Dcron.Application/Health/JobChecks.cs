@@ -24,12 +24,9 @@ internal static class JobChecks
             from job in jobs
             let missing = MissingParentRules.FindMissingParents(job.Definition, exists)
             where !missing.IsEmpty && blockers.FindBlockingProblem(job)?.Reason != MissReason.UpstreamMissing
-            select CreateAdviceFinding(
-                job,
-                "parents",
-                MissReason.UpstreamMissing.ToCode(),
-                $"upstream job not found: {string.Join(", ", missing)}"
-            ) with
+            let cause = $"upstream job not found: {string.Join(", ", missing)}"
+            let advice = CreateAdviceFinding(job, "parents", MissReason.UpstreamMissing.ToCode(), cause)
+            select advice with
             {
                 Remedy = MissReason.UpstreamMissing.GetRemedy(""),
             };
@@ -46,19 +43,11 @@ internal static class JobChecks
     public static IEnumerable<Finding> WithOkFindings(List<Finding> found, int checks = int.MaxValue) =>
         found.Concat(OkFindings.Take(checks).Where(passed => !found.Exists(one => one.CheckName == passed.CheckName)));
 
-    public static IEnumerable<Finding> CheckAlerts(int firing) =>
-        firing == 0
-            ? []
-            :
-            [
-                new Finding(
-                    "alerts",
-                    "alerts-firing",
-                    Severity.Warning,
-                    $"{firing} firing",
-                    "Run 'dcron alert status' to list them."
-                ),
-            ];
+    public static IEnumerable<Finding> CheckAlerts(int firing)
+    {
+        const string remedy = "Run 'dcron alert status' to list them.";
+        return firing == 0 ? [] : [new("alerts", "alerts-firing", Severity.Warning, $"{firing} firing", remedy)];
+    }
 
     public static IEnumerable<Finding> CheckChannels(IReadOnlyList<ChannelInfo> channels)
     {
@@ -66,15 +55,10 @@ internal static class JobChecks
         var count = channels.Count(channel => channel.Type != "letter");
         if (count == 0)
         {
-            findings.Add(
-                new Finding(
-                    "channels",
-                    "no-channel",
-                    Severity.Advice,
-                    "there is no notification channel, so nobody is notified when a job fails",
-                    "Add one on the Alerts page of the web UI, or with 'dcron alert channel set NAME type=slack --ask url'."
-                )
-            );
+            const string cause = "there is no notification channel, so nobody is notified when a job fails";
+            const string remedy =
+                "Add one on the Alerts page of the web UI, or with 'dcron alert channel set NAME type=slack --ask url'.";
+            findings.Add(new("channels", "no-channel", Severity.Advice, cause, remedy));
         }
 
         return findings.Count > 0
@@ -82,27 +66,16 @@ internal static class JobChecks
             : [Finding.Ok("channels", DisplayText.Pluralize(count, "notification channel"))];
     }
 
-    private static Finding ToFinding(ChannelInfo channel) =>
-        (
-            channel.Status == ChannelStatus.Failing
-                ? new Finding(
-                    "channels",
-                    "channel-failing",
-                    Severity.Warning,
-                    $"{channel.Name} is failing, because {channel.Problem}",
-                    $"Correct the channel or its receiver, and run 'dcron alert channel test {channel.Name}'."
-                )
-                : new Finding(
-                    "channels",
-                    "channel-broken",
-                    Severity.Warning,
-                    $"{channel.Name} cannot send: {channel.Problem}",
-                    ""
-                )
-        ) with
-        {
-            Subject = $"channel/{channel.Name}",
-        };
+    private static Finding ToFinding(ChannelInfo channel)
+    {
+        if (channel.Status != ChannelStatus.Failing)
+            return Warning("channel-broken", $"{channel.Name} cannot send: {channel.Problem}", "");
+        var fix = $"Correct the channel or its receiver, and run 'dcron alert channel test {channel.Name}'.";
+        return Warning("channel-failing", $"{channel.Name} is failing, because {channel.Problem}", fix);
+
+        Finding Warning(string code, string cause, string remedy) =>
+            new("channels", code, Severity.Warning, cause, remedy) { Subject = $"channel/{channel.Name}" };
+    }
 
     private static IEnumerable<string> GetScheduleWarnings(JobView job) =>
         JobWarnings

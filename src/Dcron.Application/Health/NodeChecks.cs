@@ -15,16 +15,10 @@ internal static class NodeChecks
     public static IEnumerable<Finding> CheckCrontabs(NodeCrontabs crontabs, bool hidesCause)
     {
         if (crontabs.WhyNoLineRuns is { } why)
-            return
-            [
-                new(
-                    "cron",
-                    "no-valid-line",
-                    Severity.Critical,
-                    $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}",
-                    "Correct the file."
-                ),
-            ];
+        {
+            var cause = $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}";
+            return [new("cron", "no-valid-line", Severity.Critical, cause, "Correct the file.")];
+        }
         if (crontabs.Settings.StandaloneCrontabPath is not null)
             return [];
 
@@ -38,16 +32,8 @@ internal static class NodeChecks
         if (crontabs.MisnamedFiles is [] || hidesCause)
             return [Finding.Ok("cron", behavior)];
         var skipped = $"{behavior}, and so skips {string.Join(", ", crontabs.MisnamedFiles)}";
-        return
-        [
-            new(
-                "cron",
-                "file-skipped",
-                Severity.Advice,
-                skipped,
-                "To run a file, use only letters, digits, '_' and '-' in its name."
-            ),
-        ];
+        const string rename = "To run a file, use only letters, digits, '_' and '-' in its name.";
+        return [new("cron", "file-skipped", Severity.Advice, skipped, rename)];
     }
 
     public static bool IsUnreachableOrDown(NodeView node) => node.Status is NodeStatus.Unreachable or NodeStatus.Down;
@@ -71,14 +57,9 @@ internal static class NodeChecks
 
     private static Finding? CheckMembers(List<NodeView> nodes)
     {
+        const string remedy = "Restart them, or check the network between the nodes.";
         if (nodes.FindAll(IsUnreachableOrDown) is { Count: > 0 } away)
-            return CreateWarningFinding(
-                "nodes",
-                "node-unreachable",
-                away,
-                names => $"{names} cannot be reached",
-                "Restart them, or check the network between the nodes."
-            );
+            return CreateWarning("nodes", "node-unreachable", away, names => $"{names} cannot be reached", remedy);
         return nodes.Exists(IsExecutor) ? null : ClusterFindings.NoExecutor;
     }
 
@@ -100,42 +81,33 @@ internal static class NodeChecks
                 now - last.At < TimeSpan.FromHours(DownedWarningHours) && !nodes.Exists(node => node.Name == ofNode.Key)
             select ofNode.Key,
         ];
-        return missing.Count == 0
-            ? null
-            : new Finding(
-                "nodes",
-                "node-downed",
-                Severity.Warning,
-                $"downed after a failure and still missing: {NameList.Summarize(missing)}",
-                $"Run 'dcron cluster status' for the cause, then restart dcrond there. Otherwise, this warning expires after {DownedWarningHours} hours."
-            ).ForNodes(missing);
+        if (missing.Count == 0)
+            return null;
+        var cause = $"downed after a failure and still missing: {NameList.Summarize(missing)}";
+        var remedy =
+            "Run 'dcron cluster status' for the cause, then restart dcrond there. "
+            + $"Otherwise, this warning expires after {DownedWarningHours} hours.";
+        return new Finding("nodes", "node-downed", Severity.Warning, cause, remedy).ForNodes(missing);
     }
 
     private static Finding CheckClocks(List<NodeView> nodes)
     {
         if (nodes.FindAll(node => node.ClockOffset?.Duration() > NodeView.MaxClockOffset) is { Count: > 0 } wrong)
         {
-            var each = string.Join(
-                "; ",
-                wrong.Select(node => $"{node.Name} is off by {(long)node.ClockOffset!.Value.TotalMilliseconds}ms")
+            var offsets = wrong.Select(node =>
+                $"{node.Name} is off by {(long)node.ClockOffset!.Value.TotalMilliseconds}ms"
             );
-            return CreateWarningFinding(
-                "clocks",
-                "clock-skew",
-                wrong,
-                _ => each,
-                "Synchronize the clocks with NTP. Each node starts jobs by its own clock."
-            );
+            const string synchronize = "Synchronize the clocks with NTP. Each node starts jobs by its own clock.";
+            return CreateWarning("clocks", "clock-skew", wrong, _ => string.Join("; ", offsets), synchronize);
         }
 
         // Only executors report their time, once they have found the scheduler's node. A single node cannot have clock
         // skew.
         const string remedy =
             "A new node is measured within seconds. If this persists, check that the node is reachable.";
-        return
-            nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null)
-                is { Count: > 0 } unknown
-            ? CreateWarningFinding("clocks", "clock-unknown", unknown, names => $"not measured on {names}", remedy)
+        var unknown = nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null);
+        return unknown.Count > 0
+            ? CreateWarning("clocks", "clock-unknown", unknown, names => $"not measured on {names}", remedy)
             : Finding.Ok("clocks", "all executor clocks agree within half a second");
     }
 
@@ -148,27 +120,16 @@ internal static class NodeChecks
             .ToList();
         if (versions.Count <= 1)
             return Finding.Ok("versions", $"{versions.FirstOrDefault()?.Key ?? Release.Version} on all nodes");
-        var each = string.Join(
-            "; ",
-            versions.Select(same => $"{same.Key} on {NameList.Summarize(GetNodeNames(same))}")
-        );
-        return new(
-            "versions",
-            "versions-differ",
-            Severity.Warning,
-            each,
-            "This is expected during an upgrade. Otherwise, upgrade the remaining nodes."
-        );
+        var each = versions.Select(same => $"{same.Key} on {NameList.Summarize(GetNodeNames(same))}");
+        const string remedy = "This is expected during an upgrade. Otherwise, upgrade the remaining nodes.";
+        return new("versions", "versions-differ", Severity.Warning, string.Join("; ", each), remedy);
     }
 
     // Reports every problem key, including unknown ones from a later release.
     private static IEnumerable<Finding> CheckReportedProblems(List<NodeView> nodes) =>
-        nodes
-            .SelectMany(node => node.Problems.Keys)
-            .Distinct()
-            .SelectMany(check =>
-                DescribeReportedProblem(check, nodes.FindAll(node => node.Problems.ContainsKey(check)))
-            );
+        from check in nodes.SelectMany(node => node.Problems.Keys).Distinct()
+        from finding in DescribeReportedProblem(check, nodes.FindAll(node => node.Problems.ContainsKey(check)))
+        select finding;
 
     private static IEnumerable<Finding> DescribeReportedProblem(string check, List<NodeView> affected)
     {
@@ -177,29 +138,16 @@ internal static class NodeChecks
         {
             // A node with a security problem still runs work, so this is only advice.
             var severity = check == NodeProblems.SecurityKey ? Severity.Advice : Severity.Warning;
-            return from same in NodeProblems.GroupNodesByProblem(
-                    affected.Select(node => (node.Name, (string?)node.Problems[check]))
-                )
-                select new Finding(
-                    check,
-                    $"{check}-problem",
-                    severity,
-                    $"on {NameList.Summarize([.. same])}: {same.Key}",
-                    ""
-                ).ForNodes([.. same]);
+            var problems = affected.Select(node => (node.Name, (string?)node.Problems[check]));
+            return from same in NodeProblems.GroupNodesByProblem(problems)
+                let cause = $"on {NameList.Summarize([.. same])}: {same.Key}"
+                select new Finding(check, $"{check}-problem", severity, cause, "").ForNodes([.. same]);
         }
 
         if (check == NodeProblems.NameClashKey)
         {
-            return affected.Select(node =>
-                CreateWarningFinding(
-                    check,
-                    "name-clash",
-                    [node],
-                    name => $"a second machine uses the node name {name}, as a clone of it would",
-                    node.Problems[check]
-                )
-            );
+            static string Cause(string name) => $"a second machine uses the node name {name}, as a clone of it would";
+            return affected.Select(node => CreateWarning(check, "name-clash", [node], Cause, node.Problems[check]));
         }
 
         var summary = check switch
@@ -210,20 +158,18 @@ internal static class NodeChecks
         };
         var example = affected.Find(node => node.Problems[check].Length > 0);
         var remedy = example is null ? "Check their logs." : $"On {example.Name}: {example.Problems[check]}";
-        return [CreateWarningFinding(check, $"{check}-problem", affected, names => $"{summary} on {names}", remedy)];
+        return [CreateWarning(check, $"{check}-problem", affected, names => $"{summary} on {names}", remedy)];
     }
 
     private static IEnumerable<Finding> GetConfigurationAdvice(List<NodeView> nodes)
     {
         if (nodes.FindAll(node => node.InheritsAllVariables) is { Count: > 0 } open)
         {
-            yield return CreateWarningFinding(
-                "environment",
-                "environment-inherited",
-                open,
-                names => $"jobs on {names} inherit the node's environment, including any passwords in it",
-                "List the variables that they need in dcron.executor.inherit-environment."
-            ) with
+            static string Cause(string names) =>
+                $"jobs on {names} inherit the node's environment, including any passwords in it";
+            const string remedy = "List the variables that they need in dcron.executor.inherit-environment.";
+            var finding = CreateWarning("environment", "environment-inherited", open, Cause, remedy);
+            yield return finding with
             {
                 Severity = Severity.Advice,
             };
@@ -231,20 +177,18 @@ internal static class NodeChecks
 
         if (nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed)
         {
-            yield return CreateWarningFinding(
-                "adoption",
-                "adoption-off",
-                exposed,
-                names => $"running commands on {names} lose their results when the node crashes or restarts",
-                "Set dcron.executor.orphans = adopt there, and restart the node."
-            ) with
+            static string Cause(string names) =>
+                $"running commands on {names} lose their results when the node crashes or restarts";
+            const string remedy = "Set dcron.executor.orphans = adopt there, and restart the node.";
+            var finding = CreateWarning("adoption", "adoption-off", exposed, Cause, remedy);
+            yield return finding with
             {
                 Severity = Severity.Advice,
             };
         }
     }
 
-    private static Finding CreateWarningFinding(
+    private static Finding CreateWarning(
         string check,
         string code,
         List<NodeView> nodes,

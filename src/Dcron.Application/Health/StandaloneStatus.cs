@@ -30,34 +30,20 @@ public sealed class StandaloneStatus(string nodeName) : IOutageProbe
         var remedy = hasDetails
             ? $"Fix the cause, and restart the node if you change the address of a port or store. {RetryNotice}"
             : $"Read the cause in the node's log (journalctl -u dcrond), because it cannot verify your credentials now. {RetryNotice}";
-        var root = new Finding(
-            "scheduler",
-            name,
-            Severity.Critical,
-            hasDetails ? DescribeFailure(cause) : $"This node {summary}, so it runs no cluster jobs",
-            remedy
-        );
+        var description = hasDetails ? DescribeFailure(cause) : $"This node {summary}, so it runs no cluster jobs";
+        var root = new Finding("scheduler", name, Severity.Critical, description, remedy);
         if (hasDetails)
             root = root.ForNodes(nodeName);
         var effect = root with { Code = "not-joined", Cause = "This node has not joined its cluster", Remedy = "" };
-        return new HealthReport(
-            code == NodeExitCode.StoreUnavailable ? [root with { CheckName = "store" }, effect] : [root]
-        );
+        return new(code == NodeExitCode.StoreUnavailable ? [root with { CheckName = "store" }, effect] : [root]);
     }
 
     public Task<Outage> CheckAsync(CancellationToken cancel)
     {
         var (code, cause) = latestFailure;
-        return Task.FromResult(
-            new Outage(
-                DescribeFailure(cause),
-                code == NodeExitCode.StoreUnavailable ? DescribeFailure(cause) : null,
-                null
-            )
-            {
-                IsConfirmed = true,
-            }
-        );
+        var description = DescribeFailure(cause);
+        var storeFailure = code == NodeExitCode.StoreUnavailable ? description : null;
+        return Task.FromResult(new Outage(description, storeFailure, null) { IsConfirmed = true });
     }
 
     private string DescribeFailure(string cause) => $"Node {nodeName} runs only its plain crontab lines. {cause}";

@@ -14,9 +14,8 @@ public sealed class BackfillService(GuardedClient client)
         CancellationToken cancel
     )
     {
-        var definition = (
-            await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.JobNotFound(job)
-        ).Definition;
+        var found = await client.FindToChangeAsync(job, "job.backfill", cancel);
+        var definition = (found ?? throw RefusalException.JobNotFound(job)).Definition;
         if (WatchedJobs.WhyRerunRefused(definition) is { } why)
             throw RefusalException.FromReply(new JobReply.Refused(why));
         var schedule = definition.Schedule;
@@ -33,17 +32,10 @@ public sealed class BackfillService(GuardedClient client)
         {
             var plan = await client.PlanBackfillAsync(job, from, to, cancel) ?? throw RefusalException.JobNotFound(job);
             var due = plan.MissingDueTimes[..Math.Min(plan.MissingDueTimes.Length, Backfill.MaxDueTimes)];
+            var end = due.Length < plan.MissingDueTimes.Length ? due[^1] : to;
             return (
                 plan,
-                new JobCommand.Backfill(
-                    job,
-                    RunSuffix.CreateForBackfill(),
-                    plan.Revision,
-                    from,
-                    due.Length < plan.MissingDueTimes.Length ? due[^1] : to,
-                    due,
-                    1
-                )
+                new JobCommand.Backfill(job, RunSuffix.CreateForBackfill(), plan.Revision, from, end, due, 1)
             );
         }
         catch (TooManyDueTimesException e)
@@ -67,26 +59,14 @@ public sealed class BackfillService(GuardedClient client)
         {
             var limit =
                 $"more than the limit of {Backfill.MaxDueTimes} per backfill; use an earlier time to run the first {Backfill.MaxDueTimes}";
-            throw RefusalException.ValidationFailed(
-                new Problem(
-                    "to",
-                    $"leaves {plan.MissingDueTimes.Length} due times to run, {limit}",
-                    Instants.Format(command.To)
-                )
-            );
+            var reason = $"leaves {plan.MissingDueTimes.Length} due times to run, {limit}";
+            throw RefusalException.ValidationFailed(new Problem("to", reason, Instants.Format(command.To)));
         }
 
+        command = command with { MaxParallel = maxParallel };
         // A dry run with an empty plan is not an error: clients use it to check that nothing is missing.
         if (!dryRun || !command.DueTimes.IsEmpty)
-            await SendAsync(
-                dryRun ? client.DryRun() : client,
-                command with
-                {
-                    MaxParallel = maxParallel,
-                },
-                plan,
-                cancel
-            );
+            await SendAsync(dryRun ? client.DryRun() : client, command, plan, cancel);
         return plan;
     }
 

@@ -77,17 +77,15 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         }
 
         using var document = JsonDocument.Parse(deleted.Definitions[0].Document.AsMemory());
-        return JobDocument.TryRead(document.RootElement, job, out var definition, out var problems)
-            ? await client.SendAsync(
-                new JobCommand.Put(definition)
-                {
-                    Expected = JobVersion.Absent,
-                    Paused = deleted.Pause,
-                    Restores = deleted,
-                },
-                cancel
-            )
-            : new JobReply.Refused(string.Join("; ", problems));
+        if (!JobDocument.TryRead(document.RootElement, job, out var definition, out var problems))
+            return new JobReply.Refused(string.Join("; ", problems));
+        var put = new JobCommand.Put(definition)
+        {
+            Expected = JobVersion.Absent,
+            Paused = deleted.Pause,
+            Restores = deleted,
+        };
+        return await client.SendAsync(put, cancel);
     }
 
     /// <summary>False for a job from a watched crontab, which is restored only by restoring its line.</summary>
@@ -118,16 +116,9 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     /// label-restricted caller needs to save a job.</summary>
     public JobDefinition BuildImportedDefinition(CrontabJob line, JobDefinition? existing)
     {
-        var labels = line.Definition.Labels.SetItems(
-            access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value))
-        );
-        return CrontabMerge.MergeImportedLine(
-            line with
-            {
-                Definition = line.Definition with { Labels = labels },
-            },
-            existing
-        );
+        var callerLabels = access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value));
+        var labeled = line.Definition with { Labels = line.Definition.Labels.SetItems(callerLabels) };
+        return CrontabMerge.MergeImportedLine(line with { Definition = labeled }, existing);
     }
 
     private JobService WithSingleChangeRecord() => new(client.AsOneChange(), access);

@@ -76,10 +76,8 @@ public sealed class JobsApply(
         catch (RefusalException unreadable) when (!unreadable.IsAccessDenied)
         {
             await runner.FinishAsync();
-            throw new RefusalException(unreadable.Kind, $"{unreadable.Message} {DescribePartialResult()}")
-            {
-                FieldErrors = unreadable.FieldErrors,
-            };
+            var message = $"{unreadable.Message} {DescribePartialResult()}";
+            throw new RefusalException(unreadable.Kind, message) { FieldErrors = unreadable.FieldErrors };
         }
 
         await runner.FinishAsync();
@@ -125,31 +123,28 @@ public sealed class JobsApply(
             : WasSaved(job) ? true
             : null);
         foreach (var slot in resultSlots)
-            if (slot is { Result: { Problems.Count: 0 } put, WarningInputs: var (target, schedule, ofWork) })
-                slot.Result = put with
-                {
-                    Warnings =
-                    [
-                        .. warn(target, schedule),
-                        .. warner.GetPastOneOffWarnings(JobId.Parse(put.Job), schedule),
-                        .. ofWork,
-                    ],
-                };
-        pruneResults =
-        [
-            .. pruneResults.Zip(prunedJobs, (result, job) =>
-                MissingParentRules.GetDeletionWarning(
-                    job.Definition.Name,
-                    [.. job.Dependents.Where(f => !pruned.Contains(f))]
-                )
-                    is { } warning
-                    ? result with
-                    {
-                        Warnings = [warning],
-                    }
-                    : result
-            ),
-        ];
+        {
+            if (slot is not { Result: { Problems.Count: 0 } put, WarningInputs: var (target, schedule, ofWork) })
+                continue;
+            slot.Result = put with
+            {
+                Warnings =
+                [
+                    .. warn(target, schedule),
+                    .. warner.GetPastOneOffWarnings(JobId.Parse(put.Job), schedule),
+                    .. ofWork,
+                ],
+            };
+        }
+
+        pruneResults = [.. pruneResults.Zip(prunedJobs, WithDeletionWarning)];
+
+        AppliedJob WithDeletionWarning(AppliedJob result, JobView job)
+        {
+            var dependents = job.Dependents.Where(dependent => !pruned.Contains(dependent));
+            var warning = MissingParentRules.GetDeletionWarning(job.Definition.Name, [.. dependents]);
+            return warning is null ? result : result with { Warnings = [warning] };
+        }
     }
 
     private bool WasSaved(JobId job) =>
@@ -201,20 +196,12 @@ public sealed class JobsApply(
         {
             try
             {
-                slot.Result = await PutAsync(
-                    item,
-                    definition!,
-                    pause ?? (startPaused ? new Pause(default, "imported as paused") : null),
-                    cancel
-                );
+                pause ??= startPaused ? new Pause(default, "imported as paused") : null;
+                slot.Result = await PutAsync(item, definition!, pause, cancel);
             }
             catch (RefusalException denied) when (!denied.IsUnauthenticated)
             {
-                slot.Result = RecordRejection(
-                    item,
-                    definition!.Name.Value,
-                    new Problem("", denied.Message.TrimEnd('.'))
-                );
+                slot.Result = Reject(item, definition!.Name.Value, "", denied.Message.TrimEnd('.'));
             }
         }
     }
@@ -234,36 +221,22 @@ public sealed class JobsApply(
         // Any caller's export may include calendars, so accept unchanged ones without permission.
         if (!caller.HasRight(Right.EditAll))
         {
-            return calendar.Equals(
-                await RetryWhileUnavailableAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel)
-            )
+            var stored = await RetryWhileUnavailableAsync(
+                () => client.FindCalendarAsync(calendar.Name, cancel),
+                cancel
+            );
+            return calendar.Equals(stored)
                 ? AppliedJob.CreateApplied(item, calendar.Name, JobChange.None, [])
-                : RecordRejection(
-                    item,
-                    "",
-                    new Problem(CalendarPropertyName, caller.DescribeMissingRight(Right.EditAll).TrimEnd('.'))
-                );
+                : Reject(item, "", CalendarPropertyName, caller.DescribeMissingRight(Right.EditAll).TrimEnd('.'));
         }
 
-        return await RetryWhileUnavailableAsync(
-            () => client.SendAsync(new CalendarCommand.Put(calendar), cancel),
-            cancel
-        ) switch
+        var put = new CalendarCommand.Put(calendar);
+        var reply = await RetryWhileUnavailableAsync(() => client.SendAsync(put, cancel), cancel);
+        return reply switch
         {
-            CalendarReply.Accepted accepted => AppliedJob.CreateApplied(
-                item,
-                calendar.Name,
-                accepted.Change,
-                accepted.Unreached
-            ),
-            CalendarReply.Refused refused => RecordRejection(
-                item,
-                "",
-                new Problem(CalendarPropertyName, refused.Reason)
-            ),
-            var other => throw new InvalidOperationException(
-                $"Unexpected reply {other.GetType().Name} to this command."
-            ),
+            CalendarReply.Accepted done => AppliedJob.CreateApplied(item, calendar.Name, done.Change, done.Unreached),
+            CalendarReply.Refused refused => Reject(item, "", CalendarPropertyName, refused.Reason),
+            _ => throw new InvalidOperationException($"Unexpected reply {reply.GetType().Name} to this command."),
         };
     }
 
@@ -272,33 +245,22 @@ public sealed class JobsApply(
         definition = null;
         pause = null;
         if (document.ValueKind != JsonValueKind.Object)
-            return RecordRejection(
-                item,
-                "",
-                new Problem("", $"is {JsonText.DescribeKind(document)}, but a job document must be an object")
-            );
+            return Reject(item, "", "", $"is {JsonText.DescribeKind(document)}, but a job document must be an object");
         var shown = JsonText.FindMember(document, "name") is { ValueKind: JsonValueKind.String } name
             ? Excerpt.TruncateForErrorMessage(JsonText.DecodeString(name) ?? "")
             : "";
         if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems))
             return RecordRejection(item, shown, [.. problems]);
         if (!itemNumberByJob.TryAdd(definition.Name, item))
-            return RecordRejection(
-                item,
-                shown,
-                new Problem("name", $"duplicates the name of item {itemNumberByJob[definition.Name]}")
-            );
+            return Reject(item, shown, "name", $"duplicates the name of item {itemNumberByJob[definition.Name]}");
         if (owner is not { } label)
             return null;
         if (definition.Labels.TryGetValue(label.Name, out var other) && other != label.Value)
-            return RecordRejection(
-                item,
-                shown,
-                new Problem(
-                    $"labels.{label.Name}",
-                    $"is '{Excerpt.TruncateForErrorMessage(other)}', but the request specifies owner '{label.Value}'"
-                )
-            );
+        {
+            var reason =
+                $"is '{Excerpt.TruncateForErrorMessage(other)}', but the request specifies owner '{label.Value}'";
+            return Reject(item, shown, $"labels.{label.Name}", reason);
+        }
         definition = definition with { Labels = definition.Labels.SetItem(label.Name, label.Value) };
         return null;
     }
@@ -323,14 +285,8 @@ public sealed class JobsApply(
                 var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs)
                     ? $"owner '{theirs}'"
                     : "no owner";
-                return RecordRejection(
-                    item,
-                    definition.Name.Value,
-                    new Problem(
-                        "name",
-                        $"is already used by a job with {whose}; add the label {mine.Name}={mine.Value} to that job first, or use another name"
-                    )
-                );
+                var remedy = $"add the label {mine.Name}={mine.Value} to that job first, or use another name";
+                return Reject(item, definition.Name.Value, "name", $"is already used by a job with {whose}; {remedy}");
             }
 
             expected = present is null ? JobVersion.Absent : JobVersion.FromView(present);
@@ -344,7 +300,7 @@ public sealed class JobsApply(
             return await PutAsync(item, definition, pause, cancel, attempt + 1);
         return reply is JobReply.Accepted accepted
             ? AppliedJob.CreateApplied(item, definition.Name, accepted.Change, accepted.Unreached)
-            : RecordRejection(item, definition.Name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.')));
+            : Reject(item, definition.Name.Value, "", JobReplies.GetError(reply)!.TrimEnd('.'));
     }
 
     private async Task<AppliedJob> DeleteAsync(JobView job, CancellationToken cancel)
@@ -358,7 +314,7 @@ public sealed class JobsApply(
         {
             JobReply.Accepted accepted => AppliedJob.CreateApplied(null, name, JobChange.Deleted, accepted.Unreached),
             JobReply.NotFound => AppliedJob.CreateApplied(null, name, JobChange.Deleted),
-            _ => RecordRejection(null, name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.'))),
+            _ => Reject(null, name.Value, "", JobReplies.GetError(reply)!.TrimEnd('.')),
         };
     }
 
@@ -376,6 +332,9 @@ public sealed class JobsApply(
             }
         }
     }
+
+    private AppliedJob Reject(int? item, string job, string field, string message) =>
+        RecordRejection(item, job, new Problem(field, message));
 
     private AppliedJob RecordRejection(int? item, string job, params IReadOnlyList<Problem> problems)
     {

@@ -28,17 +28,14 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
                 change,
                 $"'{caller.Name}' has the role {caller.RoleDescription} and cannot make this node fetch a URL. Use 'dcron migrate dkron'."
             );
+        var found = await access.RunAuthorizedChangeAsync(
+            Right.EditAll,
+            change,
+            () => FetchJobsAsync(server, cancel),
+            cancel
+        );
         var previews = new List<JobPreview>();
-        foreach (
-            var job in DkronOrder.SortParentsFirst(
-                await access.RunAuthorizedChangeAsync(
-                    Right.EditAll,
-                    change,
-                    () => FetchJobsAsync(server, cancel),
-                    cancel
-                )
-            )
-        )
+        foreach (var job in DkronOrder.SortParentsFirst(found))
             previews.Add(await PreviewJobAsync(job, cancel));
         return previews;
     }
@@ -48,23 +45,14 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     public ChangeRun ImportAll(IReadOnlyList<DkronJob> found, bool disabled)
     {
         var together = jobs.WithSingleChangeRecord();
-        return ChangeRun.Start(
-            found,
-            job => job.Name,
-            async job =>
-            {
-                await together.SaveAsync(
-                    job with
-                    {
-                        Disabled = job.Disabled || disabled,
-                    },
-                    dryRun: false,
-                    CancellationToken.None
-                );
-                return new JobReply.Accepted(JobChange.Created, 0, []);
-            },
-            maxInFlight: 1
-        );
+        return ChangeRun.Start(found, job => job.Name, ImportAsync, maxInFlight: 1);
+
+        async Task<JobReply> ImportAsync(DkronJob job)
+        {
+            var imported = job with { Disabled = job.Disabled || disabled };
+            await together.SaveAsync(imported, dryRun: false, CancellationToken.None);
+            return new JobReply.Accepted(JobChange.Created, 0, []);
+        }
     }
 
     /// <summary>Nothing is saved unless every job is valid and every parent exists in the backup or in the
@@ -78,11 +66,8 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         foreach (var job in backup.Where(job => job.Metadata?.ContainsKey(DkronView.CrontabMetadataKey) != true))
         {
             await jobs.TranslateAsync(job, cancel);
-            if (
-                job.ParentJob.Length > 0
-                && !names.Contains(job.ParentJob)
-                && await jobs.FindViewAsync(job.ParentJob, cancel) is null
-            )
+            var hasOutsideParent = job.ParentJob.Length > 0 && !names.Contains(job.ParentJob);
+            if (hasOutsideParent && await jobs.FindViewAsync(job.ParentJob, cancel) is null)
                 throw new DkronRefusal($"the parent '{job.ParentJob}' of job '{job.Name}' does not exist");
         }
 

@@ -38,12 +38,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
 
         var name = translation.Definition.Name;
         var stored = await client.FindJobAsync(name, cancel);
-        var unreached = await (dryRun ? WithClient(client.DryRun()) : this).PutAsync(
-            translation.Definition,
-            stored,
-            sent.Disabled,
-            cancel
-        );
+        var target = dryRun ? WithClient(client.DryRun()) : this;
+        var unreached = await target.PutAsync(translation.Definition, stored, sent.Disabled, cancel);
         if (dryRun)
             return (
                 DkronView.FromDefinition(translation.Definition),
@@ -54,14 +50,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         var view = await client.FindJobAsync(name, cancel)
             ?? throw new DkronRefusal($"job '{name}' was saved, and has been deleted since", 500);
         var late = await RunIfLateAsync(sent, stored, view, cancel);
-        return (
-            ToDkronJob(view),
-            [
-                .. translation.Notes,
-                .. late,
-                .. unreached.Select(node => $"node {node} did not answer: it may still start the old work"),
-            ]
-        );
+        var silent = unreached.Select(node => $"node {node} did not answer: it may still start the old work");
+        return (ToDkronJob(view), [.. translation.Notes, .. late, .. silent]);
     }
 
     /// <summary>Starts an <c>@after</c> job that was saved within its grace period.</summary>
@@ -78,13 +68,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
             return OneOffs.GetPastTimeWarnings(saved.Definition.Schedule, saved, now);
 
         // Repeated and concurrent requests get the same suffix, so they start only one run.
-        var run = new JobCommand.Run(
-            saved.Definition.Name,
-            RunSuffix.FromIdempotencyKey(DkronAfter.Prefix + Instants.Format(after.DueAt))
-        )
-        {
-            By = "Dkron API",
-        };
+        var suffix = RunSuffix.FromIdempotencyKey(DkronAfter.Prefix + Instants.Format(after.DueAt));
+        var run = new JobCommand.Run(saved.Definition.Name, suffix) { By = "Dkron API" };
         return await client.SendAsync(run, cancel) is JobReply.Refused refused
             ? [$"schedule: the late run was not started: {refused.Reason}"]
             : [];
@@ -100,9 +85,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     /// <summary>Returns null if the job does not exist or has dependent jobs.</summary>
     public async Task<DkronJob?> DeleteAsync(string name, CancellationToken cancel)
     {
-        if (await FindForUpdateAsync(name, "job.delete", cancel) is not { } view)
-            return null;
-        if (!view.Dependents.IsEmpty)
+        if (await FindForUpdateAsync(name, "job.delete", cancel) is not { Dependents.IsEmpty: true } view)
             return null;
         var reply = await client.SendAsync(new JobCommand.Delete(view.Definition.Name), cancel);
         if (reply is JobReply.Refused refused && view.Definition.Crontab is not null)
@@ -133,13 +116,10 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     {
         if (await FindForUpdateAsync(name, "job.delete-history", cancel) is not { } view)
             return null;
-        if (!await client.DeleteHistoryAsync(view.Definition.Name, cancel))
+        var job = view.Definition.Name;
+        if (!await client.DeleteHistoryAsync(job, cancel))
             return null;
-        await UpdateAsync(
-            view.Definition.Name,
-            job => DkronExtraFields.FromDefinition(job).WithoutCounters().StoreIn(job),
-            cancel
-        );
+        await UpdateAsync(job, old => DkronExtraFields.FromDefinition(old).WithoutCounters().StoreIn(old), cancel);
         return await FindAsync(name, cancel);
     }
 
@@ -220,20 +200,12 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     public async Task<DkronTranslation> TranslateAsync(DkronJob sent, CancellationToken cancel)
     {
         var stored = await FindViewAsync(sent.Name, cancel);
-        if (
-            (
-                stored?.Definition.Crontab?.ToString() ?? sent.Metadata?.GetValueOrDefault(DkronView.CrontabMetadataKey)
-            ) is
-            { } source
-        )
+        var crontab = stored?.Definition.Crontab?.ToString();
+        if ((crontab ?? sent.Metadata?.GetValueOrDefault(DkronView.CrontabMetadataKey)) is { } source)
             throw new DkronRefusal($"Job validation failed: it is defined by {source}; edit that line instead.");
         var nodes = await client.ListNodesAsync(cancel);
-        return DkronTranslation.Translate(
-            sent,
-            stored,
-            tag => nodes.Any(n => n.Tags.ContainsKey(tag)),
-            clock.GetUtcNow()
-        );
+        var now = clock.GetUtcNow();
+        return DkronTranslation.Translate(sent, stored, tag => nodes.Any(n => n.Tags.ContainsKey(tag)), now);
     }
 
     internal DkronJobs WithSingleChangeRecord() => WithClient(client.AsOneChange());
@@ -290,15 +262,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         if (disabled && stored is null)
         {
             // Create the job without a schedule, so that it cannot become due before it is paused.
-            await SendAsync(
-                new JobCommand.Put(
-                    job with
-                    {
-                        Schedule = ScheduleParser.Parse(ManualSchedule.Keyword, job.Schedule.TimeZone, job.Name),
-                    }
-                ),
-                cancel
-            );
+            var manual = ScheduleParser.Parse(ManualSchedule.Keyword, job.Schedule.TimeZone, job.Name);
+            await SendAsync(new JobCommand.Put(job with { Schedule = manual }), cancel);
             await SendAsync(new JobCommand.Pause(job.Name, DisabledReason), cancel);
         }
         else if (disabled && stored!.Pause is null or { Rule: not null })

@@ -9,18 +9,15 @@ public sealed record CertificateList(
     ImmutableArray<CertificateView> Nodes
 )
 {
-    public static CertificateList FromTrustState(TrustState trust, DateTimeOffset now) =>
-        new(
-            trust.Cluster.HasBuiltInAuthority()
-                ? Fingerprints.Compute(Pem.ReadCertificates(trust.Cluster.Authority)[0])
-                : null,
-            DescribeRotation(trust),
-            [
-                .. trust
-                    .Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal)
-                    .Select(node => ToView(node, trust.FindReportedCertificate(node), now)),
-            ]
-        );
+    public static CertificateList FromTrustState(TrustState trust, DateTimeOffset now)
+    {
+        var fingerprint = trust.Cluster.HasBuiltInAuthority()
+            ? Fingerprints.Compute(Pem.ReadCertificates(trust.Cluster.Authority)[0])
+            : null;
+        var nodes = trust.Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal);
+        var views = nodes.Select(node => ToView(node, trust.FindReportedCertificate(node), now));
+        return new(fingerprint, DescribeRotation(trust), [.. views]);
+    }
 
     private static CertificateView ToView(TrustedNode node, SeenCertificate? seen, DateTimeOffset now)
     {

@@ -25,20 +25,16 @@ public sealed class NodeAdmission(
 
     private ITrustClient TrustClient =>
         trustClient
-        ?? throw new RefusalException(
-            ProblemKind.ClusterRefused,
+        ?? throw Refusal(
             "This cluster is unauthenticated: its nodes have no certificates. Stop this node and run 'dcrond init' with its --config. Its jobs are kept."
         );
 
     public async Task<CertificateList> ListAsync(CancellationToken cancel)
     {
         access.RequirePermission(Right.See);
-        return IsEnabled
-            ? CertificateList.FromTrustState(
-                (await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel)).Book,
-                clock.GetUtcNow()
-            )
-            : new(null, null, []);
+        if (!IsEnabled)
+            return new(null, null, []);
+        return CertificateList.FromTrustState((await ShowTrustAsync(cancel)).Book, clock.GetUtcNow());
     }
 
     /// <param name="roles">If empty, all roles that the store supports.</param>
@@ -50,9 +46,7 @@ public sealed class NodeAdmission(
     {
         var problems = new List<Problem>();
         if (!roles.All(NodeRoles.All.Contains))
-            problems.Add(
-                new Problem("roles", "must be a comma-separated list of scheduler, executor and api", "executor,api")
-            );
+            problems.Add(new("roles", "must be a comma-separated list of scheduler, executor and api", "executor,api"));
         if (validFor < TimeSpan.FromSeconds(1) || validFor > TrustRules.MaxInvitationLifetime)
             problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
         RefusalException.ThrowIfAny(problems);
@@ -63,25 +57,17 @@ public sealed class NodeAdmission(
         var signer = book.Cluster.GetCertificateSigningNodes()
             .OrderByDescending(node => (node.Name == TrustClient.NodeName, up.Contains(node.Name)))
             .FirstOrDefault()
-            ?? throw new RefusalException(
-                ProblemKind.ClusterRefused,
+            ?? throw Refusal(
                 "Join requests are handled by nodes with both the scheduler and api roles, and there are none. Start a node with both roles."
             );
         var made = book.Invitations.First(invitation => invitation.Id == token.Id);
-        var text = (
-            token with
-            {
-                Fingerprint = CertificateList.FromTrustState(book, clock.GetUtcNow()).CaFingerprint,
-            }
-        ).Text;
-        ImmutableArray<string> notes =
-            roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler)
-                ?
-                [
-                    "This invitation excludes the scheduler role because a SQLite store cannot be shared between nodes. Migrate it with 'dcron store copy'.",
-                ]
-                : [];
-        return new NodeInvitation(signer.Https, text, made.Roles, made.ExpiresAt, notes);
+        var fingerprint = CertificateList.FromTrustState(book, clock.GetUtcNow()).CaFingerprint;
+        var text = (token with { Fingerprint = fingerprint }).Text;
+        const string sqliteNote =
+            "This invitation excludes the scheduler role because a SQLite store cannot be shared between nodes. "
+            + "Migrate it with 'dcron store copy'.";
+        var excludesScheduler = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler);
+        return new(signer.Https, text, made.Roles, made.ExpiresAt, excludesScheduler ? [sqliteNote] : []);
     }
 
     /// <summary>Revokes a node and waits for all running nodes to confirm. The result lists those that did
@@ -90,24 +76,17 @@ public sealed class NodeAdmission(
     {
         access.RequirePermission(Right.Administer);
         if (name == TrustClient.NodeName)
-            throw new RefusalException(
-                ProblemKind.ClusterRefused,
-                $"{name} cannot revoke itself. Send the request to another node."
-            );
-        var known = (await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
+            throw Refusal($"{name} cannot revoke itself. Send the request to another node.");
+        var known = (await ShowTrustAsync(cancel)).Book.Cluster;
         var node = known.Nodes.LastOrDefault(n => n.Name == name)
             ?? throw new RefusalException(
                 ProblemKind.NodeNotFound,
                 $"No certificate was found for node '{Excerpt.TruncateForErrorMessage(name)}'. Run 'dcron node certificates' to list them."
             );
         if (options is not null && await options.FindRevocationBlockerAsync(name, cancel) is { } objection)
-            throw new RefusalException(ProblemKind.ClusterRefused, objection);
-        var answer = await SendAuditedCommandAsync(
-            "node.revoke",
-            $"node/{name}",
-            new TrustCommand.Revoke(name),
-            cancel
-        );
+            throw Refusal(objection);
+        var revoke = new TrustCommand.Revoke(name);
+        var answer = await SendAuditedCommandAsync("node.revoke", $"node/{name}", revoke, cancel);
         var unconfirmed = await DownAndAwaitConfirmationsAsync(name, answer.Behind, cancel);
         List<string> notes = [];
         if (!unconfirmed.IsEmpty)
@@ -136,6 +115,11 @@ public sealed class NodeAdmission(
             clock.GetUtcNow()
         );
 
+    private static RefusalException Refusal(string why) => new(ProblemKind.ClusterRefused, why);
+
+    private async Task<TrustAnswer> ShowTrustAsync(CancellationToken cancel) =>
+        await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel);
+
     private async Task<ImmutableArray<string>> DownAndAwaitConfirmationsAsync(
         string name,
         ImmutableArray<string> behind,
@@ -150,10 +134,7 @@ public sealed class NodeAdmission(
             while (behind.Any(up.Contains) && clock.GetElapsedTime(began) < ConfirmationTimeout)
             {
                 await Task.Delay(PollInterval, clock, cancel);
-                behind =
-                [
-                    .. behind.Intersect((await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel)).Behind),
-                ];
+                behind = [.. behind.Intersect((await ShowTrustAsync(cancel)).Behind)];
             }
         }
         catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)
@@ -165,12 +146,11 @@ public sealed class NodeAdmission(
         return behind;
     }
 
-    private async Task<HashSet<string>> ListUpNodesAsync(CancellationToken cancel) =>
-        [
-            .. (await client.ListNodesAsync(cancel))
-                .Where(node => node.Status == NodeStatus.Up)
-                .Select(node => node.Name),
-        ];
+    private async Task<HashSet<string>> ListUpNodesAsync(CancellationToken cancel)
+    {
+        var nodes = await client.ListNodesAsync(cancel);
+        return [.. nodes.Where(node => node.Status == NodeStatus.Up).Select(node => node.Name)];
+    }
 
     private async Task<TrustAnswer> SendAuditedCommandAsync(
         string action,
@@ -180,13 +160,14 @@ public sealed class NodeAdmission(
     )
     {
         var asked = TrustClient;
+        var change = new Change(action, thing, command);
         var answer = await access.RunAuthorizedChangeAsync(
             Right.Administer,
-            new Change(action, thing, command),
+            change,
             () => asked.SendCommandAsync(command, cancel),
             cancel
         );
-        return answer.Refusal is { } refusal ? throw new RefusalException(ProblemKind.ClusterRefused, refusal) : answer;
+        return answer.Refusal is { } refusal ? throw Refusal(refusal) : answer;
     }
 }
 

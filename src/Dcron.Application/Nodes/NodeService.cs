@@ -48,8 +48,6 @@ public sealed class NodeService(
             },
             cancel
         );
-
-        static RefusalException Refusal(string why) => new(ProblemKind.ClusterRefused, why);
     }
 
     public async Task LeaveAsync(string name, OperatorNote note, bool force, CancellationToken cancel)
@@ -59,8 +57,7 @@ public sealed class NodeService(
         ThrowIfUnsafeUnlessForced(NodeRemovalChecks.WhyUnsafeToLeave(nodes.GetNodeByName(name, jobs), nodes), force);
         if (await client.RequestNodeLeaveAsync(name, rejoin: false, why, cancel))
             return;
-        throw new RefusalException(
-            ProblemKind.ClusterRefused,
+        throw Refusal(
             $"Node '{name}' is not responding, so it cannot leave gracefully. "
                 + $"If it is dead, mark it as down with dcron cluster down {name} or POST /api/cluster/down."
         );
@@ -72,11 +69,8 @@ public sealed class NodeService(
     {
         var why = ValidateAndFormatNote(note);
         var nodes = await client.ListNodesAsync(cancel);
-        if (
-            name is not null
-            && nodes.All(node => node.Name != name)
-            && jobs.Current.AwaitedNodes.Any(node => node.Name == name)
-        )
+        var isAbsent = nodes.All(node => node.Name != name);
+        if (name is not null && isAbsent && jobs.Current.AwaitedNodes.Any(node => node.Name == name))
         {
             await client.DownNodesAsync([name], why, cancel);
             return [name];
@@ -96,13 +90,8 @@ public sealed class NodeService(
     public async Task<ClusterView> CheckHandOverAsync(bool force, CancellationToken cancel)
     {
         var cluster = await client.GetClusterStatusAsync(cancel);
-        ThrowIfUnsafeUnlessForced(
-            NodeRemovalChecks.WhyUnsafeToHandOver(
-                cluster.Members.GetNodeByName(cluster.SchedulerNode, jobs),
-                cluster.Members
-            ),
-            force
-        );
+        var scheduler = cluster.Members.GetNodeByName(cluster.SchedulerNode, jobs);
+        ThrowIfUnsafeUnlessForced(NodeRemovalChecks.WhyUnsafeToHandOver(scheduler, cluster.Members), force);
         return cluster;
     }
 
@@ -113,8 +102,7 @@ public sealed class NodeService(
         var cluster = await CheckHandOverAsync(force, cancel);
         if (await client.RequestNodeLeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel))
             return cluster;
-        throw new RefusalException(
-            ProblemKind.ClusterRefused,
+        throw Refusal(
             $"Node '{cluster.SchedulerNode}' is the active scheduler but is not responding to this request. Check its log."
         );
     }
@@ -129,12 +117,9 @@ public sealed class NodeService(
     {
         var nodes = await client.ListNodesAsync(cancel);
         var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.Author), cancel);
-        return (
-            answer,
-            jobs.Current is { IsComplete: true } all
-                ? PinnedJobs.FindJobsPinnedTo(nodes.GetNodeByName(name, jobs), nodes, all.Jobs)
-                : null
-        );
+        if (jobs.Current is not { IsComplete: true } all)
+            return (answer, null);
+        return (answer, PinnedJobs.FindJobsPinnedTo(nodes.GetNodeByName(name, jobs), nodes, all.Jobs));
     }
 
     /// <returns>The attempts that remain on the node, or null if it does not respond.</returns>
@@ -157,6 +142,8 @@ public sealed class NodeService(
             _ = (await client.ListNodesAsync(cancel)).GetNodeByName(name, jobs);
         return answer;
     }
+
+    private static RefusalException Refusal(string why) => new(ProblemKind.ClusterRefused, why);
 
     private static void ThrowIfUnsafeUnlessForced(string? harm, bool force)
     {

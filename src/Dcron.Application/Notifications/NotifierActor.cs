@@ -55,21 +55,20 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
     {
         var start = NotifyStart(end.Id);
         var cancel = shutdownSource.Token;
-        _ = Task.Run(
-                async () =>
-                {
-                    await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                    await notifier.NotifyEndedAsync(end, cancel);
-                    return new NotificationFinished(end.Id, partition);
-                },
-                cancel
-            )
+        _ = Task.Run(NotifyAsync, cancel)
             .PipeTo(Self, Self, failure: e =>
             {
                 if (e is not OperationCanceledException)
                     log.Error(e, "Failed to send the completion notification for {0}", end.Id);
                 return new NotificationFinished(end.Id, partition);
             });
+
+        async Task<NotificationFinished> NotifyAsync()
+        {
+            await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await notifier.NotifyEndedAsync(end, cancel);
+            return new(end.Id, partition);
+        }
     }
 
     private sealed record NotificationFinished(ExecutionId Execution, IActorRef Partition)

@@ -37,11 +37,8 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
     )
     {
         var since = clock.GetTimestamp();
-        for (
-            var delay = TimeSpan.FromSeconds(1);
-            await TrySendAsync(createRequest, execution, cancel) is { } failure;
-            delay = delay * 2 < MaxRetryDelay ? delay * 2 : MaxRetryDelay
-        )
+        var delay = TimeSpan.FromSeconds(1);
+        while (await TrySendAsync(createRequest, execution, cancel) is { } failure)
         {
             if (clock.GetElapsedTime(since) + delay > RetryPeriod)
             {
@@ -52,6 +49,7 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
             await Task.Delay(delay, clock, cancel);
             if (beforeRetry is not null)
                 await beforeRetry();
+            delay = delay * 2 < MaxRetryDelay ? delay * 2 : MaxRetryDelay;
         }
     }
 

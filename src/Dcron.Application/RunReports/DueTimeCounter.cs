@@ -55,10 +55,8 @@ internal sealed class DueTimeCounter(
         // A summary also covers the jobs that were not requested.
         if (cost > SummaryQueryCost && asked < all.Count)
             records = all.Jobs.Sum(job => (long)bulk.GetScheduledJob(job).EstimatedRecordCount);
-        if (
-            cost > SummaryQueryCost + (SummarizedRecordCost * records)
-            && await SummarizeHistoryAsync(records, cancel) is { } read
-        )
+        var summaryCost = SummaryQueryCost + (SummarizedRecordCost * records);
+        if (cost > summaryCost && await SummarizeHistoryAsync(records, cancel) is { } read)
         {
             summaries = read;
             left.RemoveAll(job =>
@@ -67,24 +65,18 @@ internal sealed class DueTimeCounter(
         }
 
         // Read jobs with failures or skips first, in case time runs out.
-        await CountIndividuallyAsync(
-            left.Select(job => job.View)
-                .OrderByDescending(job =>
-                    job.Counters.LastFailure >= window.From || job.RecentOutcomes.Contains(Outcome.Skipped)
-                ),
-            cancel
-        );
+        var views = left.Select(job => job.View);
+        await CountIndividuallyAsync(views.OrderByDescending(HasFailedOrSkipped), cancel);
         return tally;
+
+        bool HasFailedOrSkipped(JobView job) =>
+            job.Counters.LastFailure >= window.From || job.RecentOutcomes.Contains(Outcome.Skipped);
 
         bool TryCount(ScheduledJob job, JobId name)
         {
             var isRecorded = all.LeftoversByJob.IsEmpty || !all.LeftoversByJob.ContainsKey(name);
             if (
-                isRecorded
-                && bulk.TryCountFromSummary(
-                    job,
-                    summaries.TryGetValue(name, out var summary) ? summary : JobSummary.Empty(name)
-                )
+                isRecorded && bulk.TryCountFromSummary(job, summaries.GetValueOrDefault(name) ?? JobSummary.Empty(name))
             )
                 return true;
             summaries.Remove(name);
@@ -103,11 +95,8 @@ internal sealed class DueTimeCounter(
     private async Task<Dictionary<JobId, JobSummary>?> SummarizeHistoryAsync(long records, CancellationToken cancel)
     {
         var found = new Dictionary<JobId, JobSummary>();
-        var seconds = (long)
-            Math.Ceiling(
-                (window.LastIncludedSecond - window.SecondBeforeStart).TotalSeconds
-                    * Math.Min(1, RecordsPerRequest / (records + 1.0))
-            );
+        var windowSeconds = (window.LastIncludedSecond - window.SecondBeforeStart).TotalSeconds;
+        var seconds = (long)Math.Ceiling(windowSeconds * Math.Min(1, RecordsPerRequest / (records + 1.0)));
         for (var through = window.LastIncludedSecond; through > window.SecondBeforeStart; )
         {
             var after = Instants.Later(through.AddSeconds(-seconds), window.SecondBeforeStart);
@@ -136,30 +125,24 @@ internal sealed class DueTimeCounter(
     private async Task CountIndividuallyAsync(IEnumerable<JobView> jobs, CancellationToken cancel)
     {
         foreach (var some in jobs.Chunk(MaxParallelRequests))
-        foreach (
-            var (job, entries) in some.Zip(
-                await Task.WhenAll(some.Select(job => ReadDueTimeOutcomesAsync(job.Definition.Name, cancel)))
-            )
-        )
         {
-            if (entries is null)
-                tally.UncountedJobs.Add(job.Definition.Name);
-            else
-                tally.Add(job.Definition, DueFate.FromEntries(job, entries, clock.GetUtcNow()));
+            var outcomes = await Task.WhenAll(
+                some.Select(job => ReadDueTimeOutcomesAsync(job.Definition.Name, cancel))
+            );
+            foreach (var (job, entries) in some.Zip(outcomes))
+                if (entries is null)
+                    tally.UncountedJobs.Add(job.Definition.Name);
+                else
+                    tally.Add(job.Definition, DueFate.FromEntries(job, entries, clock.GetUtcNow()));
         }
     }
 
     private async Task<List<AccountingEntry>?> ReadDueTimeOutcomesAsync(JobId job, CancellationToken cancel)
     {
         var entries = new List<AccountingEntry>();
-        for (
-            var (after, seconds) = (
-                window.SecondBeforeStart,
-                (long)(window.LastIncludedSecond - window.SecondBeforeStart).TotalSeconds
-            );
-            after < window.LastIncludedSecond;
-
-        )
+        var after = window.SecondBeforeStart;
+        var seconds = (long)(window.LastIncludedSecond - after).TotalSeconds;
+        while (after < window.LastIncludedSecond)
         {
             if (IsOverBudget || seconds == 0 || entries.Count > MaxEntriesPerJob)
                 return null;

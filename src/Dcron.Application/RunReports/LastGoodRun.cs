@@ -35,20 +35,16 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
         var edits = await ReadEditsAsync(failed.Id.Job, good.Revision, failed.Revision, cancel);
         var before = FindDocumentAtRevision(good.Revision, job, earlier);
         var after = FindDocumentAtRevision(failed.Revision, job, earlier);
+        var authors = edits.Where(edit => edit.Who.Kind != "anonymous").Select(edit => edit.Who.Name);
+        var replaced = earlier.FirstOrDefault(one => one.Revision < failed.Revision && one.Revision >= good.Revision);
         return comparison with
         {
             EditedFields =
                 before is null || after is null
                     ? []
                     : [.. DocumentChanges.Between(before, after).Take(MaxEdits).Select(ToDifference)],
-            EditAuthors =
-            [
-                .. edits.Where(edit => edit.Who.Kind != "anonymous").Select(edit => edit.Who.Name).Distinct(),
-            ],
-            EditedAt = edits.FirstOrDefault()?.At
-                ?? earlier
-                    .FirstOrDefault(one => one.Revision < failed.Revision && one.Revision >= good.Revision)
-                    ?.Until,
+            EditAuthors = [.. authors.Distinct()],
+            EditedAt = edits.FirstOrDefault()?.At ?? replaced?.Until,
         };
     }
 
@@ -71,17 +67,11 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
         try
         {
             var entries = audit is null ? [] : (await audit(job, null, 100, cancel)).Items;
-            return
-            [
-                .. entries
-                    .Where(one =>
-                        one.RevisionAfter > after
-                        && one.RevisionAfter <= through
-                        && one.RevisionBefore != one.RevisionAfter
-                    )
-                    .Where(one => one is { Outcome: AuditOutcome.Done, After: not null })
-                    .DistinctBy(one => one.RevisionAfter),
-            ];
+            var edits = entries
+                .Where(one => one.RevisionAfter > after && one.RevisionAfter <= through)
+                .Where(one => one.RevisionBefore != one.RevisionAfter)
+                .Where(one => one is { Outcome: AuditOutcome.Done, After: not null });
+            return [.. edits.DistinctBy(one => one.RevisionAfter)];
         }
         catch (SchedulerUnavailableException)
         {
@@ -101,11 +91,9 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
         if (earlier.Length >= EarlierDefinition.MaxCountPerJob && earlier[^1].Revision > revision)
             return null;
         var kept = earlier.LastOrDefault(one => one.Revision >= revision);
-        return (
-                kept is null
-                    ? JsonNode.Parse(JobDocument.ToJson(job.Definition))
-                    : JsonNode.Parse(kept.Document.AsSpan())
-            ) as JsonObject;
+        if (kept is null)
+            return JsonNode.Parse(JobDocument.ToJson(job.Definition)) as JsonObject;
+        return JsonNode.Parse(kept.Document.AsSpan()) as JsonObject;
     }
 
     // For multi-line values, shows only the range from the first to the last changed line.

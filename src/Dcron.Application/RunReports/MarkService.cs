@@ -36,26 +36,17 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
 
         var failed = due.Entry.Execution ?? due.RerunTarget;
         var run = due.IsRerun ? await client.FindExecutionAsync(failed, cancel) : null;
-        var mark = new JobCommand.MarkSucceeded(
-            due.RerunTarget,
-            $"s{StableHash.Compute(failed.ToString()):x16}",
-            note.Reason.Trim()
-        )
+        var suffix = $"s{StableHash.Compute(failed.ToString()):x16}";
+        var mark = new JobCommand.MarkSucceeded(due.RerunTarget, suffix, note.Reason.Trim())
         {
             RequestedBy = note.Author,
             BackfillId = run is { Trigger: Trigger.Backfill, InPlaceOf: null } ? failed.Suffix : "",
             LatestCheckedResultAt = job.LastOutcomes.Max(last => (DateTimeOffset?)last.At),
         };
+        var execution = due.RerunTarget with { Suffix = mark.Suffix };
         return await client.SendAsync(mark, cancel) switch
         {
-            JobReply.Accepted accepted => new Mark(
-                due.RerunTarget,
-                due.RerunTarget with
-                {
-                    Suffix = mark.Suffix,
-                },
-                accepted.Change != JobChange.None
-            ),
+            JobReply.Accepted accepted => new Mark(due.RerunTarget, execution, accepted.Change != JobChange.None),
             JobReply.NotFound => null,
             var reply => throw RefusalException.FromReply(reply),
         };

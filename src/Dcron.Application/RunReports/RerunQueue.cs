@@ -75,12 +75,11 @@ public sealed class RerunQueue(
         try
         {
             foreach (var some in first.Chunk(DueTimeCounter.MaxParallelRequests))
-            foreach (
-                var (rerun, refusal) in some.Zip(
-                    await Task.WhenAll(some.Select(rerun => StartRerunAsync(rerun, cancel)))
-                )
-            )
-                results.Add(new Rerun(rerun.DueTime, refusal is null ? rerun.Execution : null, refusal));
+            {
+                var refusals = await Task.WhenAll(some.Select(rerun => StartRerunAsync(rerun, cancel)));
+                foreach (var (rerun, refusal) in some.Zip(refusals))
+                    results.Add(new Rerun(rerun.DueTime, refusal is null ? rerun.Execution : null, refusal));
+            }
         }
         catch
         {
@@ -243,11 +242,8 @@ public sealed class RerunQueue(
     // After a crash, this log line is the only trace of the queue.
     private void LogQueued(List<Rerun> results)
     {
-        foreach (
-            var job in results
-                .Where(result => result.IsQueued)
-                .GroupBy(result => result.DueTime.Job, result => result.DueTime.Due)
-        )
+        var queued = results.Where(result => result.IsQueued).Select(result => result.DueTime);
+        foreach (var job in queued.GroupBy(id => id.Job, id => id.Due))
         {
             log.LogInformation(
                 "Queued {Count} reruns of {Job}, due {First} to {Last}. If this node stops before they start, rerun them from the run report.",

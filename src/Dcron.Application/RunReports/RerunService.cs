@@ -80,27 +80,12 @@ public sealed class RerunService(
         )
         {
             var suffix = CreateSuffix(job, wanted);
-            var backfill = new JobCommand.Backfill(
-                asked.Key,
-                suffix,
-                job.Revision,
-                wanted[0].Due,
-                wanted[^1].Due,
-                [.. wanted.Select(due => due.Due)],
-                1
-            );
+            ImmutableArray<DateTimeOffset> times = [.. wanted.Select(due => due.Due)];
+            var backfill = new JobCommand.Backfill(asked.Key, suffix, job.Revision, times[0], times[^1], times, 1);
             var refusal = GetError(await client.SendAsync(backfill, cancel));
-            return (
-                [
-                    .. done,
-                    .. wanted.Select(due => new Rerun(
-                        due.RerunTarget,
-                        refusal is null ? due.RerunTarget with { Suffix = suffix } : null,
-                        refusal
-                    )),
-                ],
-                []
-            );
+            foreach (var target in wanted.Select(due => due.RerunTarget))
+                done.Add(new Rerun(target, refusal is null ? target with { Suffix = suffix } : null, refusal));
+            return (done, []);
         }
 
         var planned = new List<QueuedRerun>();
@@ -116,22 +101,17 @@ public sealed class RerunService(
                 overrides != overrides.WithOnlyInputVariables()
                 || overrides.Environment.ContainsValue(SecretNames.Mask)
             )
-                done.Add(
-                    new Rerun(
-                        due.RerunTarget,
-                        null,
-                        "its last run used overrides; use Run again on that execution's page"
-                    )
-                );
-            else
-                planned.Add(
-                    new QueuedRerun(due.RerunTarget, due.RerunTarget with { Suffix = run.Suffix }, stop =>
-                        RevalidateAndStartAsync(due, run, stop)
-                    )
-                    {
-                        Owner = access?.Caller is { IsLimitedToLabels: true } limited ? limited.Subject : null,
-                    }
-                );
+            {
+                const string reason = "its last run used overrides; use Run again on that execution's page";
+                done.Add(new Rerun(due.RerunTarget, null, reason));
+                continue;
+            }
+
+            var execution = due.RerunTarget with { Suffix = run.Suffix };
+            var owner = access?.Caller is { IsLimitedToLabels: true } limited ? limited.Subject : null;
+            planned.Add(
+                new(due.RerunTarget, execution, stop => RevalidateAndStartAsync(due, run, stop)) { Owner = owner }
+            );
         }
 
         return (done, planned);

@@ -45,17 +45,10 @@ public sealed record RunReportDigest(string Subject, string Text, string Html, b
             MaskSecrets = true,
             AlertClient = alerts,
         };
-        var report = await reader.ReadAsync(
-            question,
-            JobReadModel.Create(jobs, 0, complete: true, staleSince: null),
-            cancel
-        );
-        return new RunReportDigest(
-            RunReportText.FormatSubject(report),
-            RunReportText.Render(report, site),
-            RunReportHtml.Render(report, site),
-            report.IsAllClear
-        );
+        var readModel = JobReadModel.Create(jobs, 0, complete: true, staleSince: null);
+        var report = await reader.ReadAsync(question, readModel, cancel);
+        var subject = RunReportText.FormatSubject(report);
+        return new(subject, RunReportText.Render(report, site), RunReportHtml.Render(report, site), report.IsAllClear);
     }
 
     public static string GetPermalink(Uri site, RunReportQuery question) =>

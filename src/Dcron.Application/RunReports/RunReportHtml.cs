@@ -18,6 +18,12 @@ public static class RunReportHtml
         var numbers = counts.DisplayedOutcomes.Select(fate =>
             RenderCount(counts[fate], fate.DisplayName(), counts[fate] > 0 ? GetColours(fate).OnDark : "#b4bfdc")
         );
+        var heading = $"{Encode(RunReportText.FormatHeading(question))} · {Encode(question.Window.DisplayRange)}";
+        var alertStyle = $"color:{GetColours(Fate.Failed).Text}";
+        var alerts = report.Alerts.Select(alert => RenderParagraph(EncodeWithBoldNames(alert.SummaryText), alertStyle));
+        var footer = link is null
+            ? ""
+            : $"<p style=\"text-align:center\"><a href=\"{Encode(link)}\" style=\"color:#2a4fd0\">Open this report in Dcron</a></p>";
         return $"""
             <!DOCTYPE html>
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
@@ -25,24 +31,14 @@ public static class RunReportHtml
             <body style="margin:0;padding:16px 12px;background:#f5f6f9;color:#1b2333;font:15px/1.45 Inter,'Segoe UI',Helvetica,Arial,sans-serif">
             <div style="max-width:680px;margin:0 auto;word-break:break-word">
             <div style="padding:22px;border-radius:12px;background:#151d3f;color:#ffffff">
-            <div style="color:#b4bfdc;font-size:13px">{Encode(RunReportText.FormatHeading(question))} · {Encode(
-                question.Window.DisplayRange
-            )}</div>
+            <div style="color:#b4bfdc;font-size:13px">{heading}</div>
             <h1 style="margin:4px 0 6px;font-size:22px">{report.StatusSummary}</h1>
             {RenderCount(counts.TotalDueTimes, "due", "#ffffff")}{string.Concat(numbers)}
             </div>
-            {string.Concat(
-                report.Alerts.Select(alert =>
-                    RenderParagraph(EncodeWithBoldNames(alert.SummaryText), $"color:{GetColours(Fate.Failed).Text}")
-                )
-            )}
+            {string.Concat(alerts)}
             {string.Concat(report.Notes.Select(note => RenderParagraph(EncodeWithBoldNames(note), MutedTextStyle)))}
             {string.Join('\n', report.CauseGroups.Select(group => RenderGroup(group, question.Window, link)))}
-            {(
-                link is null
-                    ? ""
-                    : $"<p style=\"text-align:center\"><a href=\"{Encode(link)}\" style=\"color:#2a4fd0\">Open this report in Dcron</a></p>"
-            )}
+            {footer}
             </div></body></html>
             """;
     }
@@ -52,39 +48,30 @@ public static class RunReportHtml
         const string Button =
             "display:inline-block;margin-top:16px;padding:9px 16px;border-radius:8px;background:#2a4fd0;color:#ffffff;text-decoration:none";
         var colour = GetColours(group.PrimaryFailure.Fate).Text;
+        var cause = RenderParagraph(Encode(StoredReason.ToDisplayText(group.Cause)), $"color:{colour};font-weight:600");
+        var steps = group.WorkflowSteps.GroupBy(step => step.Depth, RenderStep).Select(same => string.Join(' ', same));
+        var changes = group.LastSuccessComparison is { } found ? RenderComparison(found, group.Cause, window) : [];
+        var rerunButton =
+            link is null || group.RerunTargets.IsEmpty
+                ? ""
+                : $"<a href=\"{Encode(link)}\" style=\"{Button}\">Open in Dcron to rerun</a>";
         return $"""
             <div style="margin-top:14px;padding:18px;border-radius:12px;background:#ffffff;border-left:4px solid {colour}">
             <h2 style="margin:0;font-size:17px;font-weight:400">{EncodeWithBoldNames(group.FormatTitle())}</h2>
-            {RenderParagraph(Encode(StoredReason.ToDisplayText(group.Cause)), $"color:{colour};font-weight:600")}{RenderParagraph(
-                EncodeWithBoldNames(group.DescribeBlockedJobs())
-            )}
+            {cause}{RenderParagraph(EncodeWithBoldNames(group.DescribeBlockedJobs()))}
             {RenderParagraph(Encode(group.FormatRunDetails(window)), MutedTextStyle + "font-size:13px")}
-            {RenderParagraph(
-                string.Join(
-                    " → ",
-                    group.WorkflowSteps.GroupBy(step => step.Depth, RenderStep).Select(same => string.Join(' ', same))
-                )
-            )}
-            {(
-                group.LastSuccessComparison is { } comparison
-                    ? string.Concat(RenderComparison(comparison, group.Cause, window))
-                    : ""
-            )}{RenderParagraph(EncodeWithBoldNames(group.LaterEventsText), MutedTextStyle)}
-            {(
-                link is null || group.RerunTargets.IsEmpty
-                    ? ""
-                    : $"<a href=\"{Encode(link)}\" style=\"{Button}\">Open in Dcron to rerun</a>"
-            )}
+            {RenderParagraph(string.Join(" → ", steps))}
+            {string.Concat(changes)}{RenderParagraph(EncodeWithBoldNames(group.LaterEventsText), MutedTextStyle)}
+            {rerunButton}
             </div>
             """;
     }
 
     private static IEnumerable<string> RenderComparison(RunComparison comparison, string cause, RunReportWindow window)
     {
-        yield return RenderParagraph(
-            comparison.Title + (comparison.LastSuccessfulRun is { } good ? $", {window.FormatTime(good.Due)}" : ""),
-            SubheadingStyle
-        );
+        const string DiffStyle = MonospaceStyle + "margin:0;padding:3px 8px;";
+        var when = comparison.LastSuccessfulRun is { } good ? $", {window.FormatTime(good.Due)}" : "";
+        yield return RenderParagraph(comparison.Title + when, SubheadingStyle);
         foreach (var (what, before, after) in comparison.Differences)
             yield return RenderParagraph(
                 $"{what}: {Encode(before)} → <b>{Encode(after)}</b>&ensp;{(what == RunComparison.RevisionPropertyName ? Encode(comparison.DescribeEdit(window)) : "")}"
@@ -93,22 +80,14 @@ public static class RunReportHtml
         {
             yield return RenderParagraph(Encode(field), MonospaceStyle + MutedTextStyle);
             if (before.Length > 0)
-                yield return RenderParagraph(
-                    "− " + Encode(before),
-                    MonospaceStyle + "margin:0;padding:3px 8px;background:#fbeaea"
-                );
+                yield return RenderParagraph("− " + Encode(before), DiffStyle + "background:#fbeaea");
             if (after.Length > 0)
-                yield return RenderParagraph(
-                    "+ " + Encode(after),
-                    MonospaceStyle + "margin:0;padding:3px 8px;background:#e7f3eb"
-                );
+                yield return RenderParagraph("+ " + Encode(after), DiffStyle + "background:#e7f3eb");
         }
 
+        var unchanged = string.Join(", ", comparison.UnchangedProperties);
         if (!comparison.UnchangedProperties.IsEmpty)
-            yield return RenderParagraph(
-                $"Unchanged: {string.Join(", ", comparison.UnchangedProperties)}",
-                MutedTextStyle + "font-size:13px"
-            );
+            yield return RenderParagraph($"Unchanged: {unchanged}", MutedTextStyle + "font-size:13px");
         if (!comparison.HasOutputOtherThan(cause))
             yield break;
         yield return RenderParagraph(comparison.OutputExcerptTitle, SubheadingStyle);

@@ -61,18 +61,10 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             .Where(job => job.QuarantineReason is not null)
             .Select(job => job.Definition.Name)
             .ToList();
-        var alerts = ReportedAlert.CollectForReport(
-            selected,
-            await ReadSlaBreachesAsync(question.Window, cancel),
-            groups,
-            question.Window
-        );
-        var notes = GetNotes(
-                tally,
-                quarantined,
-                groups.Count - shown.Count + Math.Max(0, alerts.Count - RunReport.MaxGroups)
-            )
-            .ToList();
+        var breaches = await ReadSlaBreachesAsync(question.Window, cancel);
+        var alerts = ReportedAlert.CollectForReport(selected, breaches, groups, question.Window);
+        var unlisted = groups.Count - shown.Count + Math.Max(0, alerts.Count - RunReport.MaxGroups);
+        var notes = GetNotes(tally, quarantined, unlisted).ToList();
         if (selected.Count == 0 && question.FilterDescription.Length > 0)
             notes.Add("No job has this label or owner.");
 
@@ -82,23 +74,15 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             .SelectMany(group => group.Jobs)
             .ToHashSet();
         var otherAlerts = alerts.FindAll(alert => !alert.Jobs.All(open.Contains));
-        return new RunReport(
-            question,
-            tally.Counts,
-            tally.TimeBuckets,
-            [.. shown],
-            [.. notes],
-            tally.UncountedJobs.Count == 0 && quarantined.Count == 0
-        )
+        var isComplete = tally.UncountedJobs.Count == 0 && quarantined.Count == 0;
+        var listedAlerts = alerts
+            .Take(RunReport.MaxGroups)
+            .Select(alert => IsLabelRestricted ? alert with { Cause = chains.Redact(alert.Cause) } : alert);
+        return new RunReport(question, tally.Counts, tally.TimeBuckets, [.. shown], [.. notes], isComplete)
         {
             ProblemCount = groups.Count(group => group.NeedsAttention) + otherAlerts.Count,
             RecoveredProblemCount = groups.Count(HasRecovered) + otherAlerts.Count(alert => !alert.IsFiring),
-            Alerts =
-            [
-                .. alerts
-                    .Take(RunReport.MaxGroups)
-                    .Select(alert => IsLabelRestricted ? alert with { Cause = chains.Redact(alert.Cause) } : alert),
-            ],
+            Alerts = [.. listedAlerts],
         };
 
         Task<RunReportGroup> ExplainUnlessSkippedAsync(RunReportGroup group) =>
@@ -119,22 +103,15 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     /// <param name="place">The execution, or the original one if it is a rerun.</param>
     public async Task<ExecutionCause?> ReadCauseAsync(ExecutionId place, JobReadModel jobs, CancellationToken cancel)
     {
-        if (
-            jobs.Find(place.Job) is not { } job
-            || await workflowReader.GetStateAsync(job, place, cancel) is not { } own
-        )
+        if (jobs.Find(place.Job) is not { } job)
+            return null;
+        if (await workflowReader.GetStateAsync(job, place, cancel) is not { } own)
             return null;
         var chains = new JobChains(jobs.Find);
         var upstream = chains.GetAncestors([own.Job]).ToList();
-        var others = upstream
-            .Union(chains.GetWorkflowJobs(own.Job))
-            .Where(name => name != own.Job)
-            .Take(MaxRelatedJobs);
-        List<DueFate> fates =
-        [
-            own,
-            .. await workflowReader.GetStatesAsync(others.Select(jobs.Find).OfType<JobView>(), own.RerunTarget, cancel),
-        ];
+        var others = upstream.Union(chains.GetWorkflowJobs(own.Job)).Where(name => name != own.Job);
+        var related = others.Take(MaxRelatedJobs).Select(jobs.Find).OfType<JobView>();
+        List<DueFate> fates = [own, .. await workflowReader.GetStatesAsync(related, own.RerunTarget, cancel)];
 
         var notable = fates.FindAll(due => due.IsFailure || due.IsRerun || (due == own && due.Fate == Fate.LeftOut));
         var diagnoses = await DiagnoseFailuresAsync(notable, jobs, census: null, cancel);
@@ -168,10 +145,8 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         {
             for (var before = ""; ; )
             {
-                var page = await AlertClient.AskAsync(
-                    new ShowAlerts([], "", before, AlertsShown.MaxAlertsShown) { Search = kind.ToName() },
-                    cancel
-                );
+                var query = new ShowAlerts([], "", before, AlertsShown.MaxAlertsShown) { Search = kind.ToName() };
+                var page = await AlertClient.AskAsync(query, cancel);
                 found.AddRange(page.Alerts.Where(alert => alert.Kind == kind));
                 if (page is not { More: true, Alerts: [.., var oldest] } || oldest.At < window.From)
                     break;

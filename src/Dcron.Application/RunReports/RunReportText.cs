@@ -14,13 +14,11 @@ public static class RunReportText
             var many => $", {many} alerts",
         };
 
-    public static string FormatHeading(RunReportQuery question) =>
-        OutputLines
-            .StripControlSequences(
-                question.Window.Title
-                    + (question.FilterDescription.Length > 0 ? $" ({question.FilterDescription})" : "")
-            )
-            .ReplaceLineEndings(" ");
+    public static string FormatHeading(RunReportQuery question)
+    {
+        var filter = question.FilterDescription.Length > 0 ? $" ({question.FilterDescription})" : "";
+        return OutputLines.StripControlSequences(question.Window.Title + filter).ReplaceLineEndings(" ");
+    }
 
     public static string Render(RunReport report, Uri? site)
     {
@@ -38,15 +36,11 @@ public static class RunReportText
                 group.FormatSummary(),
                 .. RenderDetails(group, window).Where(line => line.Length > 0).Select(line => "  " + line),
             ]);
-        List<JobId> branches =
-        [
-            .. report.CauseGroups.Where(group => !group.RerunTargets.IsEmpty).Take(1).SelectMany(GetJobsToRerun),
-        ];
+        var rerunnable = report.CauseGroups.Where(group => !group.RerunTargets.IsEmpty);
+        var branches = rerunnable.Take(1).SelectMany(GetJobsToRerun).ToList();
+        var runFrom = string.Join(' ', branches.Select(job => $"--run-from {job}"));
         if (branches.Count > 0)
-            lines.AddRange([
-                "",
-                $"To rerun: dcron report {window.AbsoluteRangeText} {string.Join(' ', branches.Select(job => $"--run-from {job}"))}",
-            ]);
+            lines.AddRange(["", $"To rerun: dcron report {window.AbsoluteRangeText} {runFrom}"]);
         if (report.CauseGroups.SelectMany(group => group.RerunTargets).Select(due => due.Job).Except(branches).Any())
             lines.Add("Add --run-from for each other failed job.");
         if (site is not null)
@@ -64,12 +58,8 @@ public static class RunReportText
     private static IEnumerable<string> RenderDetails(RunReportGroup group, RunReportWindow window)
     {
         yield return group.FormatRunDetails(window);
-        yield return string.Join(
-            " -> ",
-            group
-                .WorkflowSteps.GroupBy(step => step.Depth, step => $"{step.Job} ({step.State})")
-                .Select(same => string.Join(", ", same))
-        );
+        var stages = group.WorkflowSteps.GroupBy(step => step.Depth, step => $"{step.Job} ({step.State})");
+        yield return string.Join(" -> ", stages.Select(same => string.Join(", ", same)));
         yield return group.LaterEventsText;
         if (group.LastSuccessComparison is not { } comparison)
             yield break;

@@ -21,17 +21,13 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
             return scheduled;
 
         // The due time outcomes omit manual runs, so query the executions.
-        var recorded = await client.FindExecutionsAsync(
-            new ExecutionQuery
-            {
-                Job = name,
-                From = due,
-                To = due,
-            },
-            null,
-            MaxExecutionsPerDueTime,
-            cancel
-        );
+        var query = new ExecutionQuery
+        {
+            Job = name,
+            From = due,
+            To = due,
+        };
+        var recorded = await client.FindExecutionsAsync(query, null, MaxExecutionsPerDueTime, cancel);
         var runs = job.OpenExecutions.Where(open => open.Id.Due == due).Concat(recorded.Items).ToList();
         var original = runs.Find(run => run.Id.Suffix == place.Suffix);
         // A backfill has the state of the scheduled due time that it fills.
@@ -94,11 +90,10 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         const int Wanted = RunGrid.MaxColumns + 1;
         var dueTimes = new SortedSet<DateTimeOffset>();
         foreach (var some in jobs.Chunk(DueTimeCounter.MaxParallelRequests))
-            dueTimes.UnionWith(
-                (
-                    await Task.WhenAll(some.Select(job => GetLatestDueTimesAsync(job, through, Wanted, cancel)))
-                ).SelectMany(latest => latest)
-            );
+        {
+            var latest = await Task.WhenAll(some.Select(job => GetLatestDueTimesAsync(job, through, Wanted, cancel)));
+            dueTimes.UnionWith(latest.SelectMany(times => times));
+        }
 
         var fates = new List<DueFate>();
         var unread = ImmutableArray.CreateBuilder<JobId>();
@@ -112,10 +107,8 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
                 unread.Add(job.Definition.Name);
         }
 
-        return RunGrid.Create(jobs.Select(job => job.Definition.Name), fates) with
-        {
-            JobsWithUnreadableHistory = unread.ToImmutable(),
-        };
+        var grid = RunGrid.Create(jobs.Select(job => job.Definition.Name), fates);
+        return grid with { JobsWithUnreadableHistory = unread.ToImmutable() };
 
         async Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobView job)
         {
@@ -139,12 +132,8 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         CancellationToken cancel
     )
     {
-        var recorded = await client.FindExecutionsAsync(
-            new ExecutionQuery { Job = job.Definition.Name, To = through },
-            null,
-            4 * limit,
-            cancel
-        );
+        var query = new ExecutionQuery { Job = job.Definition.Name, To = through };
+        var recorded = await client.FindExecutionsAsync(query, null, 4 * limit, cancel);
         var runs = job
             .OpenExecutions.Concat(recorded.Items)
             .Where(run => run.Id.Due <= through && IsScheduled(run))

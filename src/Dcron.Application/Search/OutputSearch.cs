@@ -25,17 +25,10 @@ public static class OutputSearch
     {
         var page = await client.FindExecutionsAsync(new ExecutionQuery { Output = text }, cursor, RunsPerPage, cancel);
         var runs = await Task.WhenAll(page.Items.Select(run => client.FindExecutionAsync(run.Id, cancel)));
-        var hits = runs.OfType<ExecutionView>()
-            .Select(run => new OutputHit(
-                run.Id,
-                run.Outcome,
-                [
-                    .. run
-                        .Attempts.SelectMany(attempt => OutputLines.FindContaining(attempt.Output, text))
-                        .Distinct()
-                        .Take(MaxLinesPerHit),
-                ]
-            ));
-        return new Page<OutputHit>([.. hits.Where(hit => !hit.Lines.IsEmpty)], page.Next);
+        var hits =
+            from run in runs.OfType<ExecutionView>()
+            let lines = run.Attempts.SelectMany(attempt => OutputLines.FindContaining(attempt.Output, text))
+            select new OutputHit(run.Id, run.Outcome, [.. lines.Distinct().Take(MaxLinesPerHit)]);
+        return new([.. hits.Where(hit => !hit.Lines.IsEmpty)], page.Next);
     }
 }

@@ -30,12 +30,11 @@ public sealed partial class DkronTemplate
     {
         foreach (Match action in AnyExpressionPattern().Matches(text))
         {
-            if (variables.Contains(VariablePattern().Match(action.Value).Groups["name"].Value))
+            var variable = VariablePattern().Match(action.Value).Groups["name"];
+            if (variables.Contains(variable.Value))
                 continue;
             // Only a variable's name is quoted, because a body may hold a credential.
-            var name = VariablePattern().Match(action.Value).Groups["name"] is { Success: true } unknown
-                ? $" '.{unknown.Value}'"
-                : "";
+            var name = variable.Success ? $" '.{variable.Value}'" : "";
             throw new FormatException(
                 $"unsupported expression{name} at character {action.Index + 1}: "
                     + $"use {{{{ .NAME }}}} or {{{{ js .NAME }}}}, where NAME is one of {string.Join(", ", variables)}"

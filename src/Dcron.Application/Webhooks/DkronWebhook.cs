@@ -8,11 +8,8 @@ public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray
     {
         var colon = header.IndexOf(':', StringComparison.Ordinal);
         var name = colon < 0 ? "" : header[..colon].Trim();
-        if (
-            name.Length == 0
-            || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
-            || header.Any(char.IsControl)
-        )
+        var isValidName = name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+        if (!isValidName || header.Any(char.IsControl))
             throw new FormatException("a header must have the form 'Name: value'");
         return (name, header[(colon + 1)..].Trim());
     }

@@ -24,11 +24,9 @@ public sealed class DkronWebhookNotifier(
             return;
         var shown = ToDkronExecutions(await FindExecutionAsync(execution, cancel));
         if (shown.Count > 0)
-            await sender.SendAsync(
-                () => webhook.CreateRequest(name => GetVariable(name, shown, success: false)),
-                execution,
-                cancel
-            );
+            await sender.SendAsync(() => webhook.CreateRequest(ValueOf), execution, cancel);
+
+        string ValueOf(string name) => GetVariable(name, shown, success: false);
     }
 
     public async Task NotifyEndedAsync(OwedEnd execution, CancellationToken cancel)
@@ -44,14 +42,10 @@ public sealed class DkronWebhookNotifier(
         }
 
         var shown = ToDkronExecutions(view);
-        if (shown.Count == 0)
-            return;
-        await sender.SendAsync(
-            () => webhook.CreateRequest(name => GetVariable(name, shown, execution.Outcome == Outcome.Succeeded)),
-            execution.Id,
-            cancel,
-            RefreshAsync
-        );
+        if (shown.Count > 0)
+            await sender.SendAsync(() => webhook.CreateRequest(ValueOf), execution.Id, cancel, RefreshAsync);
+
+        string ValueOf(string name) => GetVariable(name, shown, execution.Outcome == Outcome.Succeeded);
 
         // The output may have been deleted meanwhile.
         async Task RefreshAsync()
@@ -86,13 +80,11 @@ public sealed class DkronWebhookNotifier(
     private static bool IsFullyRecorded(ExecutionView? view, OwedEnd execution) =>
         view?.Outcome == execution.Outcome && view.Attempts.All(a => a.Result is not null);
 
-    private static List<DkronExecution> ToDkronExecutions(ExecutionView? view) =>
-        [
-            .. (view?.Attempts ?? [])
-                .Select(DkronExecution.FromAttempt)
-                .OfType<DkronExecution>()
-                .OrderBy(e => e.StartedAt),
-        ];
+    private static List<DkronExecution> ToDkronExecutions(ExecutionView? view)
+    {
+        var attempts = view?.Attempts ?? [];
+        return [.. attempts.Select(DkronExecution.FromAttempt).OfType<DkronExecution>().OrderBy(e => e.StartedAt)];
+    }
 
     private string GetVariable(string name, List<DkronExecution> executions, bool success)
     {

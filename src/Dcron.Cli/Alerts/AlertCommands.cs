@@ -57,11 +57,8 @@ internal static class AlertCommands
                 var wanted = parsed.GetValue(limit);
                 if (wanted is < 1 or > 100)
                     throw Failure.CreateUsageError($"--limit must be from 1 to 100, not {wanted}.");
-                var answer = await session.Api.ListAlertsAsync(
-                    await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel),
-                    wanted,
-                    cancel
-                );
+                var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
+                var answer = await session.Api.ListAlertsAsync(name, wanted, cancel);
                 var grid = new Grid("At", "Alert", "Told", "Cause") { IsLastColumnReason = true };
                 foreach (var alert in answer.Select(item => item.Value))
                 {
@@ -151,13 +148,8 @@ internal static class AlertCommands
         var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail");
         foreach (var one in answer.Select(item => item.Value))
             grid.Add(Instants.Format(one.ChangedAt), FormatRecipient(one), one.State, one.Tries, one.Title, one.Detail);
-        PrintGridOrEmptyMessage(
-            session,
-            answer,
-            one => one.Id,
-            grid,
-            "No notifications have been sent. Run 'dcron alert test' to send a test."
-        );
+        const string emptyMessage = "No notifications have been sent. Run 'dcron alert test' to send a test.";
+        PrintGridOrEmptyMessage(session, answer, one => one.Id, grid, emptyMessage);
     }
 
     private static void PrintGridOrEmptyMessage<T>(

@@ -39,27 +39,23 @@ internal static class SilenceCommands
                 if (jobName is null == nodeName is null)
                     throw Failure.CreateUsageError("Specify either a job name or --node NAME.");
                 jobName = await JobName.ResolveFilterAsync(jobName, session, cancel);
-                var answer = await (
-                    removes
-                        ? session.Api.UnacknowledgeAlertsAsync(jobName, nodeName, cancel)
-                        : session.Api.AcknowledgeAlertsAsync(
-                            jobName,
-                            nodeName,
-                            reason.Read(parsed, session.Terminal),
-                            cancel
-                        )
-                );
-                if (answer.Count == 0)
-                    throw Failure.CreateRefused(
-                        $"No alert is firing for '{jobName ?? nodeName}'. Run 'dcron alert status' to list them.",
-                        []
+                var answer = removes
+                    ? await session.Api.UnacknowledgeAlertsAsync(jobName, nodeName, cancel)
+                    : await session.Api.AcknowledgeAlertsAsync(
+                        jobName,
+                        nodeName,
+                        reason.Read(parsed, session.Terminal),
+                        cancel
                     );
+                var noneFiring =
+                    $"No alert is firing for '{jobName ?? nodeName}'. Run 'dcron alert status' to list them.";
+                if (answer.Count == 0)
+                    throw Failure.CreateRefused(noneFiring, []);
+                var action = removes ? "unacknowledged" : "acknowledged";
                 session.PrintAll(answer, answer.Select(alert => alert.Value.Kind), alerts =>
                 {
                     foreach (var alert in alerts)
-                        session.Terminal.Out.WriteLine(
-                            $"{(removes ? "unacknowledged" : "acknowledged")}: {alert.Title}"
-                        );
+                        session.Terminal.Out.WriteLine($"{action}: {alert.Title}");
                 });
             }
         )
@@ -110,11 +106,8 @@ internal static class SilenceCommands
             {
                 var (why, by) = reason.Read(parsed, session.Terminal);
                 var given = parsed.GetResult(until)!.IdentifierToken!.Value;
-                var request = new SilenceRequest(
-                    TimeText.ToRfc3339(given, parsed.GetRequiredValue(until), session.Terminal, ahead: true)!,
-                    why,
-                    by
-                )
+                var expiry = TimeText.ToRfc3339(given, parsed.GetRequiredValue(until), session.Terminal, ahead: true)!;
+                var request = new SilenceRequest(expiry, why, by)
                 {
                     Jobs = parsed.GetValue(jobs),
                     Labels = LabelOptions.Read(parsed.GetValue(labels) ?? [], "Create a silence for each value."),
@@ -123,11 +116,8 @@ internal static class SilenceCommands
                 };
                 var answer = await session.Api.CreateSilenceAsync(request, cancel);
                 var silence = answer.Value;
-                session.PrintMessage(
-                    answer,
-                    silence.Id,
-                    $"created silence {silence.Id} for {silence.Description} until {Instants.Format(silence.Until)}"
-                );
+                var summary = $"{silence.Description} until {Instants.Format(silence.Until)}";
+                session.PrintMessage(answer, silence.Id, $"created silence {silence.Id} for {summary}");
                 foreach (var unmatched in await FindUnmatchedFiltersAsync(session.Api, silence, cancel))
                     session.Terminal.PrintNote(
                         $"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'."
@@ -149,15 +139,13 @@ internal static class SilenceCommands
         DcronApiClient api,
         SilenceResponse silence,
         CancellationToken cancel
-    ) =>
-        silence.Nodes.Count > 0
-            ? UnmatchedFilters.FindForNodesAsync(api, silence.Nodes, cancel)
-            : UnmatchedFilters.FindForJobsAsync(
-                api,
-                silence.Jobs,
-                silence.Labels.Select(label => $"{label.Key}={label.Value}"),
-                cancel
-            );
+    )
+    {
+        if (silence.Nodes.Count > 0)
+            return UnmatchedFilters.FindForNodesAsync(api, silence.Nodes, cancel);
+        var labels = silence.Labels.Select(label => $"{label.Key}={label.Value}");
+        return UnmatchedFilters.FindForJobsAsync(api, silence.Jobs, labels, cancel);
+    }
 
     private static Verb BuildListVerb(GlobalOptions options) =>
         new("list", "Lists the active silences.", "dcron alert silence list", options, async (_, session, cancel) =>
@@ -166,14 +154,8 @@ internal static class SilenceCommands
             session.PrintAll(answer, answer.Select(silence => silence.Value.Id), silences =>
             {
                 var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
-                foreach (var silence in silences)
-                    grid.Add(
-                        silence.Id,
-                        Instants.Format(silence.Until),
-                        silence.Description,
-                        silence.By,
-                        silence.Reason
-                    );
+                foreach (var one in silences)
+                    grid.Add(one.Id, Instants.Format(one.Until), one.Description, one.By, one.Reason);
                 if (grid.RowCount == 0)
                     session.Terminal.PrintNote("No silences are active.");
                 else

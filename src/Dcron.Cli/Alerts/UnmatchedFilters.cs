@@ -16,11 +16,8 @@ internal static class UnmatchedFilters
         List<string> unmatched = [];
         foreach (var pattern in jobs)
         {
-            var candidates = api.ListJobsAsync(
-                new JobFilter(Search: pattern.Split('*').MaxBy(part => part.Length)),
-                cancel: cancel
-            );
-            var names = candidates
+            var filter = new JobFilter(Search: pattern.Split('*').MaxBy(part => part.Length));
+            var names = api.ListJobsAsync(filter, cancel: cancel)
                 .Select(job => new JobOutline(job.Json))
                 .SelectMany(job =>
                     job.Crontab is null ? [job.Name] : new[] { job.Name, WatchedNames.GetShortName(job.Name) }
@@ -46,11 +43,9 @@ internal static class UnmatchedFilters
             .Select(node => node.Value.Name)
             .Concat((await api.GetAlertStatusAsync(cancel)).Value.Open.Select(alert => alert.Node ?? ""))
             .ToList();
-        return
-        [
-            .. names
-                .Where(pattern => !nodes.Exists(node => FileSystemName.MatchesSimpleExpression(pattern, node)))
-                .Select(one => $"node '{one}'"),
-        ];
+        var unmatched = names.Where(pattern =>
+            !nodes.Exists(node => FileSystemName.MatchesSimpleExpression(pattern, node))
+        );
+        return [.. unmatched.Select(one => $"node '{one}'")];
     }
 }

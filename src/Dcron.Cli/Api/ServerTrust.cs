@@ -91,13 +91,9 @@ internal sealed class ServerTrust : IServerTrust
             return "verifying a node requires a token from its cluster. Set DCRON_TOKEN to a token from 'dcrond init' or 'dcron token create'";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             return $"its certificate was issued for a different host name ({CertificateChains.GetSubjectName(certificate)})";
+        var roots = trustedCaCertificates.Where(CertificateChains.IsRoot);
         if (!trustedCaCertificates.IsEmpty)
-            return CertificateChains.Validate(
-                certificate,
-                trustedCaCertificates.Where(CertificateChains.IsRoot),
-                trustedCaCertificates.Concat(sent),
-                now
-            );
+            return CertificateChains.Validate(certificate, roots, trustedCaCertificates.Concat(sent), now);
         return CertificateChains.CheckValidityPeriod(certificate, now)
             ?? $"this machine does not trust its certificate authority ({CertificateChains.GetIssuerName(certificate)}). Set {CaFileVariable} to the CA certificate file";
     }

@@ -11,47 +11,30 @@ internal static class AuditVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var job = CreateStringOption(
+        var job = Text(
             "--job",
             "NAME",
             "Filter by job. Used alone, it needs only read access to the job; other queries need an administrator."
         );
-        var thing = CreateStringOption(
+        var thing = Text(
             "--thing",
             "THING",
             "Filter by resource, such as node/host2, or job/backup for a deleted job."
         );
-        var who = CreateStringOption("--who", "NAME", "Filter by caller name or token ID.");
-        var action = CreateStringOption(
-            "--action",
-            "ACTION",
-            "Filter by action, such as job.put. 'job' matches all job actions."
-        );
-        var outcome = CreateStringOption(
-            "--outcome",
-            "OUTCOME",
-            "Filter by outcome: Done, Unchanged, Failed, Denied or Unknown."
-        );
-        var from = CreateStringOption("--from", "TIME", "Only entries at or after this time.");
-        var to = CreateStringOption("--to", "TIME", "Only entries before this time.");
-        var export = CreateStringOption(
-                "--export",
-                "jsonl|csv",
-                "Export all matching entries with their documents, one per line."
-            )
-            .AcceptOnlyFromAmong("jsonl", "csv");
+        var who = Text("--who", "NAME", "Filter by caller name or token ID.");
+        var action = Text("--action", "ACTION", "Filter by action, such as job.put. 'job' matches all job actions.");
+        var outcome = Text("--outcome", "OUTCOME", "Filter by outcome: Done, Unchanged, Failed, Denied or Unknown.");
+        var from = Text("--from", "TIME", "Only entries at or after this time.");
+        var to = Text("--to", "TIME", "Only entries before this time.");
+        var export = Text("--export", "jsonl|csv", "Export all matching entries with their documents, one per line.");
+        export.AcceptOnlyFromAmong("jsonl", "csv");
         var limit = new Option<int?>("--limit", "-n")
         {
             Description = $"Maximum number of entries. Default: {DefaultLimit}.",
             HelpName = "N",
         };
-        return new Verb(
-            "audit",
-            "Lists audit log entries, newest first.",
-            "dcron audit --who deploy --from 24h",
-            options,
-            RunAsync
-        )
+        const string description = "Lists audit log entries, newest first.";
+        return new Verb("audit", description, "dcron audit --who deploy --from 24h", options, RunAsync)
         {
             job,
             thing,
@@ -95,7 +78,7 @@ internal static class AuditVerb
         }
     }
 
-    private static Option<string?> CreateStringOption(string name, string help, string description) =>
+    private static Option<string?> Text(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };
 
     private static async Task ExportAsync(Session session, AuditFilter filter, string format, CancellationToken cancel)
@@ -109,18 +92,9 @@ internal static class AuditVerb
         var grid = new Grid("At", "Who", "From", "Door", "Action", "Thing", "Outcome", "Detail");
         await foreach (var entry in entries.Select(item => item.Value))
         {
-            var times = entry.Count == 1 ? "" : $" ({entry.Count} times)";
+            var outcome = entry.Outcome + (entry.Count == 1 ? "" : $" ({entry.Count} times)");
             var at = Instants.Format(new DateTimeOffset(entry.At));
-            grid.Add(
-                at,
-                entry.Who,
-                entry.Address,
-                entry.Door,
-                entry.Action,
-                entry.Thing,
-                entry.Outcome + times,
-                entry.Detail
-            );
+            grid.Add(at, entry.Who, entry.Address, entry.Door, entry.Action, entry.Thing, outcome, entry.Detail);
         }
 
         grid.Print(terminal);

@@ -80,26 +80,24 @@ internal static class BackupCommands
             {
                 var path = parsed.GetRequiredValue(file);
                 await using var backup = InputFile.Open(path, session.Terminal);
+                var dry = parsed.GetValue(dryRun);
                 var answer = await RestoreAsync(
                     session.Api,
                     backup,
                     parsed.GetValue(catchUp),
                     parsed.GetValue(paused),
-                    parsed.GetValue(dryRun),
+                    dry,
                     cancel
                 );
-                session.Print(
-                    answer,
-                    _ => [path],
-                    restored =>
-                    {
-                        session.Terminal.Out.WriteLine(
-                            $"{(parsed.GetValue(dryRun) ? "would restore" : "restored")} {DescribeContents(restored.Contents)}"
-                        );
-                        foreach (var note in restored.Notes)
-                            session.Terminal.Out.WriteLine(note);
-                    }
-                );
+                session.Print(answer, _ => [path], PrintResult);
+
+                void PrintResult(BackupRestoredResponse restored)
+                {
+                    var action = dry ? "would restore" : "restored";
+                    session.Terminal.Out.WriteLine($"{action} {DescribeContents(restored.Contents)}");
+                    foreach (var note in restored.Notes)
+                        session.Terminal.Out.WriteLine(note);
+                }
             }
         )
         {
@@ -147,11 +145,7 @@ internal static class BackupCommands
             (contents.Channels ?? 0, "channel"),
             (contents.OpenAlerts, "firing alert"),
         ];
-        return string.Join(
-            ", ",
-            kinds
-                .Where((kind, i) => i == 0 || kind.Count > 0)
-                .Select(kind => DisplayText.Pluralize(kind.Count, kind.Word))
-        );
+        var shown = kinds.Where((kind, i) => i == 0 || kind.Count > 0);
+        return string.Join(", ", shown.Select(kind => DisplayText.Pluralize(kind.Count, kind.Word)));
     }
 }

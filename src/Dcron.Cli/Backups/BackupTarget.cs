@@ -80,17 +80,10 @@ internal sealed class BackupTarget : IDisposable
         using var self = WindowsIdentity.GetCurrent();
         var rights = new FileSecurity();
         rights.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
-        rights.AddAccessRule(
-            new FileSystemAccessRule(self.User!, FileSystemRights.FullControl, AccessControlType.Allow)
-        );
-        return new FileInfo(path).Create(
-            FileMode.CreateNew,
-            FileSystemRights.FullControl,
-            FileShare.None,
-            bufferSize: 1,
-            FileOptions.None,
-            rights
-        );
+        const FileSystemRights access = FileSystemRights.FullControl;
+        rights.AddAccessRule(new FileSystemAccessRule(self.User!, access, AccessControlType.Allow));
+        var file = new FileInfo(path);
+        return file.Create(FileMode.CreateNew, access, FileShare.None, bufferSize: 1, FileOptions.None, rights);
     }
 
     private Failure CreateWriteFailure(Exception e) =>

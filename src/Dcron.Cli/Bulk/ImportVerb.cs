@@ -41,9 +41,10 @@ internal static class ImportVerb
                 var from = parsed.GetRequiredValue(file);
                 var whose = parsed.GetValue(owner);
                 var dry = parsed.GetValue(dryRun);
-                if (parsed.GetValue(prune) && whose is null)
+                var prunes = parsed.GetValue(prune);
+                if (prunes && whose is null)
                     throw Failure.CreateUsageError("--prune requires --owner, to limit which jobs can be deleted.");
-                if (parsed.GetValue(prune) && !dry)
+                if (prunes && !dry)
                 {
                     var question =
                         $"Delete all jobs of owner {whose} that are not in {InputFile.GetDisplayName(from)}? (--dry-run lists them.)";
@@ -51,14 +52,7 @@ internal static class ImportVerb
                 }
 
                 var answer = await UploadWithProgressAsync(session, from, documents =>
-                    session.Api.ApplyJobsAsync(
-                        documents,
-                        whose,
-                        parsed.GetValue(prune),
-                        dry,
-                        parsed.GetValue(paused),
-                        cancel
-                    )
+                    session.Api.ApplyJobsAsync(documents, whose, prunes, dry, parsed.GetValue(paused), cancel)
                 );
                 var applied = answer.Value;
                 session.Print(answer.Json, applied.Items.Where(IsChanged).Select(item => item.Job ?? ""), () =>
@@ -90,9 +84,8 @@ internal static class ImportVerb
         }
 
         // The server reads only as fast as it applies jobs, so the bytes sent measure the progress.
-        var console = AnsiConsole.Create(
-            new AnsiConsoleSettings { Out = new AnsiConsoleOutput(session.Terminal.Error) }
-        );
+        var output = new AnsiConsoleOutput(session.Terminal.Error);
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = output });
         return await console
             .Progress()
             .AutoClear(true)
@@ -116,13 +109,8 @@ internal static class ImportVerb
             terminal.Out.WriteLine(
                 $"{item.Result} {(item.Calendar is { Length: > 0 } calendar ? $"calendar {calendar}" : item.Job)}"
             );
-        terminal.Out.WriteLine(
-            (dryRun ? "would be: " : "")
-                + string.Join(
-                    ", ",
-                    ResultKinds.Select(result => $"{answer.Summary.GetValueOrDefault(result)} {result}")
-                )
-        );
+        var counts = ResultKinds.Select(result => $"{answer.Summary.GetValueOrDefault(result)} {result}");
+        terminal.Out.WriteLine((dryRun ? "would be: " : "") + string.Join(", ", counts));
         foreach (var item in answer.Items)
         foreach (var warning in item.Warnings)
             terminal.PrintNote($"{DescribeLocation(item)}: {warning}");
@@ -134,13 +122,9 @@ internal static class ImportVerb
         var refused = answer.Items.Where(item => item.Result == "refused").ToList();
         if (refused.Count == 0)
             return;
-        var lines = refused
-            .SelectMany(item => item.Problems.Select(problem => $"{DescribeLocation(item)}: {problem}"))
-            .ToList();
-        throw Failure.CreateRefused(
-            $"{refused.Count} of {answer.Items.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused",
-            lines
-        );
+        var lines = refused.SelectMany(item => item.Problems.Select(problem => $"{DescribeLocation(item)}: {problem}"));
+        var message = $"{refused.Count} of {answer.Items.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused";
+        throw Failure.CreateRefused(message, lines.ToList());
     }
 
     private static string DescribeLocation(AppliedJobResponse item)

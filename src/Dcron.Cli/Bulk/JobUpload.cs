@@ -47,12 +47,12 @@ internal sealed class JobUpload : HttpContent
         var length = source.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
         head = head[..length];
         var start = Encoding.UTF8.GetString(head).TrimStart('\uFEFF', ' ', '\t', '\r', '\n');
+        var name = InputFile.GetDisplayName(file);
         if (start.StartsWith('[') || start.StartsWith('{'))
-            ValidateEncoding(source, InputFile.GetDisplayName(file));
-        if (start.StartsWith('['))
-            return new JobUpload(source, head, JsonMediaType, onSent);
-        if (start.StartsWith('{'))
-            return new JobUpload(source, head, NdjsonMediaType, onSent);
+        {
+            ValidateEncoding(source, name);
+            return new JobUpload(source, head, start.StartsWith('[') ? JsonMediaType : NdjsonMediaType, onSent);
+        }
 
         using (source)
         {
@@ -60,10 +60,7 @@ internal sealed class JobUpload : HttpContent
             whole.Write(head);
             source.CopyTo(whole);
             whole.Position = 0;
-            var documents = JobFile.Parse(
-                InputFile.ReadText(whole, InputFile.GetDisplayName(file)),
-                InputFile.GetDisplayName(file)
-            );
+            var documents = JobFile.Parse(InputFile.ReadText(whole, name), name);
             var lines = string.Concat(documents.Select(document => document.Json.GetRawText() + "\n"));
             return new JobUpload(new MemoryStream(Encoding.UTF8.GetBytes(lines)), [], NdjsonMediaType, onSent);
         }

@@ -85,11 +85,8 @@ internal static class CalendarChanges
     // Apply sequentially: each calendar reaches every partition before the next is accepted.
     private static async Task ApplyFileAsync(string file, Session session, CancellationToken cancel)
     {
-        var documents = JobFile.Parse(
-            InputFile.ReadText(file, session.Terminal),
-            InputFile.GetDisplayName(file),
-            "calendar document"
-        );
+        var text = InputFile.ReadText(file, session.Terminal);
+        var documents = JobFile.Parse(text, InputFile.GetDisplayName(file), "calendar document");
         var answers = new List<Response<CalendarResponse>>();
         foreach (var (name, json) in ValidateNames(documents))
         {

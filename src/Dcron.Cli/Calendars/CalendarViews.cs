@@ -16,16 +16,11 @@ internal static class CalendarViews
                 {
                     var grid = new Grid("Name", "Kind", "Zone", "Weekly", "Dates", "Yearly", "Windows", "Description");
                     foreach (var c in calendars.Select(calendar => calendar.Value))
-                        grid.Add(
-                            c.Name,
-                            c.Blackout ? "blackout" : "named",
-                            c.Timezone,
-                            string.Join(',', c.Weekly),
-                            c.Dates,
-                            c.Yearly,
-                            c.Windows,
-                            c.Description
-                        );
+                    {
+                        var kind = c.Blackout ? "blackout" : "named";
+                        var weekly = string.Join(',', c.Weekly);
+                        grid.Add(c.Name, kind, c.Timezone, weekly, c.Dates, c.Yearly, c.Windows, c.Description);
+                    }
                     grid.Print(session.Terminal);
                     return Task.CompletedTask;
                 }
@@ -42,10 +37,8 @@ internal static class CalendarViews
             options,
             async (parsed, session, cancel) =>
             {
-                var calendar = await session.Api.GetCalendarAsync(
-                    CalendarName.Validate(parsed.GetRequiredValue(name)),
-                    cancel
-                );
+                var validName = CalendarName.Validate(parsed.GetRequiredValue(name));
+                var calendar = await session.Api.GetCalendarAsync(validName, cancel);
                 session.Print(calendar, value => [value.Name], _ => JsonOutput.Print(session.Terminal, calendar.Json));
             }
         )
@@ -81,8 +74,9 @@ internal static class CalendarViews
             {
                 var begin = TimeText.ReadOptionAsRfc3339(parsed, from, session.Terminal);
                 var end = TimeText.ReadOptionAsRfc3339(parsed, to, session.Terminal);
+                var calendar = CalendarName.Validate(parsed.GetRequiredValue(name));
                 var answer = await session.Api.PreviewCalendarAsync(
-                    CalendarName.Validate(parsed.GetRequiredValue(name)),
+                    calendar,
                     begin,
                     end,
                     parsed.GetValue(zone),

@@ -15,16 +15,8 @@ internal static class ChangeCommands
             "Makes bulk changes, with a preview of their impact over the next 24 hours, and undoes them.",
             BuildEditVerb(options),
             BuildPauseVerb(options),
-            CreateJobSelectionVerb("resume", "Resumes the selected jobs.", "--label team=billing", options, (_, _) =>
-                new JsonObject()
-            ),
-            CreateJobSelectionVerb(
-                "delete",
-                "Moves the selected jobs to the trash.",
-                "--search old-import",
-                options,
-                (_, _) => new JsonObject()
-            ),
+            CreateJobSelectionVerb("resume", "Resumes the selected jobs.", "--label team=billing", options),
+            CreateJobSelectionVerb("delete", "Moves the selected jobs to the trash.", "--search old-import", options),
             BuildSpreadVerb(options),
             BuildCalendarVerb(options),
             BuildDrainVerb(options),
@@ -89,29 +81,20 @@ internal static class ChangeCommands
         {
             Description = "JSON or YAML file with one calendar, or '-' for standard input.",
         };
-        var verb = CreateVerb(
-            "calendar",
-            "Creates or replaces a calendar.",
-            "holidays.yaml",
-            options,
-            (parsed, terminal) =>
-            {
-                var path = parsed.GetRequiredValue(file);
-                return
-                    JobFile.Parse(
-                        InputFile.ReadText(path, terminal),
-                        InputFile.GetDisplayName(path),
-                        "calendar document"
-                    )
-                        is [var one]
-                    ? new JsonObject { ["calendar"] = JsonNode.Parse(one.Json.GetRawText()) }
-                    : throw Failure.CreateUsageError(
-                        $"{InputFile.GetDisplayName(path)} contains more than one calendar. Provide only one, or use 'dcron calendar apply'."
-                    );
-            }
-        );
+        var verb = CreateVerb("calendar", "Creates or replaces a calendar.", "holidays.yaml", options, Read);
         verb.Add(file);
         return verb;
+
+        JsonNode Read(ParseResult parsed, Terminal terminal)
+        {
+            var path = parsed.GetRequiredValue(file);
+            var name = InputFile.GetDisplayName(path);
+            if (JobFile.Parse(InputFile.ReadText(path, terminal), name, "calendar document") is [var one])
+                return new JsonObject { ["calendar"] = JsonNode.Parse(one.Json.GetRawText()) };
+            throw Failure.CreateUsageError(
+                $"{name} contains more than one calendar. Provide only one, or use 'dcron calendar apply'."
+            );
+        }
     }
 
     private static Verb BuildDrainVerb(GlobalOptions options)
@@ -193,7 +176,7 @@ internal static class ChangeCommands
         string description,
         string example,
         GlobalOptions options,
-        ReadBody read
+        ReadBody? read = null
     )
     {
         var names = JobName.CreateListArgument(options, ArgumentArity.ZeroOrMore);
@@ -210,16 +193,11 @@ internal static class ChangeCommands
         var all = new Option<bool>("--all") { Description = "Select all jobs." };
         var verb = CreateVerb(action, description, example, options, (parsed, terminal) =>
         {
-            var body = read(parsed, terminal);
+            var body = read?.Invoke(parsed, terminal) ?? new JsonObject();
             var named = parsed.GetValue(names) ?? [];
-            if (
-                new[]
-                {
-                    named.Length > 0,
-                    (parsed.GetValue(search) ?? parsed.GetValue(label)) is not null,
-                    parsed.GetValue(all),
-                }.Count(said => said) != 1
-            )
+            var hasFilter = (parsed.GetValue(search) ?? parsed.GetValue(label)) is not null;
+            bool[] ways = [named.Length > 0, hasFilter, parsed.GetValue(all)];
+            if (ways.Count(used => used) != 1)
                 throw Failure.CreateUsageError(
                     "Select jobs in exactly one way: by name, with --search and/or --label, or with --all."
                 );

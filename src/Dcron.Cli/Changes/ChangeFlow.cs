@@ -44,29 +44,25 @@ internal sealed class ChangeFlow
     private bool PreviewAndConfirm(Response<ForecastResponse> answer, ParseResult parsed, Session session)
     {
         var forecast = answer.Value;
-        var proceeds = !parsed.GetValue(dryRun) && forecast.Steps != 0;
-        if (proceeds)
-        {
-            PrintForecast(forecast, session.Terminal.Error);
-            confirmation.Confirm(parsed, session.Terminal, forecast.Title + "?", named: false);
-        }
-        else
+        if (parsed.GetValue(dryRun) || forecast.Steps == 0)
         {
             session.Print(answer.Json, GetAffectedNames(forecast), () => PrintForecast(forecast, session.Terminal.Out));
+            return false;
         }
 
-        return proceeds;
+        PrintForecast(forecast, session.Terminal.Error);
+        confirmation.Confirm(parsed, session.Terminal, forecast.Title + "?", named: false);
+        return true;
     }
 
     // Lazy, so that only --output name fails on an older server. Empty output would wrongly suggest that nothing
     // changes.
     private static IEnumerable<string> GetAffectedNames(ForecastResponse forecast)
     {
+        const string unsupported =
+            "This server does not list the names in a preview. Upgrade it, or omit --output name.";
         if (forecast is { Steps: > 0, Names: null })
-            throw Failure.CreateRefused(
-                "This server does not list the names in a preview. Upgrade it, or omit --output name.",
-                []
-            );
+            throw Failure.CreateRefused(unsupported, []);
         foreach (var name in forecast.Names ?? [])
             yield return name;
     }
@@ -107,11 +103,9 @@ internal sealed class ChangeFlow
             session.Terminal.PrintNote(
                 "'dcron bulk undo' retries this change. To go further back, pass an ID from 'dcron bulk list'."
             );
+        var progress = $"only {change.Done} of {change.Steps} changes were applied";
         if (state is not ("done" or "undone"))
-            throw Failure.CreateRefused(
-                $"only {change.Done} of {change.Steps} changes were applied",
-                [.. GroupByReason(change.Refused)]
-            );
+            throw Failure.CreateRefused(progress, [.. GroupByReason(change.Refused)]);
     }
 
     private static IEnumerable<string> GroupByReason(IEnumerable<ChangeRemark> remarks) =>

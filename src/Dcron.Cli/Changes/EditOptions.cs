@@ -7,56 +7,28 @@ namespace Dcron.Cli.Changes;
 /// <summary>The options of <c>dcron bulk edit</c>.</summary>
 internal sealed class EditOptions
 {
-    private readonly Option<string[]> tags = new("--set-tag")
-    {
-        Description = "Require a node tag. Can be repeated.",
-        HelpName = "NAME=VALUE",
-    };
-    private readonly Option<string[]> removeTags = new("--remove-tag")
-    {
-        Description = "Remove a required node tag. Can be repeated.",
-        HelpName = "NAME",
-    };
-    private readonly Option<string[]> labels = new("--set-label")
-    {
-        Description = "Set a label. Can be repeated.",
-        HelpName = "NAME=VALUE",
-    };
-    private readonly Option<string[]> removeLabels = new("--remove-label")
-    {
-        Description = "Remove a label. Can be repeated.",
-        HelpName = "NAME",
-    };
-    private readonly Option<string?> timeZone = new("--set-timezone")
-    {
-        Description = "Time zone, such as Europe/Berlin.",
-        HelpName = "ZONE",
-    };
-    private readonly Option<string?> minute = new("--set-minute")
-    {
-        Description = "Minute: 0 to 59, or H for a hash of the job name.",
-        HelpName = "MINUTE",
-    };
-    private readonly Option<string?> timeout = new("--set-timeout")
-    {
-        Description = "Timeout, such as 10m, or none.",
-        HelpName = "DURATION",
-    };
-    private readonly Option<string?> jitter = new("--set-jitter")
-    {
-        Description = "Jitter, such as 5m, or none.",
-        HelpName = "DURATION",
-    };
+    private readonly Option<string[]> tags = Repeatable("--set-tag", "NAME=VALUE", "Require a node tag.");
+    private readonly Option<string[]> removeTags = Repeatable("--remove-tag", "NAME", "Remove a required node tag.");
+    private readonly Option<string[]> labels = Repeatable("--set-label", "NAME=VALUE", "Set a label.");
+    private readonly Option<string[]> removeLabels = Repeatable("--remove-label", "NAME", "Remove a label.");
+    private readonly Option<string?> timeZone = Text("--set-timezone", "ZONE", "Time zone, such as Europe/Berlin.");
+    private readonly Option<string?> minute = Text(
+        "--set-minute",
+        "MINUTE",
+        "Minute: 0 to 59, or H for a hash of the job name."
+    );
+    private readonly Option<string?> timeout = Text("--set-timeout", "DURATION", "Timeout, such as 10m, or none.");
+    private readonly Option<string?> jitter = Text("--set-jitter", "DURATION", "Jitter, such as 5m, or none.");
     private readonly Option<int?> retries = new("--set-retries")
     {
         Description = "Number of retries after the first attempt.",
         HelpName = "N",
     };
-    private readonly Option<string?> owner = new("--set-owner")
-    {
-        Description = "Owner, such as 'Ops <ops@example.org>', or none.",
-        HelpName = "OWNER",
-    };
+    private readonly Option<string?> owner = Text(
+        "--set-owner",
+        "OWNER",
+        "Owner, such as 'Ops <ops@example.org>', or none."
+    );
 
     private Option[] AllOptions =>
         [tags, removeTags, labels, removeLabels, timeZone, minute, timeout, jitter, retries, owner];
@@ -88,6 +60,12 @@ internal sealed class EditOptions
             ["owner"] = parsed.GetValue(owner) is { } line ? OwnerText.Parse(line) : null,
         };
     }
+
+    private static Option<string?> Text(string name, string help, string description) =>
+        new(name) { Description = description, HelpName = help };
+
+    private static Option<string[]> Repeatable(string name, string help, string description) =>
+        new(name) { Description = $"{description} Can be repeated.", HelpName = help };
 
     private static JsonArray ReadNames(ParseResult parsed, Option<string[]> option) =>
         new([.. (parsed.GetValue(option) ?? []).Select(name => (JsonNode)name)]);

@@ -64,11 +64,10 @@ internal static class ChannelCommands
             "dcron alert channel show ops",
             options,
             async (parsed, session, cancel) =>
-                session.Print(
-                    await session.Api.GetChannelAsync(parsed.GetRequiredValue(name), cancel),
-                    one => [one.Name],
-                    one => PrintChannel(session.Terminal, one)
-                )
+            {
+                var answer = await session.Api.GetChannelAsync(parsed.GetRequiredValue(name), cancel);
+                session.Print(answer, one => [one.Name], one => PrintChannel(session.Terminal, one));
+            }
         )
         {
             name,
@@ -134,15 +133,11 @@ internal static class ChannelCommands
         var settings = channel.Settings is { } document
             ? ChannelDocument.Read(document, out _).Remove("type")
             : ChannelField.EmptyValues;
-        facts.Add(
-            "Settings",
-            string.Join(
-                '\n',
-                from setting in settings
-                from item in ChannelField.SplitItems(setting.Value)
-                select $"{ChannelField.Find(setting.Key)!.ConfigurationKey}={item}"
-            )
-        );
+        var pairs =
+            from setting in settings
+            from item in ChannelField.SplitItems(setting.Value)
+            select $"{ChannelField.Find(setting.Key)!.ConfigurationKey}={item}";
+        facts.Add("Settings", string.Join('\n', pairs));
         facts.Add("Credentials", string.Join(", ", channel.Credentials));
         if (channel.UpdatedAt is { } at)
             facts.Add(

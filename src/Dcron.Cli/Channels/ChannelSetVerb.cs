@@ -24,11 +24,8 @@ internal static class ChannelSetVerb
             Description = "Prompt for a credential without echo. Repeatable.",
             HelpName = "KEY",
         };
-        var fromFile = PairOptions.Create(
-            "--from-file",
-            "Read a value from a file, or from standard input with '-'.",
-            "KEY=FILE"
-        );
+        const string fromFileHelp = "Read a value from a file, or from standard input with '-'.";
+        var fromFile = PairOptions.Create("--from-file", fromFileHelp, "KEY=FILE");
         return new Verb(
             "set",
             "Creates a managed channel, or changes the given settings and keeps the others.",
@@ -62,29 +59,18 @@ internal static class ChannelSetVerb
                     throw Failure.CreateUsageError(
                         $"There is no managed channel '{channel}'. To create it, add type=TYPE. Run 'dcron alert channel list' for the names."
                     );
-                var answer = await session.Api.PutChannelAsync(
-                    channel,
-                    ChannelDocument.Write(values).GetRawText(),
-                    cancel
-                );
-                session.PrintMessage(
-                    answer,
-                    channel,
-                    $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}"
-                );
+                var document = ChannelDocument.Write(values).GetRawText();
+                var answer = await session.Api.PutChannelAsync(channel, document, cancel);
+                var change = answer.Value.Change == "none" ? "unchanged" : answer.Value.Change;
+                session.PrintMessage(answer, channel, $"{change} {channel}");
                 ChannelCommands.WarnOfUnreachedNodes(terminal, answer.Value.Unreached);
                 if (before?.Status == "failing")
                     terminal.PrintNote(
                         $"Run 'dcron alert channel test {channel}'. If it succeeds, the rejected alerts are sent again."
                     );
-                foreach (
-                    var unmatched in await UnmatchedFilters.FindForJobsAsync(
-                        session.Api,
-                        GivenValues("jobs"),
-                        GivenValues("labels"),
-                        cancel
-                    )
-                )
+                var jobs = GivenValues("jobs");
+                var labels = GivenValues("labels");
+                foreach (var unmatched in await UnmatchedFilters.FindForJobsAsync(session.Api, jobs, labels, cancel))
                     terminal.PrintNote($"Nothing matches {unmatched} now. Check that it is not mistyped.");
 
                 IEnumerable<string> GivenValues(string key) =>
@@ -135,12 +121,9 @@ internal static class ChannelSetVerb
         if (stored?.Settings is not { } document)
             return ChannelField.EmptyValues;
         var values = ChannelDocument.Read(document, out var problems);
-        return problems.Count == 0
-            ? values
-            : throw Failure.CreateRefused(
-                $"Channel '{stored.Name}' has settings unknown to this dcron. Upgrade dcron.",
-                []
-            );
+        if (problems.Count == 0)
+            return values;
+        throw Failure.CreateRefused($"Channel '{stored.Name}' has settings unknown to this dcron. Upgrade dcron.", []);
     }
 
     private static ImmutableSortedDictionary<string, string> MergeSettings(
@@ -161,10 +144,9 @@ internal static class ChannelSetVerb
 
         // A change of type drops the stored settings that the new type lacks.
         var type = values.GetValueOrDefault("type", "");
-        return values.RemoveRange(
-            ChannelField
-                .All.Where(field => !field.AppliesTo(type) && !given.Exists(one => one.Field == field))
-                .Select(field => field.Name)
+        var foreign = ChannelField.All.Where(field =>
+            !field.AppliesTo(type) && !given.Exists(one => one.Field == field)
         );
+        return values.RemoveRange(foreign.Select(field => field.Name));
     }
 }

@@ -45,12 +45,10 @@ internal static class CheckVerb
                 );
                 var errors = check.Problems.Count(one => one.IsError);
                 var warnings = check.Problems.Count(one => !one.IsError);
-                return errors > 0 || (warnings > 0 && !parsed.GetValue(lenient))
-                    ? throw Failure.CreateRefused(
-                        $"{Pluralize(errors, "error")} and {Pluralize(warnings, "warning")}",
-                        []
-                    )
-                    : Task.CompletedTask;
+                var summary = $"{Pluralize(errors, "error")} and {Pluralize(warnings, "warning")}";
+                if (errors > 0 || (warnings > 0 && !parsed.GetValue(lenient)))
+                    throw Failure.CreateRefused(summary, []);
+                return Task.CompletedTask;
             }
         )
         {

@@ -51,17 +51,21 @@ internal sealed class FileCheck(string? fileKind, Terminal terminal)
         foreach (var file in entries)
         {
             if (Directory.Exists(file))
-                Problems.Add(
-                    new FileProblem(file, 1, IsError: false, "a subdirectory is not read; name it as an argument")
-                );
+                AddWarning(file, 1, "a subdirectory is not read; name it as an argument");
             else if (
                 IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file), SystemCron.Detect().Flavor)
             )
                 CheckFile(file);
             else
-                Problems.Add(new FileProblem(file, 1, IsError: false, CrontabReader.IgnoredFileNameReason));
+                AddWarning(file, 1, CrontabReader.IgnoredFileNameReason);
         }
     }
+
+    private void AddError(string file, int line, string message) =>
+        Problems.Add(new(file, line, IsError: true, message));
+
+    private void AddWarning(string file, int line, string message) =>
+        Problems.Add(new(file, line, IsError: false, message));
 
     private bool IsJobFile(string path) =>
         fileKind is null
@@ -76,40 +80,26 @@ internal sealed class FileCheck(string? fileKind, Terminal terminal)
         if (IsJobFile(path))
             CheckJobs(name, content);
         else
-            CheckCrontab(
-                name,
-                content,
-                isInCronD: path != InputFile.StandardInputPath && new FileInfo(path).Directory?.Name == "cron.d"
-            );
+            CheckCrontab(name, content, IsInCronD(path));
     }
+
+    private static bool IsInCronD(string path) =>
+        path != InputFile.StandardInputPath && new FileInfo(path).Directory?.Name == "cron.d";
 
     private void CheckCrontab(string name, byte[] content, bool isInCronD)
     {
         if (content.Length > WatchedFile.MaxFileBytes)
         {
-            Problems.Add(
-                new FileProblem(
-                    name,
-                    1,
-                    IsError: true,
-                    $"a crontab can have at most {WatchedFile.MaxFileBytes / 1024} KiB"
-                )
-            );
+            AddError(name, 1, $"a crontab can have at most {WatchedFile.MaxFileBytes / 1024} KiB");
             return;
         }
 
         var isSystem = fileKind is null
             ? isInCronD || CrontabReader.LooksLikeSystemCrontab(Encoding.UTF8.GetString(content))
             : fileKind == SystemCrontabKind;
-        var notes = CrontabReader.Validate(
-            content,
-            isRoots: true,
-            isSystem,
-            isStandalone: fileKind == ContainerCrontabKind
-        );
-        Problems.AddRange(
-            notes.Select(note => new FileProblem(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message))
-        );
+        var isStandalone = fileKind == ContainerCrontabKind;
+        foreach (var note in CrontabReader.Validate(content, isRoots: true, isSystem, isStandalone: isStandalone))
+            Problems.Add(new(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message));
     }
 
     private void CheckJobs(string name, byte[] content)
@@ -121,43 +111,21 @@ internal sealed class FileCheck(string? fileKind, Terminal terminal)
             var lines = JobFile.IsJson(text, name) ? FieldLines.FromJson(text) : FieldLines.FromYaml(text);
             foreach (var (index, document) in documents.Index())
             {
-                var problems = ValidateDocument(
-                    document.Json,
-                    $"{name}:{lines.GetLineNumber(index, "name")}",
-                    out var job
-                );
-                Problems.AddRange(
-                    problems.Select(problem => new FileProblem(
-                        name,
-                        lines.GetLineNumber(index, problem.Field),
-                        IsError: true,
-                        problem.ToString()
-                    ))
-                );
+                var place = $"{name}:{lines.GetLineNumber(index, "name")}";
+                var problems = ValidateDocument(document.Json, place, out var job);
+                foreach (var problem in problems)
+                    AddError(name, lines.GetLineNumber(index, problem.Field), problem.ToString());
+                if (job is null)
+                    continue;
                 // Each warning starts with its field name.
-                var warnings = job is null
-                    ? []
-                    : JobWarnings.ForSchedule(job.Schedule).AddRange(SecretReferences.GetWarnings(job.Work));
-                Problems.AddRange(
-                    warnings.Select(warning => new FileProblem(
-                        name,
-                        lines.GetLineNumber(index, warning.Split(':')[0]),
-                        IsError: false,
-                        warning
-                    ))
-                );
+                var warnings = JobWarnings.ForSchedule(job.Schedule).AddRange(SecretReferences.GetWarnings(job.Work));
+                foreach (var warning in warnings)
+                    AddWarning(name, lines.GetLineNumber(index, warning.Split(':')[0]), warning);
             }
         }
         catch (Failure unreadable)
         {
-            Problems.Add(
-                new FileProblem(
-                    name,
-                    unreadable.LineNumber ?? 1,
-                    IsError: true,
-                    unreadable.Message.Replace(name, "the file").TrimEnd('.')
-                )
-            );
+            AddError(name, unreadable.LineNumber ?? 1, unreadable.Message.Replace(name, "the file").TrimEnd('.'));
         }
     }
 

@@ -29,16 +29,17 @@ internal static class ClusterCommands
             "dcron cluster reset-clock",
             options,
             async (_, session, cancel) =>
+            {
+                var answer = await session.Api.ResetClockAsync(cancel);
                 session.Print(
-                    await session.Api.ResetClockAsync(cancel),
+                    answer,
                     reset => reset.Jobs,
-                    reset =>
-                        session.Terminal.Out.WriteLine(
-                            reset.Jobs.Count == 0
-                                ? "no job is ahead of the clock"
-                                : $"reset {NameList.Summarize(reset.Jobs)}"
-                        )
-                )
+                    reset => session.Terminal.Out.WriteLine(Describe(reset.Jobs))
+                );
+
+                static string Describe(IReadOnlyList<string> jobs) =>
+                    jobs.Count == 0 ? "no job is ahead of the clock" : $"reset {NameList.Summarize(jobs)}";
+            }
         );
 
     private static Verb BuildShowVerb(GlobalOptions options) =>
@@ -100,11 +101,8 @@ internal static class ClusterCommands
             async (_, session, cancel) =>
             {
                 var answer = await session.Api.ResumeClusterAsync(cancel);
-                PrintPauseResult(
-                    session,
-                    answer,
-                    answer.Value.Change == "none" ? "the cluster was not paused" : "resumed all jobs"
-                );
+                var message = answer.Value.Change == "none" ? "the cluster was not paused" : "resumed all jobs";
+                PrintPauseResult(session, answer, message);
             }
         );
 

@@ -31,22 +31,16 @@ internal static class ClusterStatus
             "dcron cluster tail",
             options,
             (_, session, cancel) =>
-                EventsCommands.StreamEventsAsync(
-                    session,
-                    "node-up,node-gone,term-began,scheduler-silent",
-                    job: null,
-                    int.MaxValue,
-                    cancel
-                )
+            {
+                const string types = "node-up,node-gone,term-began,scheduler-silent";
+                return EventsCommands.StreamEventsAsync(session, types, job: null, int.MaxValue, cancel);
+            }
         );
 
     private static async Task<bool> FetchAndPrintAsync(Session session, CancellationToken cancel)
     {
-        session.Print(
-            await session.Api.GetClusterAsync(cancel),
-            cluster => [cluster.Scheduler.Node],
-            cluster => Print(session.Terminal, cluster)
-        );
+        var answer = await session.Api.GetClusterAsync(cancel);
+        session.Print(answer, cluster => [cluster.Scheduler.Node], cluster => Print(session.Terminal, cluster));
         return false;
     }
 
@@ -54,51 +48,33 @@ internal static class ClusterStatus
     {
         var scheduler = cluster.Scheduler;
         var members = cluster.Members;
+        var previous = cluster.Terms.SkipLast(1).TakeLast(3).Reverse();
+        var away = members.Where(node => node.Status != "up");
+        var drained = members.Where(node => node.Drained is not null);
+        var warned = members.Where(node => node.Warning is { Length: > 0 });
         var facts = new KeyValueList();
         facts.Add("scheduler", $"{scheduler.Node}, term {scheduler.Term} since {scheduler.Since.ToDisplayText()}");
         facts.Add(
             "previous",
             piped: "before",
-            string.Join(
-                ", ",
-                cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")
-            )
+            string.Join(", ", previous.Select(one => $"{one.Node} (term {one.Term})"))
         );
         facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count} up");
         facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(SummarizeStall)));
-        facts.Add(
-            "not up",
-            piped: "away",
-            string.Join(
-                '\n',
-                members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")
-            )
-        );
+        facts.Add("not up", piped: "away", string.Join('\n', away.Select(node => $"{node.Name} is {node.Status}")));
         facts.Add("downed", piped: "taken out", string.Join('\n', DescribeDownedNodes(cluster)));
-        facts.Add(
-            "drained",
-            string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name))
-        );
+        facts.Add("drained", string.Join(", ", drained.Select(node => node.Name)));
         facts.Add("journal", DescribeJournalLatency(cluster));
         facts.Add("mismatch", piped: "disagree", string.Join('\n', DescribeMembershipMismatches(cluster)));
-        facts.Add(
-            "paused",
-            string.Join(
-                '\n',
-                cluster.Pauses.Select(pause =>
-                    $"{(pause.Label is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Describe(pause)}"
-                )
-            )
-        );
-        facts.Add(
-            "warning",
-            string.Join(
-                '\n',
-                members.Where(node => node.Warning is { Length: > 0 }).Select(node => $"{node.Name}: {node.Warning}")
-            )
-        );
+        facts.Add("paused", string.Join('\n', DescribePauses(cluster)));
+        facts.Add("warning", string.Join('\n', warned.Select(node => $"{node.Name}: {node.Warning}")));
         facts.Print(terminal);
     }
+
+    private static IEnumerable<string> DescribePauses(ClusterResponse cluster) =>
+        from pause in cluster.Pauses
+        let scope = pause.Label is { Length: > 0 } ? $"jobs with label {pause.Label}" : "all jobs"
+        select $"{scope}, {PauseOptions.Describe(pause)}";
 
     private static IEnumerable<string> DescribeDownedNodes(ClusterResponse cluster) =>
         from change in (cluster.Membership?.Changes ?? [])
@@ -128,12 +104,9 @@ internal static class ClusterStatus
         }
     }
 
-    private static string SummarizeStall(ClusterStall stall) =>
-        new Stall(
-            stall.Node,
-            stall.Cause,
-            default,
-            stall.Detail,
-            [.. stall.Jobs.Select(job => JobId.Parse(job))]
-        ).Summary;
+    private static string SummarizeStall(ClusterStall stall)
+    {
+        var jobs = stall.Jobs.Select(job => JobId.Parse(job));
+        return new Stall(stall.Node, stall.Cause, default, stall.Detail, [.. jobs]).Summary;
+    }
 }

@@ -125,13 +125,8 @@ internal static class MembershipCommands
             consent.Confirm(parsed, session.Terminal, question.Replace("{0}", node, StringComparison.Ordinal), named);
             try
             {
-                var answer = await send(
-                    session.Api,
-                    node,
-                    reason.Read(parsed, session.Terminal),
-                    parsed.GetValue(force),
-                    cancel
-                );
+                var why = reason.Read(parsed, session.Terminal);
+                var answer = await send(session.Api, node, why, parsed.GetValue(force), cancel);
                 session.Print(
                     answer,
                     value => done(value, node).Nodes,
@@ -141,10 +136,8 @@ internal static class MembershipCommands
             catch (Failure failure) when (failure.Message.Contains("?force=true", StringComparison.Ordinal))
             {
                 // The server's message names the API parameter. Show the CLI option instead.
-                throw Failure.CreateRefused(
-                    failure.Message.Replace("?force=true", "--force", StringComparison.Ordinal),
-                    failure.Details
-                );
+                var message = failure.Message.Replace("?force=true", "--force", StringComparison.Ordinal);
+                throw Failure.CreateRefused(message, failure.Details);
             }
         }) { force, consent.Option };
         if (name is not null)

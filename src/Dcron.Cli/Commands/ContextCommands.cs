@@ -74,22 +74,16 @@ internal static class ContextCommands
                 foreach (var url in urls)
                     GlobalOptions.ParseNodeUrl(url, "the address");
                 var file = OpenContextFile(session.Terminal);
-                file.AddOrUpdateContext(
-                    wanted,
-                    urls,
-                    parsed.GetValue(token) is { } from ? ReadTokenFile(from, session.Terminal) : null
-                );
+                var savedToken = parsed.GetValue(token) is { } from ? ReadTokenFile(from, session.Terminal) : null;
+                file.AddOrUpdateContext(wanted, urls, savedToken);
                 if (file.CurrentContextName is null)
                     file.SetCurrentContext(wanted);
                 file.Save();
-                PrintContextResult(
-                    session,
-                    file,
-                    wanted,
+                var hint =
                     file.CurrentContextName == wanted
-                        ? $"added {wanted} (current context)"
-                        : $"added {wanted}; switch to it with 'dcron context use {wanted}'"
-                );
+                        ? " (current context)"
+                        : $"; switch to it with 'dcron context use {wanted}'";
+                PrintContextResult(session, file, wanted, $"added {wanted}{hint}");
                 return Task.CompletedTask;
             }
         )

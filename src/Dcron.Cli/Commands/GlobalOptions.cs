@@ -52,33 +52,24 @@ internal sealed class GlobalOptions(Terminal terminal)
         string? endpointToken = null
     )
     {
-        if (
-            !DurationText.TryParse(parsed.GetValue(Timeout), out var timeout)
-            || timeout <= TimeSpan.Zero
-            || timeout > TimeSpan.FromDays(1)
-        )
+        var text = parsed.GetValue(Timeout);
+        if (!DurationText.TryParse(text, out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
             throw Failure.CreateUsageError(
-                $"--timeout '{parsed.GetValue(Timeout)}' is not valid. Use a positive duration of at most one day, such as 30s."
+                $"--timeout '{text}' is not valid. Use a positive duration of at most one day, such as 30s."
             );
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
-        return new Session(Terminal, form, () => new DcronApiClient(
-                new ApiConnection(
-                    endpoints is null
-                        ? FindEndpoints(parsed)
-                        :
-                        [
-                            .. endpoints.Select(url =>
-                                CreateEndpoint(ParseNodeUrl(url, "the address"), endpointToken ?? EnvironmentToken)
-                            ),
-                        ],
-                    timeout,
-                    Failure.FromApiException
-                )
-                {
-                    // The shared key groups all requests of one command into a single change for undo.
-                    ChangeKey = Guid.NewGuid().ToString("n"),
-                }
-            ));
+        return new Session(Terminal, form, () =>
+        {
+            var targets = endpoints is null ? FindEndpoints(parsed) : endpoints.Select(ToEndpoint).ToList();
+            // The shared key groups all requests of one command into a single change for undo.
+            var key = Guid.NewGuid().ToString("n");
+            return new DcronApiClient(
+                new ApiConnection(targets, timeout, Failure.FromApiException) { ChangeKey = key }
+            );
+        });
+
+        ApiEndpoint ToEndpoint(string url) =>
+            CreateEndpoint(ParseNodeUrl(url, "the address"), endpointToken ?? EnvironmentToken);
     }
 
     /// <param name="from">The origin of the text, for the error message.</param>
@@ -113,33 +104,20 @@ internal sealed class GlobalOptions(Terminal terminal)
             return GetEndpointsForAddress(ParseNodeUrl(variable, EndpointVariable));
         if (ContextFile.LoadForCurrentUser(Terminal)?.CurrentContextName is { } used)
             return GetContextEndpoints(used, ServerTrust.IsDcronToken(token) ? token : FindContextToken(used));
-        return
-        [
-            CreateEndpoint(
-                new UriBuilder(DefaultEndpoint)
-                {
-                    Scheme = ServerTrust.ReadFingerprint(token) is null ? "http" : "https",
-                }.Uri,
-                token
-            ),
-        ];
+        var scheme = ServerTrust.ReadFingerprint(token) is null ? "http" : "https";
+        return [CreateEndpoint(new UriBuilder(DefaultEndpoint) { Scheme = scheme }.Uri, token)];
     }
 
     // Without DCRON_TOKEN, the current context's token is sent, but only to a verified API node of that cluster.
-    private List<ApiEndpoint> GetEndpointsForAddress(Uri address) =>
-        EnvironmentToken is not { Length: > 0 }
-        && address is { Scheme: "https", UserInfo: "" }
-        && FindCurrentClusterToken() is { } token
-            ?
-            [
-                new ApiEndpoint(
-                    address,
-                    token,
-                    new ServerTrust(address, token, Terminal) { TrustsOnlyClusterNodes = true }
-                ),
-                CreateEndpoint(address, token: null),
-            ]
-            : [CreateEndpoint(address, EnvironmentToken)];
+    private List<ApiEndpoint> GetEndpointsForAddress(Uri address)
+    {
+        var mayUseContextToken =
+            EnvironmentToken is not { Length: > 0 } && address is { Scheme: "https", UserInfo: "" };
+        if (!mayUseContextToken || FindCurrentClusterToken() is not { } token)
+            return [CreateEndpoint(address, EnvironmentToken)];
+        var trust = new ServerTrust(address, token, Terminal) { TrustsOnlyClusterNodes = true };
+        return [new ApiEndpoint(address, token, trust), CreateEndpoint(address, token: null)];
+    }
 
     private string? FindCurrentClusterToken()
     {
@@ -157,13 +135,11 @@ internal sealed class GlobalOptions(Terminal terminal)
         }
     }
 
-    private List<ApiEndpoint> GetContextEndpoints(string name, string? token) =>
-        [
-            .. ContextCommands
-                .OpenFileContainingContext(Terminal, name)
-                .GetEndpoints(name)
-                .Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token)),
-        ];
+    private List<ApiEndpoint> GetContextEndpoints(string name, string? token)
+    {
+        var urls = ContextCommands.OpenFileContainingContext(Terminal, name).GetEndpoints(name);
+        return [.. urls.Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token))];
+    }
 
     private string? FindContextToken(string context) =>
         ContextCommands.OpenFileContainingContext(Terminal, context).FindToken(context)

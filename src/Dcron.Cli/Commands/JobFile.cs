@@ -15,16 +15,12 @@ internal static class JobFile
     {
         // The YAML parser accepts most JSON, but the JSON parser gives better error messages.
         var roots = IsJson(text, name) ? ParseJson(text, name) : ParseYaml(text, name);
-        var documents = roots.SelectMany(ExpandToDocuments).Select((json, i) => (Json: json, Number: i + 1)).ToList();
+        var documents = roots.SelectMany(ExpandToDocuments).ToList();
         if (documents.Count == 0)
             throw Failure.CreateUsageError($"{name} contains no {documentKind}.");
-        return
-        [
-            .. documents.Select(d => new Document(
-                documents.Count == 1 ? name : $"{name}, document {d.Number}",
-                d.Json
-            )),
-        ];
+        if (documents is [var only])
+            return [new Document(name, only)];
+        return [.. documents.Select((json, i) => new Document($"{name}, document {i + 1}", json))];
     }
 
     public static bool IsJson(string text, string name) =>
@@ -49,14 +45,8 @@ internal static class JobFile
         {
             var message = e.Message.Split(" LineNumber:")[0].TrimEnd('.');
             var line = (int?)e.LineNumber + 1;
-            throw new Failure(
-                ExitCode.UsageError,
-                $"{name} is not valid JSON: line {line}, column {e.BytePositionInLine + 1}: {message}.",
-                []
-            )
-            {
-                LineNumber = line,
-            };
+            var error = $"{name} is not valid JSON: line {line}, column {e.BytePositionInLine + 1}: {message}.";
+            throw new Failure(ExitCode.UsageError, error, []) { LineNumber = line };
         }
     }
 
@@ -68,10 +58,8 @@ internal static class JobFile
         }
         catch (UnreadableYamlException e)
         {
-            throw new Failure(ExitCode.UsageError, $"{name} is not valid YAML: {e.Message}.", [])
-            {
-                LineNumber = e.Line,
-            };
+            var error = $"{name} is not valid YAML: {e.Message}.";
+            throw new Failure(ExitCode.UsageError, error, []) { LineNumber = e.Line };
         }
     }
 

@@ -53,20 +53,14 @@ internal static class JobName
         var found = await session
             .Api.ListJobsAsync(new JobFilter(Search: name), cancel: cancel)
             .Select(job => new JobOutline(job.Json))
-            .Where(job => job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name)
+            .Where(job => HasShortName(job, name))
             .ToListAsync(cancel);
-        return found.Count <= 1
-            ? found.FirstOrDefault()?.Name ?? name
-            : throw Failure.CreateRefused(
-                $"Several crontab lines are named '{name}'. Use the full name:",
-                [
-                    .. found
-                        .Take(MaxListedMatches)
-                        .Select(job =>
-                            $"{job.Name} ({job.Crontab!.Location} on {NameList.Summarize([.. job.Crontab.Nodes])})"
-                        ),
-                ]
-            );
+        if (found.Count <= 1)
+            return found.FirstOrDefault()?.Name ?? name;
+        var matches = found
+            .Take(MaxListedMatches)
+            .Select(job => $"{job.Name} ({job.Crontab!.Location} on {NameList.Summarize([.. job.Crontab.Nodes])})");
+        throw Failure.CreateRefused($"Several crontab lines are named '{name}'. Use the full name:", [.. matches]);
     }
 
     /// <summary>Resolves names and removes duplicates. No request is sent unless every name is valid.</summary>
@@ -121,10 +115,10 @@ internal static class JobName
             // Ignore other errors, because the command itself has already succeeded.
             if (failure.HttpStatus != 404)
                 return;
-            var similar = await FindSimilarAsync(name, session, cancel);
-            session.Terminal.PrintNote(
-                $"Job '{name}' does not exist.{(similar is null ? "" : $" Did you mean '{similar}'?")}"
-            );
+            var hint = await FindSimilarAsync(name, session, cancel) is { } similar
+                ? $" Did you mean '{similar}'?"
+                : "";
+            session.Terminal.PrintNote($"Job '{name}' does not exist.{hint}");
         }
     }
 
@@ -165,16 +159,16 @@ internal static class JobName
             return await session
                 .Api.ListDeletedJobsAsync(either.Token)
                 .Select(job => new JobOutline(job.Value.Definition))
-                .AnyAsync(
-                    job => job.Name == name || (job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name),
-                    either.Token
-                );
+                .AnyAsync(job => job.Name == name || HasShortName(job, name), either.Token);
         }
         catch (Exception e) when (e is Failure or OperationCanceledException)
         {
             return false;
         }
     }
+
+    private static bool HasShortName(JobOutline job, string name) =>
+        job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name;
 
     private sealed class JobArgument<T>(string name) : Argument<T>(name), IJobArgument;
 }

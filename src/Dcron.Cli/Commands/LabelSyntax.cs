@@ -13,12 +13,8 @@ internal static class LabelSyntax
 
     public static async Task WarnIfSelectorSyntaxAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
-        if (
-            parsed
-                .CommandResult.Children.OfType<OptionResult>()
-                .FirstOrDefault(result => result.Option.Name == OptionName)
-            is not { } given
-        )
+        var options = parsed.CommandResult.Children.OfType<OptionResult>();
+        if (options.FirstOrDefault(result => result.Option.Name == OptionName) is not { } given)
             return;
 
         // A repeatable --label sets labels on a new resource, so always warn, whether or not existing jobs match.

@@ -20,10 +20,7 @@ internal static class Typos
             return plural;
         if (NearestWord.Find(typed, candidates) is { } nearest)
             return nearest;
-        return
-            typed.Length >= MinPrefixLength
-            && candidates.Where(word => word.StartsWith(typed, StringComparison.Ordinal)).ToList() is [var only]
-            ? only
-            : null;
+        var completions = candidates.Where(word => word.StartsWith(typed, StringComparison.Ordinal));
+        return typed.Length >= MinPrefixLength && completions.ToList() is [var only] ? only : null;
     }
 }

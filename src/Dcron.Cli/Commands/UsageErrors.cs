@@ -36,15 +36,11 @@ internal static class UsageErrors
         // With an empty shell variable, '--key $KEY --dry-run' would otherwise start a real run.
         foreach (var (option, value) in parsed.Tokens.Zip(parsed.Tokens.Skip(1)))
         {
-            if (
-                option.Type == TokenType.Option
-                && value.Type == TokenType.Argument
-                && value.Value.StartsWith("--", StringComparison.Ordinal)
-            )
-                throw CreateFailure(
-                    parsed,
-                    $"Option '{option.Value}' requires a value, but is followed by '{RedactValue(value.Value)}'"
-                );
+            var isOptionValue = option.Type == TokenType.Option && value.Type == TokenType.Argument;
+            if (!isOptionValue || !value.Value.StartsWith("--", StringComparison.Ordinal))
+                continue;
+            var next = RedactValue(value.Value);
+            throw CreateFailure(parsed, $"Option '{option.Value}' requires a value, but is followed by '{next}'");
         }
 
         if (GetValuesBeforeDoubleDash(parsed, argument).FirstOrDefault() is { } stray)
@@ -68,12 +64,12 @@ internal static class UsageErrors
 
         if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0)
             return $"'{GetCommandPath(parsed)}' requires a command: {available}";
-        return parsed.UnmatchedTokens is [var first, ..] && LooksLikeOption(first)
-            ? DescribeUnknownOption(parsed, first)
-            : parsed.UnmatchedTokens.Aggregate(
-                string.Join(' ', parsed.Errors.Select(RewordError).Distinct()),
-                (text, token) => text.Replace($"'{token}'", $"'{RedactValue(token)}'")
-            );
+        if (parsed.UnmatchedTokens is [var first, ..] && LooksLikeOption(first))
+            return DescribeUnknownOption(parsed, first);
+        var errors = string.Join(' ', parsed.Errors.Select(RewordError).Distinct());
+        return parsed.UnmatchedTokens.Aggregate(errors, (text, word) =>
+            text.Replace($"'{word}'", $"'{RedactValue(word)}'")
+        );
     }
 
     private static string? FindUnknownCommand(ParseResult parsed) =>
@@ -83,19 +79,15 @@ internal static class UsageErrors
 
     private static string RewordError(ParseError error)
     {
-        if (
-            (error.SymbolResult as OptionResult ?? error.SymbolResult?.Parent as OptionResult) is
-            { IdentifierToken.Value: var typed } given
-        )
+        var option = error.SymbolResult as OptionResult ?? error.SymbolResult?.Parent as OptionResult;
+        if (option is { IdentifierToken.Value: var typed } given)
         {
             if (given.Tokens.Count > 1 && given.Option.Arity.MaximumNumberOfValues == 1)
                 return $"Option '{typed}' can be given only once.{(given.Option.Name == LabelSyntax.OptionName ? " " + LabelSyntax.SyntaxRuleMessage : "")}";
 
             // The parser lists the accepted values on indented lines.
-            if (
-                given.Tokens is [var value]
-                && error.Message.Split('\t', StringSplitOptions.TrimEntries) is [_, _, ..] lines
-            )
+            var lines = error.Message.Split('\t', StringSplitOptions.TrimEntries);
+            if (given.Tokens is [var value] && lines.Length > 1)
                 return $"Invalid value '{value.Value}' for option '{typed}'. Valid values: {string.Join(", ", lines[1..].Select(line => line.Trim('\'')))}.";
         }
 
@@ -110,29 +102,18 @@ internal static class UsageErrors
         if (command == root && typed is ("service" or "init" or "join"))
             return $"dcrond {typed}";
         // The word order of kubectl, as in 'dcron get jobs'.
-        if (
-            command == root
-            && parsed.UnmatchedTokens is ["get" or "show" or "list" or "ls", var plural, ..]
-            && root.Subcommands.FirstOrDefault(child =>
-                child.Name + "s" == plural && child.Subcommands.Any(verb => verb.Name == "list")
-            )
-                is { } noun
-        )
+        if (command == root && parsed.UnmatchedTokens is ["get" or "show" or "list" or "ls", var plural, ..])
         {
-            return $"dcron {noun.Name} list";
+            var nouns = root.Subcommands.Where(child => child.Subcommands.Any(verb => verb.Name == "list"));
+            if (nouns.FirstOrDefault(child => child.Name + "s" == plural) is { } noun)
+                return $"dcron {noun.Name} list";
         }
 
         var owner = command == root ? root.Subcommands.First(child => child.Name == "job") : root;
-        if (
-            owner.Subcommands.FirstOrDefault(child =>
-                child is Verb && (child.Name == typed || child.Aliases.Contains(typed))
-            )
-                is { } misplaced
-            && (command == root || command.Name is "job" or "execution")
-        )
-        {
+        var verbs = owner.Subcommands.OfType<Verb>();
+        var misplaced = verbs.FirstOrDefault(verb => verb.Name == typed || verb.Aliases.Contains(typed));
+        if (misplaced is not null && (command == root || command.Name is "job" or "execution"))
             return command == root ? $"dcron job {misplaced.Name}" : $"dcron {misplaced.Name}";
-        }
 
         return Typos.FindClosestMatch(typed, [.. command.Subcommands.Select(child => child.Name)]) is not { } similar
                 ? null
@@ -142,13 +123,9 @@ internal static class UsageErrors
 
     private static string DescribeUnknownOption(ParseResult parsed, string typed)
     {
-        var known = parsed.CommandResult.Command.Options.Concat(
-            parsed.RootCommandResult.Command.Options.Where(option => option.Recursive)
-        );
-        var similar = Typos.FindClosestMatch(
-            typed.Split('=')[0].TrimStart('-'),
-            [.. known.Select(option => option.Name.TrimStart('-'))]
-        );
+        var shared = parsed.RootCommandResult.Command.Options.Where(option => option.Recursive);
+        var known = parsed.CommandResult.Command.Options.Concat(shared).Select(option => option.Name.TrimStart('-'));
+        var similar = Typos.FindClosestMatch(typed.Split('=')[0].TrimStart('-'), [.. known]);
         return $"Unknown option '{RedactValue(typed)}'.{(similar is null ? "" : $" Did you mean '--{similar}'?")}";
     }
 
@@ -158,23 +135,12 @@ internal static class UsageErrors
     {
         if (parsed.Action is { ClearsParseErrors: true } || !parsed.CommandResult.Command.TreatUnmatchedTokensAsErrors)
             return null;
-        foreach (var token in parsed.Tokens)
-        {
-            if (token.Type == TokenType.DoubleDash)
-                break;
-            if (
-                token.Type == TokenType.Argument
-                && LooksLikeOption(token.Value)
-                && parsed.CommandResult.Children.Any(child =>
-                    child is ArgumentResult && child.Tokens.Any(own => ReferenceEquals(own, token))
-                )
-            )
-            {
-                return token.Value;
-            }
-        }
-
-        return null;
+        var arguments = parsed.CommandResult.Children.OfType<ArgumentResult>().SelectMany(child => child.Tokens);
+        return parsed
+            .Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash)
+            .Where(token => token.Type == TokenType.Argument && LooksLikeOption(token.Value))
+            .FirstOrDefault(token => arguments.Any(own => ReferenceEquals(own, token)))
+            ?.Value;
     }
 
     // A misplaced argument, such as --url=URL, may hold a credential, and errors reach CI logs.

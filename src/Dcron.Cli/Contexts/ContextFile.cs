@@ -50,10 +50,8 @@ internal sealed class ContextFile
             return new ContextFile(path, []);
         try
         {
-            return new ContextFile(
-                path,
-                JsonNode.Parse(InputFile.ReadText(path, terminal)) as JsonObject ?? throw new JsonException()
-            );
+            var root = JsonNode.Parse(InputFile.ReadText(path, terminal)) as JsonObject;
+            return new ContextFile(path, root ?? throw new JsonException());
         }
         catch (JsonException)
         {

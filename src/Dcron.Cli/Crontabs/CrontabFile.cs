@@ -58,33 +58,20 @@ internal sealed class CrontabFile(string name, string? sourceLabel)
         notes.AddRange(crontab.Notes);
         foreach (var job in crontab.Jobs)
         {
-            var parsed = job with
-            {
-                Definition = job.Definition with { Target = job.Definition.Target with { Tags = tags } },
-            };
+            var tagged = job.Definition with { Target = job.Definition.Target with { Tags = tags } };
+            var parsed = job with { Definition = tagged };
             var created = CrontabMerge.MergeImportedLine(parsed, existing: null, sourceLabel);
-            var line = new ImportLine(
-                this,
-                parsed,
-                created,
-                new JobPut(created.Name, JobDocument.ToJson(created), place(job.Line))
-            );
+            var put = new JobPut(created.Name, JobDocument.ToJson(created), place(job.Line));
+            var line = new ImportLine(this, parsed, created, put);
             // Validate as strictly as the server, so that bad lines are reported before anything is sent.
-            if (!JobDocument.TryRead(JsonElement.Parse(line.PutRequest.Json), null, out _, out var problems))
-                notes.AddRange(
-                    problems.Select(problem => new CrontabNote(job.Line, CrontabSeverity.Error, problem.ToString(), ""))
-                );
+            if (!JobDocument.TryRead(JsonElement.Parse(put.Json), null, out _, out var problems))
+                notes.AddRange(problems.Select(problem => Error(problem.ToString())));
             else if (linesByName.TryAdd(created.Name, line))
                 lines.Add(line);
             else
-                notes.Add(
-                    new CrontabNote(
-                        job.Line,
-                        CrontabSeverity.Error,
-                        FormatDuplicateNameError(linesByName[created.Name].PutRequest),
-                        ""
-                    )
-                );
+                notes.Add(Error(FormatDuplicateNameError(linesByName[created.Name].PutRequest)));
+
+            CrontabNote Error(string message) => new(job.Line, CrontabSeverity.Error, message, "");
         }
     }
 

@@ -95,17 +95,15 @@ internal sealed class CrontabImportVerb
         var isDry = parsed.GetValue(dryRun);
         var prunes = parsed.GetValue(pruneOption);
         var crontabs = ReadCrontabs(parsed, terminal);
-        var importer = new Lazy<CrontabImporter>(() =>
-            new CrontabImporter(session.Api, crontabs, parsed.GetValue(adoptJobsOption))
-        );
+        var adopts = parsed.GetValue(adoptJobsOption);
+        var importer = new Lazy<CrontabImporter>(() => new(session.Api, crontabs, adopts));
         if ((!isDry || prunes) && crontabs.Lines.Any(line => line.ParsedLine.FormerName is not null))
             await importer.Value.PreserveLegacyJobNamesAsync(cancel);
         if (isDry)
-            ImportReport.PrintPlan(
-                session,
-                crontabs,
-                prunes ? await importer.Value.FindOrphanedJobsAsync(cancel) : null
-            );
+        {
+            var orphans = prunes ? await importer.Value.FindOrphanedJobsAsync(cancel) : null;
+            ImportReport.PrintPlan(session, crontabs, orphans);
+        }
         crontabs.PrintWarnings();
         if (!parsed.GetValue(continueOnErrorOption))
             crontabs.ThrowIfErrors();
@@ -145,11 +143,8 @@ internal sealed class CrontabImportVerb
             MachineZone: parsed.GetValue(timeZoneOption) is null ? LocalZone.FindIanaId(terminal) : null
         );
         var crontabs = new CrontabSet(how, target.ToImmutable(), terminal);
-        crontabs.Read(
-            paths,
-            name,
-            sourceNeededBy: Array.Find([pruneOption, adoptJobsOption], option => parsed.GetValue(option))?.Name
-        );
+        var sourceNeededBy = Array.Find([pruneOption, adoptJobsOption], option => parsed.GetValue(option))?.Name;
+        crontabs.Read(paths, name, sourceNeededBy);
         return crontabs;
     }
 
@@ -165,14 +160,11 @@ internal sealed class CrontabImportVerb
         var terminal = session.Terminal;
         var prunes = parsed.GetValue(pruneOption);
         var orphans = await importer.FindOrphanedJobsAsync(cancel);
+        var orphanNames = orphans.Count > 0 ? ImportReport.FormatNames(orphans) : "none";
+        var question = $"Delete the jobs whose lines are gone ({orphanNames})?";
         // Scripts always need --yes, or they would start failing only when a line is removed.
         if (prunes && (orphans.Count > 0 || !terminal.CanPrompt))
-            confirmation.Confirm(
-                parsed,
-                terminal,
-                $"Delete the jobs whose lines are gone ({(orphans.Count > 0 ? ImportReport.FormatNames(orphans) : "none")})?",
-                named: false
-            );
+            confirmation.Confirm(parsed, terminal, question, named: false);
 
         var results = await PutJobsWithProgressAsync(terminal, crontabs, importer, cancel);
         var isComplete = results.All(result => result.Rejection is null);
@@ -206,7 +198,7 @@ internal sealed class CrontabImportVerb
                 ? "Nothing was pruned, because a job was rejected."
                 : "Use --prune to move them to the trash, unless you removed the lines only to stop cron from running them.";
             terminal.PrintNote(
-                $"These jobs still exist, but their lines were removed or changed: {ImportReport.FormatNames(orphans)}. {remedy}"
+                $"These jobs still exist, but their lines were removed or changed: {orphanNames}. {remedy}"
             );
         }
 
@@ -219,11 +211,8 @@ internal sealed class CrontabImportVerb
     // The run-as user matters, because it determines what a command can read and destroy.
     private void PrintRunAsNotice(ParseResult parsed, Terminal terminal, CrontabSet crontabs)
     {
-        foreach (
-            var group in crontabs
-                .Files.Where(file => file.Lines.Count > 0)
-                .GroupBy(file => file.Format == CrontabFormat.System)
-        )
+        var imported = crontabs.Files.Where(file => file.Lines.Count > 0);
+        foreach (var group in imported.GroupBy(file => file.Format == CrontabFormat.System))
         {
             var subject = crontabs.IsMultiFile
                 ? $"{ImportReport.FormatNames([.. group.Select(file => file.Name)])}: "

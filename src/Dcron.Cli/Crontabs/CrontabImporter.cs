@@ -27,12 +27,8 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     public async Task PreserveLegacyJobNamesAsync(CancellationToken cancel)
     {
         var existing = new HashSet<JobId>();
-        foreach (
-            var some in crontabs
-                .Lines.Select(line => line.ParsedLine.FormerName)
-                .OfType<JobId>()
-                .Chunk(ApiConnection.Parallelism)
-        )
+        var formerNames = crontabs.Lines.Select(line => line.ParsedLine.FormerName).OfType<JobId>();
+        foreach (var some in formerNames.Chunk(ApiConnection.Parallelism))
         foreach (var (name, job) in some.Zip(await Task.WhenAll(some.Select(name => FindJobAsync(name, cancel)))))
             if (job is not null)
                 existing.Add(name);
@@ -50,12 +46,8 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
             return [];
         foreach (var location in crontabs.Sources.Select(source => source.Location).Distinct())
         {
-            await foreach (
-                var job in api.ListJobsAsync(
-                    new JobFilter(Search: $"{ImportRecord.SourceLabel}={location}"),
-                    cancel: cancel
-                )
-            )
+            var filter = new JobFilter(Search: $"{ImportRecord.SourceLabel}={location}");
+            await foreach (var job in api.ListJobsAsync(filter, cancel: cancel))
                 if (TryReadDefinition(job, out _) is { } definition && IsOrphan(definition))
                     orphans.Add(definition.Name);
         }
@@ -86,11 +78,9 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     {
         for (var attempt = 1; ; attempt++)
         {
-            if (
-                await FindJobAsync(name, cancel) is not { } job
-                || TryReadDefinition(job, out _) is not { } definition
-                || !IsOrphan(definition)
-            )
+            if (await FindJobAsync(name, cancel) is not { } job)
+                return null;
+            if (TryReadDefinition(job, out _) is not { } definition || !IsOrphan(definition))
                 return null;
             try
             {
@@ -107,19 +97,13 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     {
         var name = line.PutRequest.Name;
         var source = line.File.SourceLabel;
-        var parsed = line.ParsedLine with
-        {
-            Definition = line.ParsedLine.Definition with
-            {
-                Labels = line.ParsedLine.Definition.Labels.SetItems(tokenScopeLabels),
-            },
-        };
+        var definition = line.ParsedLine.Definition;
+        var labeled = definition with { Labels = definition.Labels.SetItems(tokenScopeLabels) };
+        var parsed = line.ParsedLine with { Definition = labeled };
         for (var attempt = 1; ; attempt++)
         {
-            var present =
-                attempt == 1 && existingJobNames?.Contains(name.Value) == false
-                    ? null
-                    : await FindJobAsync(name, cancel);
+            var isKnownToBeNew = attempt == 1 && existingJobNames?.Contains(name.Value) == false;
+            var present = isKnownToBeNew ? null : await FindJobAsync(name, cancel);
             try
             {
                 if (present is not null)

@@ -103,10 +103,8 @@ internal sealed class CrontabSet(
             file.GetErrorMessages().Select(error => IsMultiFile ? $"{file.Name}: {error}" : error)
         );
         var subject = IsMultiFile ? "" : $"{inputDisplayName}: ";
-        throw Failure.CreateUsageError(
-            $"{subject}{string.Join(" and ", counts)}. No jobs were imported.{hint}",
-            [.. readErrors, .. errors]
-        );
+        var message = $"{subject}{string.Join(" and ", counts)}. No jobs were imported.{hint}";
+        throw Failure.CreateUsageError(message, [.. readErrors, .. errors]);
 
         static string? FormatCount(int count, string noun, string text) =>
             count == 0 ? null : $"{DisplayText.Pluralize(count, noun)} {text}";
@@ -156,13 +154,9 @@ internal sealed class CrontabSet(
         // Assume the system format in cron.d. Auto-detection could mistake a user such as mysql for the command, and
         // run it as the node's user.
         var isCronD = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) == "cron.d";
-        var options =
-            isCronD && baseOptions is { IsSystemFormat: null, RunAsUser: null }
-                ? baseOptions with
-                {
-                    IsSystemFormat = true,
-                }
-                : baseOptions;
+        var options = baseOptions;
+        if (isCronD && options is { IsSystemFormat: null, RunAsUser: null })
+            options = options with { IsSystemFormat = true };
         foreach (var entry in entries.Order(StringComparer.Ordinal))
         {
             var name = Path.GetFileName(entry);
@@ -182,12 +176,8 @@ internal sealed class CrontabSet(
         var full = path == InputFile.StandardInputPath ? path : Path.GetFullPath(path);
         if (!visitedPaths.Add(full))
             return;
-        if (
-            IsMultiFile
-            && Array.Exists(SpoolDirectories, spool =>
-                Path.GetDirectoryName(full)?.EndsWith(spool, StringComparison.Ordinal) == true
-            )
-        )
+        var folder = Path.GetDirectoryName(full) ?? "";
+        if (IsMultiFile && Array.Exists(SpoolDirectories, spool => folder.EndsWith(spool, StringComparison.Ordinal)))
             throw Failure.CreateUsageError(
                 $"{path} is the crontab of one user. Import each file of that directory separately, with --user NAME."
             );

@@ -22,11 +22,10 @@ internal static class DoctorVerb
                     named,
                     () => PrintFindings(session.Terminal, rows, root)
                 );
-                if (
-                    rows.Where(row => row.Status == CheckRow.FailStatus).DistinctBy(row => row.CheckName).Count()
-                    is > 0
-                        and var failed
-                )
+                var failed = rows.Where(row => row.Status == CheckRow.FailStatus)
+                    .DistinctBy(row => row.CheckName)
+                    .Count();
+                if (failed > 0)
                     throw Failure.CreateRefused($"{DisplayText.Pluralize(failed, "check")} failed", []);
             }
         );

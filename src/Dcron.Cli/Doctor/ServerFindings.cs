@@ -9,8 +9,6 @@ namespace Dcron.Cli.Doctor;
 /// <param name="RootCause">Null if no check has failed.</param>
 internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
 {
-    private const string VersionMismatchRemedy = "Install the dcron version that matches the nodes.";
-
     private static string ClientVersion => typeof(ServerFindings).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
     /// <exception cref="Failure">The server responds, but denies access.</exception>
@@ -22,13 +20,8 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         try
         {
             var (rows, root) = await FetchAsync(api, cancel);
-            var endpoint = CheckRow.Create(
-                "endpoint",
-                "ok",
-                "ok",
-                $"{api.Connection.Endpoint} responded in {clock.GetElapsedTime(began).TotalMilliseconds:0} ms"
-            );
-            return new([endpoint, .. rows], root);
+            var timing = $"{api.Connection.Endpoint} responded in {clock.GetElapsedTime(began).TotalMilliseconds:0} ms";
+            return new([CheckRow.Create("endpoint", "ok", "ok", timing), .. rows], root);
         }
         catch (Failure failure) when (failure.HttpStatus is not (401 or 403))
         {
@@ -40,11 +33,8 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
     /// <summary>Used by the alert commands, because a broken channel means that alerts are not delivered.</summary>
     public static async Task WarnOfChannelProblemsAsync(Session session, CancellationToken cancel)
     {
-        foreach (
-            var row in (await FetchWithEndpointCheckAsync(session, cancel)).Rows.Where(row =>
-                row is { CheckName: "channels", IsProblem: true }
-            )
-        )
+        var findings = await FetchWithEndpointCheckAsync(session, cancel);
+        foreach (var row in findings.Rows.Where(row => row is { CheckName: "channels", IsProblem: true }))
             session.Terminal.PrintNote(row.CauseAndRemedy);
     }
 
@@ -53,17 +43,14 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         try
         {
             var report = (await api.GetFindingsAsync(cancel)).Value;
-            return new(
-                [.. report.Findings.Select(finding => ToRow(finding, report.Version))],
-                report.RootCause is { } root ? new CheckRow(root) : null
-            );
+            var findings = report.Findings.Select(finding => ToRow(finding, report.Version));
+            return new([.. findings], report.RootCause is { } root ? new CheckRow(root) : null);
         }
         catch (Failure failure) when (failure.HttpStatus is 404 or 503)
         {
             // The server predates the findings API (404), or cannot verify the token without a scheduler (503).
-            var rows = (await api.GetHealthAsync(cancel))
-                .Value.Checks.Select(check => ToRow(check.Key, check.Value))
-                .ToList();
+            var health = await api.GetHealthAsync(cancel);
+            var rows = health.Value.Checks.Select(check => ToRow(check.Key, check.Value)).ToList();
             if (failure.HttpStatus == 404)
                 rows.AddRange(await RunLegacyServerChecksAsync(api, rows, cancel));
             else
@@ -86,47 +73,29 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
             found.Add(ClusterFindings.NoExecutor);
         if (readiness.Exists(row => row is { CheckName: "scheduler", Status: CheckRow.OkStatus }))
         {
-            var pauses = (await api.GetClusterAsync(cancel)).Value.Pauses.Where(pause =>
-                pause.By == ClusterFindings.RestorePauseAuthor
-            );
-            found.AddRange(
-                pauses
-                    .Where(pause => string.IsNullOrEmpty(pause.Label))
-                    .Select(pause => ClusterFindings.UnfinishedRestore(pause.Reason))
-            );
+            foreach (var pause in (await api.GetClusterAsync(cancel)).Value.Pauses)
+                if (pause.By == ClusterFindings.RestorePauseAuthor && string.IsNullOrEmpty(pause.Label))
+                    found.Add(ClusterFindings.UnfinishedRestore(pause.Reason));
         }
 
-        return
-        [
-            .. found.Select(finding =>
-                CheckRow.Create(finding.CheckName, finding.Code, "critical", finding.Cause, finding.Remedy)
-            ),
-            CheckRow.Create(
-                "versions",
-                "client-differs",
-                "warning",
-                "this node runs an earlier release, so some warnings are missing",
-                VersionMismatchRemedy
-            ),
-        ];
+        var rows = found.Select(one => CheckRow.Create(one.CheckName, one.Code, "critical", one.Cause, one.Remedy));
+        return [.. rows, CreateVersionWarning("this node runs an earlier release, so some warnings are missing")];
+    }
+
+    private static CheckRow CreateVersionWarning(string cause)
+    {
+        const string remedy = "Install the dcron version that matches the nodes.";
+        return CheckRow.Create("versions", "client-differs", "warning", cause, remedy);
     }
 
     private static CheckRow ToRow(FindingResponse finding, string version) =>
         finding is { Check: "versions", Severity: "ok" } && version != ClientVersion
-            ? CheckRow.Create(
-                "versions",
-                "client-differs",
-                "warning",
-                $"the nodes run {version}, but this dcron is {ClientVersion}",
-                VersionMismatchRemedy
-            )
+            ? CreateVersionWarning($"the nodes run {version}, but this dcron is {ClientVersion}")
             : new CheckRow(finding);
 
-    private static CheckRow ToRow(string check, HealthCheckItem item) =>
-        CheckRow.Create(
-            check,
-            item.Status,
-            item.Status == "failed" || item.Critical ? "critical" : item.Status,
-            item.Detail
-        );
+    private static CheckRow ToRow(string check, HealthCheckItem item)
+    {
+        var severity = item.Status == "failed" || item.Critical ? "critical" : item.Status;
+        return CheckRow.Create(check, item.Status, severity, item.Detail);
+    }
 }

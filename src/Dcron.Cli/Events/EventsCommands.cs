@@ -28,13 +28,8 @@ internal static class EventsCommands
                 var most = parsed.GetValue(count) ?? int.MaxValue;
                 if (most < 1)
                     throw Failure.CreateUsageError($"--count must be at least 1, not {most}.");
-                await StreamEventsAsync(
-                    session,
-                    parsed.GetValue(type),
-                    await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel),
-                    most,
-                    cancel
-                );
+                var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
+                await StreamEventsAsync(session, parsed.GetValue(type), name, most, cancel);
             }
         )
         {
@@ -54,19 +49,12 @@ internal static class EventsCommands
         CancellationToken cancel
     )
     {
-        await foreach (
-            var json in new EventFeed(
-                last => session.Api.OpenEventsAsync(types, job, last, cancel),
-                session.Terminal
-            ).ReadAsync(cancel)
-        )
+        var feed = new EventFeed(last => session.Api.OpenEventsAsync(types, job, last, cancel), session.Terminal);
+        await foreach (var json in feed.ReadAsync(cancel))
         {
             var clusterEvent = ResponseReader.Read<ClusterEvent>(json);
-            session.Print(
-                json,
-                [clusterEvent.ExecutionId ?? clusterEvent.Job ?? clusterEvent.Node ?? clusterEvent.Type],
-                () => session.Terminal.Out.WriteLine(FormatEvent(json))
-            );
+            var name = clusterEvent.ExecutionId ?? clusterEvent.Job ?? clusterEvent.Node ?? clusterEvent.Type;
+            session.Print(json, [name], () => session.Terminal.Out.WriteLine(FormatEvent(json)));
             session.Terminal.Out.Flush();
             if (--maxEvents == 0)
                 return;

@@ -30,12 +30,7 @@ internal static class ExecutionCommands
             (parsed, session, cancel) =>
             {
                 var wanted = ValidateId(parsed.GetRequiredValue(id));
-                return watching.RunAsync(
-                    parsed,
-                    session,
-                    on => FetchAndPrintExecutionAsync(on, wanted, cancel),
-                    cancel
-                );
+                return watching.RunAsync(parsed, session, on => FetchAndPrintAsync(on, wanted, cancel), cancel);
             }
         )
         {
@@ -44,7 +39,7 @@ internal static class ExecutionCommands
         };
     }
 
-    private static async Task<bool> FetchAndPrintExecutionAsync(Session session, string id, CancellationToken cancel)
+    private static async Task<bool> FetchAndPrintAsync(Session session, string id, CancellationToken cancel)
     {
         var execution = await session.Api.GetExecutionAsync(id, cancel);
         session.Print(execution, value => [value.Id], value => PrintExecution(session.Terminal, value, execution.Json));
@@ -64,13 +59,10 @@ internal static class ExecutionCommands
             "dcron execution output nightly-backup.20261124T030000Z --follow",
             options,
             (parsed, session, cancel) =>
-                ExecutionOutput.PrintAsync(
-                    session,
-                    ValidateId(parsed.GetRequiredValue(id)),
-                    parsed.GetValue(follow),
-                    null,
-                    cancel
-                )
+            {
+                var wanted = ValidateId(parsed.GetRequiredValue(id));
+                return ExecutionOutput.PrintAsync(session, wanted, parsed.GetValue(follow), null, cancel);
+            }
         )
         {
             id,

@@ -36,12 +36,7 @@ internal sealed class ExecutionFollow(Session session, string executionId)
                 if (DescribeState(attempt) is var state && printedStates.Add(state))
                     session.Terminal.PrintNote(state);
 
-            var next =
-                PrintsOutput && session.IsHumanReadable
-                    ? attempts.Find(attempt =>
-                        HasStartedOnNode(attempt) && printedAttempts.Add(AttemptText.FormatNodeAndNumber(attempt))
-                    )
-                    : null;
+            var next = PrintsOutput && session.IsHumanReadable ? attempts.Find(TryMarkAsPrinted) : null;
             if (next is not null)
                 await PrintOutputIfAvailableAsync(next, cancel);
             else if (execution.Value.Outcome is { Length: > 0 })
@@ -50,6 +45,9 @@ internal sealed class ExecutionFollow(Session session, string executionId)
                 await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
         }
     }
+
+    private bool TryMarkAsPrinted(AttemptResponse attempt) =>
+        HasStartedOnNode(attempt) && printedAttempts.Add(AttemptText.FormatNodeAndNumber(attempt));
 
     private Task<Response<ExecutionResponse>> GetExecutionAsync(CancellationToken cancel) =>
         session.Api.GetExecutionAsync(ExecutionCommands.ValidateId(executionId), cancel);
@@ -85,9 +83,8 @@ internal sealed class ExecutionFollow(Session session, string executionId)
         }
         catch (Failure failure) when (failure.HttpStatus == 404)
         {
-            session.Terminal.PrintNote(
-                $"{AttemptText.FormatNodeAndNumber(attempt)}: cannot read the output: {failure.Message}"
-            );
+            var name = AttemptText.FormatNodeAndNumber(attempt);
+            session.Terminal.PrintNote($"{name}: cannot read the output: {failure.Message}");
         }
     }
 
@@ -102,10 +99,8 @@ internal sealed class ExecutionFollow(Session session, string executionId)
         var written = TailLineCount is null
             ? ""
             : attempt.Output ?? await session.Api.GetOutputAsync(executionId, attempt.Node, attempt.Number, cancel);
-        using var printer = new OutputPrinter(
-            session.Terminal,
-            OutputPrinter.CountLinesBeforeTail(written, TailLineCount)
-        );
+        var skippedLines = OutputPrinter.CountLinesBeforeTail(written, TailLineCount);
+        using var printer = new OutputPrinter(session.Terminal, skippedLines);
         var feed = new EventFeed(Open, session.Terminal);
         await foreach (var json in feed.ReadAsync(cancel))
         {

@@ -39,13 +39,9 @@ internal static class ExecutionKill
                     case (null, { Length: > 0 } typed):
                         var name = await JobName.ResolveAsync(typed, session, cancel);
                         var open = await ListUnfinishedIdsAsync(session, name, _ => true, cancel);
+                        var question = $"Kill {Pluralize(open.Count, "execution")} of {name}?";
                         if (open.Count > 0)
-                            consent.Confirm(
-                                parsed,
-                                session.Terminal,
-                                $"Kill {Pluralize(open.Count, "execution")} of {name}?",
-                                named: false
-                            );
+                            consent.Confirm(parsed, session.Terminal, question, named: false);
                         await KillAllAsync(session, name, open, why, "unfinished", cancel);
                         break;
                     default:
@@ -84,14 +80,8 @@ internal static class ExecutionKill
                     await session.Api.GetJobAsync(job, cancel);
                 else
                     consent.Confirm(parsed, session.Terminal, $"Kill {Pluralize(active.Count, "execution")} of {job}?");
-                await KillAllAsync(
-                    session,
-                    job,
-                    active,
-                    reason.Read(parsed, session.Terminal),
-                    "running or queued",
-                    cancel
-                );
+                var why = reason.Read(parsed, session.Terminal);
+                await KillAllAsync(session, job, active, why, "running or queued", cancel);
             }
         )
         {
@@ -130,35 +120,33 @@ internal static class ExecutionKill
     )
     {
         var killed = new ConcurrentQueue<Response<KilledResponse>>();
-        await Parallel.ForEachAsync(
-            ids,
-            new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel },
-            async (id, stop) =>
+        var limits = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = ApiConnection.Parallelism,
+            CancellationToken = cancel,
+        };
+        await Parallel.ForEachAsync(ids, limits, async (id, stop) =>
+        {
+            try
             {
-                try
-                {
-                    killed.Enqueue(await session.Api.KillExecutionAsync(id, why, stop));
-                }
-                catch (Failure failure)
-                    when (failure.HttpStatus == 404
-                        || failure.Message.Contains("has ended already", StringComparison.Ordinal)
-                    )
-                {
-                    // The execution finished or was revoked after the list was read.
-                }
+                killed.Enqueue(await session.Api.KillExecutionAsync(id, why, stop));
             }
-        );
-        await session.PrintListAsync(
-            killed.ToAsyncEnumerable(),
-            one => one.ExecutionId,
-            () =>
-                session.Terminal.Out.WriteLineAsync(
-                    killed.IsEmpty
-                        ? $"{job} has no {kind} executions"
-                        : $"killing {Pluralize(killed.Count, "execution")} of {job}"
-                            + DescribeAwaitedNodes(killed.Select(one => one.Value))
+            catch (Failure failure)
+                when (failure.HttpStatus == 404
+                    || failure.Message.Contains("has ended already", StringComparison.Ordinal)
                 )
-        );
+            {
+                // The execution finished or was revoked after the list was read.
+            }
+        });
+        await session.PrintListAsync(killed.ToAsyncEnumerable(), one => one.ExecutionId, PrintSummaryAsync);
+
+        Task PrintSummaryAsync()
+        {
+            var awaited = DescribeAwaitedNodes(killed.Select(one => one.Value));
+            var killing = $"killing {Pluralize(killed.Count, "execution")} of {job}{awaited}";
+            return session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no {kind} executions" : killing);
+        }
     }
 
     private static string DescribeKill(KilledResponse answer)

@@ -9,29 +9,21 @@ internal static class ExecutionList
 {
     public static Verb Build(GlobalOptions options)
     {
-        var job = CreateStringOption("--job", "NAME", "Filter by job.");
-        var node = CreateStringOption("--node", "NAME", "Only executions with an attempt on this node.");
-        var state = CreateStringOption(
-            "--state",
-            "open|ended",
-            "Filter by state: open (armed, running or waiting) or ended."
-        );
+        var job = Text("--job", "NAME", "Filter by job.");
+        var node = Text("--node", "NAME", "Only executions with an attempt on this node.");
+        var state = Text("--state", "open|ended", "Filter by state: open (armed, running or waiting) or ended.");
         var outcome = new Option<string[]>("--outcome")
         {
             Description = "Filter by outcome, such as Failed. Repeatable.",
             HelpName = "OUTCOME",
         };
-        var trigger = CreateStringOption(
-            "--trigger",
-            "TRIGGER",
-            "Filter by trigger: schedule, catch-up, manual, after or backfill."
-        );
-        var from = CreateStringOption(
+        var trigger = Text("--trigger", "TRIGGER", "Filter by trigger: schedule, catch-up, manual, after or backfill.");
+        var from = Text(
             "--from",
             "TIME",
             "Only executions due at or after this time, or in the last 2h, 1d and so on."
         );
-        var to = CreateStringOption("--to", "TIME", "Only executions due up to this time.");
+        var to = Text("--to", "TIME", "Only executions due up to this time.");
         var limit = new Option<int>("--limit", "-n")
         {
             Description = "Maximum number of executions.",
@@ -68,11 +60,7 @@ internal static class ExecutionList
                     });
                 if (filter with { Outcomes = null } != new ExecutionFilter() || filter.Outcomes is { Count: > 0 })
                     executions = session.PrintNoteIfEmpty(executions, "No executions match the filters.");
-                await session.PrintListAsync(
-                    executions,
-                    execution => execution.Id,
-                    () => PrintAsync(session.Terminal, executions)
-                );
+                await session.PrintListAsync(executions, one => one.Id, () => PrintAsync(session.Terminal, executions));
                 // Checked last, because a deleted job keeps its history.
                 if (isEmpty && JobId.TryParse(name, out var named))
                     await JobName.WarnIfMissingAsync(named.Value, session, cancel);
@@ -90,7 +78,7 @@ internal static class ExecutionList
         };
     }
 
-    private static Option<string?> CreateStringOption(string name, string help, string description) =>
+    private static Option<string?> Text(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)

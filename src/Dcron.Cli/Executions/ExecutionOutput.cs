@@ -41,9 +41,8 @@ internal static class ExecutionOutput
         }
         catch (Failure failure)
         {
-            session.Terminal.PrintNote(
-                $"{AttemptText.FormatNodeAndNumber(attempt)}: cannot read the live output: {failure.Message}"
-            );
+            var who = AttemptText.FormatNodeAndNumber(attempt);
+            session.Terminal.PrintNote($"{who}: cannot read the live output: {failure.Message}");
             return attempt;
         }
     }
@@ -84,9 +83,8 @@ internal static class ExecutionOutput
             nameof(AttemptResponse.OutputCut),
         ];
         json.WriteStartArray();
-        foreach (
-            var attempt in execution.FindMember(nameof(ExecutionResponse.Attempts))?.EnumerateArray().ToList() ?? []
-        )
+        var attempts = execution.FindMember(nameof(ExecutionResponse.Attempts));
+        foreach (var attempt in attempts?.EnumerateArray().ToList() ?? [])
         {
             json.WriteStartObject();
             foreach (var member in attempt.EnumerateObject())

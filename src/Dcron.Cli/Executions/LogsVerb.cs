@@ -49,13 +49,8 @@ internal static class LogsVerb
                 {
                     if (from is not null)
                         throw Failure.CreateUsageError("--since requires a job name, not an execution ID.");
-                    await ExecutionOutput.PrintAsync(
-                        session,
-                        ExecutionCommands.ValidateId(wanted),
-                        follows,
-                        lines,
-                        cancel
-                    );
+                    var id = ExecutionCommands.ValidateId(wanted);
+                    await ExecutionOutput.PrintAsync(session, id, follows, lines, cancel);
                     return;
                 }
 
@@ -85,13 +80,8 @@ internal static class LogsVerb
                 {
                     session.Terminal.Out.Flush();
                     session.Terminal.PrintNote($"==> {execution.Id} ({execution.Outcome ?? "running"}) <==");
-                    await ExecutionOutput.PrintAsync(
-                        session,
-                        execution.Id,
-                        follows && execution.Outcome is null,
-                        lines,
-                        cancel
-                    );
+                    var streams = follows && execution.Outcome is null;
+                    await ExecutionOutput.PrintAsync(session, execution.Id, streams, lines, cancel);
                 }
             }
         )

@@ -30,22 +30,13 @@ internal static class OutputDeletion
                 var target = one is null
                     ? await JobName.ResolveAsync(name!, session, cancel)
                     : ExecutionCommands.ValidateId(one);
-                consent.Confirm(
-                    parsed,
-                    session.Terminal,
-                    $"Delete the output of {(one is null ? "all executions of " : "")}{target}?",
-                    named: false
-                );
-                var answer = await (
-                    one is null
-                        ? session.Api.DeleteJobOutputAsync(target, cancel)
-                        : session.Api.DeleteExecutionOutputAsync(target, cancel)
-                );
-                session.PrintMessage(
-                    answer,
-                    target,
-                    $"deleted the output of {DisplayText.Pluralize(answer.Value.Executions, "execution")}"
-                );
+                var scope = one is null ? $"all executions of {target}" : target;
+                consent.Confirm(parsed, session.Terminal, $"Delete the output of {scope}?", named: false);
+                var answer = one is null
+                    ? await session.Api.DeleteJobOutputAsync(target, cancel)
+                    : await session.Api.DeleteExecutionOutputAsync(target, cancel);
+                var count = DisplayText.Pluralize(answer.Value.Executions, "execution");
+                session.PrintMessage(answer, target, $"deleted the output of {count}");
                 if (answer.Value.Running.Count > 0)
                     throw Failure.CreateRefused(
                         "These executions are still running. Wait for them or kill them, then repeat the command:",

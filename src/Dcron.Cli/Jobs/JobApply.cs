@@ -26,9 +26,8 @@ internal static class JobApply
             (parsed, session, cancel) =>
             {
                 var path = parsed.GetRequiredValue(file);
-                var puts = ValidateNames(
-                    JobFile.Parse(InputFile.ReadText(path, session.Terminal), InputFile.GetDisplayName(path))
-                );
+                var text = InputFile.ReadText(path, session.Terminal);
+                var puts = ValidateNames(JobFile.Parse(text, InputFile.GetDisplayName(path)));
                 return parsed.GetValue(dryRun) ? DryRunAsync(puts, session, cancel) : ApplyAsync(puts, session, cancel);
             }
         )
@@ -59,26 +58,19 @@ internal static class JobApply
     private static async Task DryRunAsync(List<JobPut> puts, Session session, CancellationToken cancel)
     {
         // The bulk route accepts an export's 'paused' field, but a real apply would reject it.
-        if (
-            puts.Find(put => JsonElement.Parse(put.Json).FindMember(nameof(JobResponse.Paused)) is not null) is
-            { } exported
-        )
+        var exported = puts.Find(put => JsonElement.Parse(put.Json).FindMember(nameof(JobResponse.Paused)) is not null);
+        if (exported is not null)
             throw Failure.CreateRefused(
                 $"{exported.SourceLocation}: 'paused' is not a field of a job document. Use 'dcron import' for a full export.",
                 []
             );
 
-        using var documents = new StringContent(
-            $"[{string.Join(',', puts.Select(put => put.Json))}]",
-            Encoding.UTF8,
-            "application/json"
-        );
+        var body = $"[{string.Join(',', puts.Select(put => put.Json))}]";
+        using var documents = new StringContent(body, Encoding.UTF8, "application/json");
         var answer = await session.Api.ApplyJobsAsync(documents, dryRun: true, cancel: cancel);
+        const string unconfirmed = "The server did not confirm the dry run. Check the jobs with 'dcron job list'.";
         if (!answer.Value.DryRun)
-            throw Failure.CreateRefused(
-                "The server did not confirm the dry run. Check the jobs with 'dcron job list'.",
-                []
-            );
+            throw Failure.CreateRefused(unconfirmed, []);
 
         var results = puts.Zip(answer.Value.Items, (put, item) => (Put: put, Item: item))
             .ToLookup(result => result.Item.Result != "refused");
@@ -94,28 +86,20 @@ internal static class JobApply
             session.Terminal.PrintNote($"Warning: {put.SourceLocation}: job '{put.Name}': {warning}");
         if (!results[false].Any())
             return;
-        throw Failure.CreateRefused(
-            $"{results[false].Count()} of {puts.Count} jobs would be rejected",
-            [
-                .. results[false]
-                    .SelectMany(result =>
-                        result.Item.Problems.Select(problem =>
-                            $"{result.Put.SourceLocation}: job '{result.Put.Name}': {problem}"
-                        )
-                    ),
-            ]
-        );
+        var problems =
+            from result in results[false]
+            from problem in result.Item.Problems
+            select $"{result.Put.SourceLocation}: job '{result.Put.Name}': {problem}";
+        throw Failure.CreateRefused($"{results[false].Count()} of {puts.Count} jobs would be rejected", [.. problems]);
     }
 
     // Omit warnings that name a job from this file: an upstream job may have been missing only until it was applied.
     private static void PrintWarnings(Terminal terminal, IReadOnlyList<JobPuts.Result> applied)
     {
         var names = applied.Select(r => $"'{r.PutRequest.Name}'").ToList();
-        foreach (var result in applied)
-        foreach (var warning in result.ServerResponse!.Value.Warnings.Where(w => !names.Any(w.Contains)))
-            terminal.PrintNote(
-                $"Warning: {result.PutRequest.SourceLocation}: job '{result.PutRequest.Name}': {warning}"
-            );
+        foreach (var (put, response, _) in applied)
+        foreach (var warning in response!.Value.Warnings.Where(w => !names.Any(w.Contains)))
+            terminal.PrintNote($"Warning: {put.SourceLocation}: job '{put.Name}': {warning}");
     }
 
     /// <summary>Throws before anything is sent if a name is missing, invalid or duplicated.</summary>

@@ -44,15 +44,10 @@ internal static class JobBackfill
                 var dry = parsed.GetValue(dryRun);
                 ValidateOptions(begin, end, dry, parsed.GetValue(cancelling), parsed.GetValue(watch));
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
+                var maxParallel = parsed.GetValue(parallel);
                 if (dry)
                 {
-                    var plan = await session.Api.PlanBackfillAsync(
-                        job,
-                        begin!,
-                        end!,
-                        parsed.GetValue(parallel),
-                        cancel
-                    );
+                    var plan = await session.Api.PlanBackfillAsync(job, begin!, end!, maxParallel, cancel);
                     session.Print(
                         plan,
                         value => value.Due.Select(due => due.ToDisplayText()),
@@ -64,15 +59,11 @@ internal static class JobBackfill
                 var answer =
                     parsed.GetValue(cancelling) ? await session.Api.CancelBackfillAsync(job, cancel)
                     : begin is null ? await session.Api.GetBackfillAsync(job, cancel)
-                    : await session.Api.StartBackfillAsync(job, begin, end!, parsed.GetValue(parallel), cancel);
+                    : await session.Api.StartBackfillAsync(job, begin, end!, maxParallel, cancel);
                 if (parsed.GetValue(watch))
                     await WatchAsync(session, job, answer, cancel);
                 else
-                    session.Print(
-                        answer,
-                        backfill => [backfill.Id],
-                        backfill => PrintBackfill(session.Terminal, backfill)
-                    );
+                    session.Print(answer, value => [value.Id], value => PrintBackfill(session.Terminal, value));
             }
         )
         {
@@ -150,11 +141,8 @@ internal static class JobBackfill
     {
         if (backfill.Total == 0)
             return "";
-        var done = Math.Clamp(
-            (backfill.Total - backfill.Left - backfill.Running) * ProgressBarWidth / backfill.Total,
-            0,
-            ProgressBarWidth
-        );
+        var finished = backfill.Total - backfill.Left - backfill.Running;
+        var done = Math.Clamp(finished * ProgressBarWidth / backfill.Total, 0, ProgressBarWidth);
         return new string('━', done) + new string('─', ProgressBarWidth - done);
     }
 
@@ -162,29 +150,21 @@ internal static class JobBackfill
     {
         foreach (var due in plan.Due)
             terminal.Out.WriteLine(due.ToDisplayText());
-        terminal.PrintNote(
-            $"{plan.Due.Count} due times would run; {DescribeSkipped(plan.Executed, plan.Pending, plan.Unknown)}."
-        );
+        var skipped = DescribeSkipped(plan.Executed, plan.Pending, plan.Unknown);
+        terminal.PrintNote($"{plan.Due.Count} due times would run; {skipped}.");
     }
 
     private static void PrintBackfill(Terminal terminal, BackfillResponse backfill)
     {
         var facts = new KeyValueList();
         facts.Add("id", backfill.Id);
-        facts.Add(
-            "range",
-            piped: "of",
-            $"{backfill.From.ToDisplayText()} to {backfill.To.ToDisplayText()}, up to {backfill.MaxParallel} in parallel"
-        );
+        var range = $"{backfill.From.ToDisplayText()} to {backfill.To.ToDisplayText()}";
+        facts.Add("range", piped: "of", $"{range}, up to {backfill.MaxParallel} in parallel");
         facts.Add("state", DescribeProgress(backfill));
         facts.Add("started", backfill.StartedAt);
         facts.Add("ended", backfill.EndedAt);
-        if (backfill.Executed is not null)
-            facts.Add(
-                "skipped",
-                piped: "left out",
-                DescribeSkipped(backfill.Executed, backfill.Pending, backfill.Unknown)
-            );
+        if (backfill.Executed is { } executed)
+            facts.Add("skipped", piped: "left out", DescribeSkipped(executed, backfill.Pending, backfill.Unknown));
         facts.Print(terminal);
     }
 

@@ -10,12 +10,12 @@ internal sealed class JobCreate
 {
     private const int MaxRetries = 99;
 
-    private readonly Option<string?> schedule = CreateStringOption(
+    private readonly Option<string?> schedule = Text(
         "--schedule",
         "SCHEDULE",
         "Cron expression, or a form such as @daily, '@every 5m' or @manually."
     );
-    private readonly Option<string?> timezone = CreateStringOption(
+    private readonly Option<string?> timezone = Text(
         "--timezone",
         "ZONE",
         "IANA time zone of the schedule. Defaults to UTC."
@@ -33,26 +33,22 @@ internal sealed class JobCreate
         Description = "Number of retries after a failed attempt. Defaults to 0.",
         HelpName = "N",
     };
-    private readonly Option<string?> retryDelay = CreateStringOption(
+    private readonly Option<string?> retryDelay = Text(
         "--retry-delay",
         "DURATION",
         "Delay before the first retry, such as 30s."
     );
-    private readonly Option<string?> timeout = CreateStringOption(
+    private readonly Option<string?> timeout = Text(
         "--timeout-after",
         "DURATION",
         "Job timeout: kill an attempt that runs longer than this, such as 10m."
     );
-    private readonly Option<string?> overlapPolicyOption = CreateStringOption(
+    private readonly Option<string?> overlapPolicyOption = Text(
         "--overlap",
         "allow|skip|queue|replace",
         "Concurrency policy when the previous run has not finished."
     );
-    private readonly Option<string?> description = CreateStringOption(
-        "--description",
-        "TEXT",
-        "Description of the job."
-    );
+    private readonly Option<string?> description = Text("--description", "TEXT", "Description of the job.");
     private readonly Option<string[]> labels = PairOptions.Create("--label", "Label to set on the job.");
     private readonly Option<string[]> tags = PairOptions.Create("--tag", "Run only on nodes with this tag.");
     private readonly Option<string[]> environment = PairOptions.Create(
@@ -80,13 +76,9 @@ internal sealed class JobCreate
             (parsed, session, cancel) =>
             {
                 create.Validate(parsed, options);
-                return CreateJobAsync(
-                    session,
-                    JobName.Validate(parsed.GetRequiredValue(name)),
-                    create.BuildDocument(parsed),
-                    parsed.GetValue(create.upstreamJobsOption) ?? [],
-                    cancel
-                );
+                var job = JobName.Validate(parsed.GetRequiredValue(name));
+                var upstream = parsed.GetValue(create.upstreamJobsOption) ?? [];
+                return CreateJobAsync(session, job, create.BuildDocument(parsed), upstream, cancel);
             }
         )
         {
@@ -117,26 +109,22 @@ internal sealed class JobCreate
         try
         {
             var created = await session.Api.CreateJobAsync(name, document.ToJsonString(), cancel);
-            session.PrintMessage(
-                created,
-                name,
-                $"created {name}{ScheduleSummary.FormatAsSuffix(session.Terminal, created)}"
-            );
+            var summary = ScheduleSummary.FormatAsSuffix(session.Terminal, created);
+            session.PrintMessage(created, name, $"created {name}{summary}");
             if (session.IsHumanReadable && created.Value.Next is [var next, ..])
                 session.Terminal.PrintNote($"Next run: {next.ToDisplayText()}");
             foreach (var warning in created.Value.Warnings)
             {
                 session.Terminal.PrintNote($"Warning: {warning}");
-                if (
-                    upstream.FirstOrDefault(job => warning.StartsWith($"after: job '{job}'", StringComparison.Ordinal))
-                        is { } missing
-                    && await JobName.FindSimilarAsync(missing, session, cancel, except: name) is { } similar
-                )
-                {
+                var missing = upstream.FirstOrDefault(job =>
+                    warning.StartsWith($"after: job '{job}'", StringComparison.Ordinal)
+                );
+                if (missing is null)
+                    continue;
+                if (await JobName.FindSimilarAsync(missing, session, cancel, except: name) is { } similar)
                     session.Terminal.PrintNote(
                         $"  Did you mean '{similar}'? Use 'dcron job edit {name}' to correct it."
                     );
-                }
             }
 
             UnreachedNodeWarning.PrintIfAny(session.Terminal, created.Value.Unreached);
@@ -152,11 +140,8 @@ internal sealed class JobCreate
 
     private void Validate(ParseResult parsed, GlobalOptions options)
     {
-        UsageErrors.RequireDoubleDashBeforeValues(
-            parsed,
-            command,
-            "The command goes after '--'. A schedule with spaces needs quotes."
-        );
+        const string hint = "The command goes after '--'. A schedule with spaces needs quotes.";
+        UsageErrors.RequireDoubleDashBeforeValues(parsed, command, hint);
         var isDependent = parsed.GetValue(upstreamJobsOption) is { Length: > 0 };
         if (isDependent == (parsed.GetValue(schedule) is not null))
             throw UsageErrors.CreateFailure(parsed, "Specify either --schedule or --after");
@@ -169,10 +154,8 @@ internal sealed class JobCreate
 
         // Users mistake --timeout after 'job create' for the job timeout; the job would get none.
         var own = parsed.Tokens.SkipWhile(token => !ReferenceEquals(token, parsed.CommandResult.IdentifierToken));
-        if (
-            parsed.GetValue(timeout) is null
-            && own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name)
-        )
+        var hasRequestTimeout = own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name);
+        if (hasRequestTimeout && parsed.GetValue(timeout) is null)
             throw Failure.CreateUsageError(
                 "Use --timeout-after to set the job's timeout. --timeout is the request timeout; to set that, put it before 'job create'."
             );
@@ -181,6 +164,7 @@ internal sealed class JobCreate
     private JsonObject BuildDocument(ParseResult parsed)
     {
         var words = parsed.GetRequiredValue(command);
+        var upstream = parsed.GetValue(upstreamJobsOption) ?? [];
         var work = ToJsonObject(
             ("kind", "shell"),
             words is [var line] ? ("command", line) : ("arguments", ToJsonArray(words)),
@@ -190,12 +174,7 @@ internal sealed class JobCreate
             ("description", parsed.GetValue(description)),
             ("labels", ReadPairsAsJsonObject(parsed, labels)),
             ("schedule", parsed.GetValue(schedule)),
-            (
-                "after",
-                ToJsonObject(
-                    ("jobs", ToJsonArray([.. (parsed.GetValue(upstreamJobsOption) ?? []).Select(JobName.Validate)]))
-                )
-            ),
+            ("after", ToJsonObject(("jobs", ToJsonArray([.. upstream.Select(JobName.Validate)])))),
             ("timezone", parsed.GetValue(timezone)),
             ("work", work),
             ("target", ToJsonObject(("tags", ReadPairsAsJsonObject(parsed, tags)))),
@@ -224,6 +203,6 @@ internal sealed class JobCreate
         return map;
     }
 
-    private static Option<string?> CreateStringOption(string name, string help, string text) =>
+    private static Option<string?> Text(string name, string help, string text) =>
         new(name) { Description = text, HelpName = help };
 }

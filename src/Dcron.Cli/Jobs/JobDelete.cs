@@ -18,11 +18,8 @@ internal static class JobDelete
             {
                 // Validate all names first, so that an invalid one cannot cause a partial deletion.
                 var all = await JobName.ResolveAllAsync(parsed.GetRequiredValue(names), session, cancel);
-                consent.Confirm(
-                    parsed,
-                    session.Terminal,
-                    $"Delete {(all.Count == 1 ? "job " : $"{all.Count} jobs: ")}{string.Join(", ", all)}?"
-                );
+                var subject = all.Count == 1 ? "job" : $"{all.Count} jobs:";
+                consent.Confirm(parsed, session.Terminal, $"Delete {subject} {string.Join(", ", all)}?");
                 foreach (var name in all)
                 {
                     var answer = await session.Api.DeleteJobAsync(name, cancel);

@@ -45,12 +45,8 @@ internal static class JobEdit
 
             try
             {
-                var answer = await session.Api.PutJobAsync(
-                    name,
-                    ReadEditedDocument(file, name, session.Terminal),
-                    job.ETag ?? "",
-                    cancel
-                );
+                var document = ReadEditedDocument(file, name, session.Terminal);
+                var answer = await session.Api.PutJobAsync(name, document, job.ETag ?? "", cancel);
                 file.Delete();
                 session.PrintMessage(answer, name, $"{ValueText.FormatChange(answer.Value.Change)} {name}");
                 UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
@@ -62,11 +58,8 @@ internal static class JobEdit
             }
             catch (Failure failure)
             {
-                throw new Failure(
-                    failure.ExitCode,
-                    failure.Message,
-                    [.. failure.Details, $"Your edits are saved. Retry with: dcron job apply -f {file.Path}"]
-                );
+                var hint = $"Your edits are saved. Retry with: dcron job apply -f {file.Path}";
+                throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, hint]);
             }
         }
     }
@@ -74,10 +67,9 @@ internal static class JobEdit
     private static string ReadEditedDocument(EditedFile file, string name, Terminal terminal)
     {
         var documents = JobFile.Parse(InputFile.ReadText(file.Path, terminal), file.Path);
-        var document =
-            documents.Count == 1
-                ? documents[0].Json
-                : throw Failure.CreateUsageError($"{file.Path} must contain 1 job, not {documents.Count}.");
+        if (documents.Count != 1)
+            throw Failure.CreateUsageError($"{file.Path} must contain 1 job, not {documents.Count}.");
+        var document = documents[0].Json;
         if (document.ValueKind != JsonValueKind.Object)
             throw Failure.CreateUsageError($"{file.Path} no longer contains a job document.");
         return new JobOutline(document).Name == name
@@ -90,11 +82,8 @@ internal static class JobEdit
     private static bool AskToEditAgain(Terminal terminal, Failure failure)
     {
         // After a concurrent change to the job, any retry would be rejected too.
-        if (
-            !terminal.CanPrompt
-            || failure.ExitCode == ExitCode.Unreachable
-            || failure.HttpStatus == (int)HttpStatusCode.PreconditionFailed
-        )
+        var isConflict = failure.HttpStatus == (int)HttpStatusCode.PreconditionFailed;
+        if (!terminal.CanPrompt || failure.ExitCode == ExitCode.Unreachable || isConflict)
             return false;
         terminal.PrintNote(failure.Message);
         foreach (var detail in failure.Details)

@@ -38,11 +38,7 @@ internal static class JobHistory
                         executions.TakeWhile(item => item.Value.Due >= from),
                         "No executions were due since that time."
                     );
-                await session.PrintListAsync(
-                    executions,
-                    execution => execution.Id,
-                    () => PrintAsync(session.Terminal, executions)
-                );
+                await session.PrintListAsync(executions, one => one.Id, () => PrintAsync(session.Terminal, executions));
             }
         )
         {
@@ -72,16 +68,9 @@ internal static class JobHistory
             {
                 var ended = AttemptText.FormatOutcomeOrState(attempt);
                 var reason = attempt.Reason is { Length: > 0 } own ? own : execution.Reason;
-                grid.Add(
-                    execution.Id,
-                    ended,
-                    attempt.Node,
-                    attempt.Number,
-                    AttemptText.FormatStartTime(attempt),
-                    AttemptText.FormatDuration(attempt),
-                    attempt.ExitCode,
-                    reason
-                );
+                var started = AttemptText.FormatStartTime(attempt);
+                var took = AttemptText.FormatDuration(attempt);
+                grid.Add(execution.Id, ended, attempt.Node, attempt.Number, started, took, attempt.ExitCode, reason);
             }
         }
 

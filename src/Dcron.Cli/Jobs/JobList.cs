@@ -7,24 +7,16 @@ internal static class JobList
 {
     public static Verb Build(GlobalOptions options)
     {
-        var search = CreateStringOption(
-            "--search",
-            "TEXT",
-            "Filter by text in the name, description, labels or command."
-        );
-        var label = CreateStringOption("--label", "NAME=VALUE", "Filter by label.");
-        var state = CreateStringOption("--state", "STATE", "Filter by state, such as paused or running.");
-        var outcome = CreateStringOption(
-            "--outcome",
-            "OUTCOME",
-            "Filter by the outcome of the last execution, such as Failed."
-        );
-        var node = CreateStringOption("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
+        var search = Text("--search", "TEXT", "Filter by text in the name, description, labels or command.");
+        var label = Text("--label", "NAME=VALUE", "Filter by label.");
+        var state = Text("--state", "STATE", "Filter by state, such as paused or running.");
+        var outcome = Text("--outcome", "OUTCOME", "Filter by the outcome of the last execution, such as Failed.");
+        var node = Text("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
         var blocked = new Option<bool>("--blocked")
         {
             Description = "Only enabled jobs that cannot run, or whose node does not report their runs.",
         };
-        var sort = CreateStringOption(
+        var sort = Text(
             "--sort",
             "ORDER",
             "Sort by name, next, last or state. Prefix with - to reverse: --sort=-next."
@@ -77,7 +69,7 @@ internal static class JobList
         };
     }
 
-    private static Option<string?> CreateStringOption(string name, string help, string description) =>
+    private static Option<string?> Text(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };
 
     private static async Task<bool> PrintAsync(
@@ -111,13 +103,9 @@ internal static class JobList
 
         string[] headings = ["Name", "Schedule", "Zone", "State", "Next due", "Last outcome", "Warning", "Source"];
         // Optional columns are dropped only from the end, so that each keeps its position.
-        var columns =
-            headings.Length
-            - (
-                rows.Exists(row => row[^1].Length > 0) ? 0
-                : rows.Exists(row => row[^2].Length > 0) ? 1
-                : 2
-            );
+        var columns = headings.Length;
+        if (!rows.Exists(row => row[^1].Length > 0))
+            columns -= rows.Exists(row => row[^2].Length > 0) ? 1 : 2;
         var grid = new Grid(headings[..columns]);
         foreach (var row in rows)
             grid.Add(row[..columns]);
@@ -139,17 +127,9 @@ internal static class JobList
             _ => "",
         };
         var warnings = Excerpt.TakeAndAppendEllipsis(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue);
-        return
-        [
-            outline.Name,
-            FormatSchedule(outline),
-            outline.Timezone,
-            FormatState(job),
-            nextDue,
-            lastOutcome,
-            warnings,
-            FormatCrontabSource(outline),
-        ];
+        var schedule = FormatSchedule(outline);
+        var source = FormatCrontabSource(outline);
+        return [outline.Name, schedule, outline.Timezone, FormatState(job), nextDue, lastOutcome, warnings, source];
     }
 
     /// <summary>The watched crontab that defines the job, or empty if there is none.</summary>

@@ -62,12 +62,8 @@ internal static class JobPauses
             {
                 if (ReadLabel(parsed, names, label) is { } pair)
                 {
-                    PrintResult(
-                        session,
-                        await DeleteLabelPauseAsync(session.Api, pair, cancel),
-                        pair.ToString(),
-                        $"resumed all jobs with label {pair}"
-                    );
+                    var deleted = await DeleteLabelPauseAsync(session.Api, pair, cancel);
+                    PrintResult(session, deleted, pair.ToString(), $"resumed all jobs with label {pair}");
                     await PrintMatchCountAsync(session, pair.ToString(), "", cancel);
                     return;
                 }
@@ -122,14 +118,9 @@ internal static class JobPauses
     {
         try
         {
-            session.Terminal.PrintNote(
-                await session.Api.CountJobsAsync(new JobFilter(Label: label), cancel) switch
-                {
-                    0 => $"No job has the label {label}.{hintIfNone}",
-                    1 => $"1 job has the label {label}.",
-                    var count => $"{count} jobs have the label {label}.",
-                }
-            );
+            var count = await session.Api.CountJobsAsync(new JobFilter(Label: label), cancel);
+            var some = count == 1 ? $"1 job has the label {label}." : $"{count} jobs have the label {label}.";
+            session.Terminal.PrintNote(count == 0 ? $"No job has the label {label}.{hintIfNone}" : some);
         }
         catch (Failure)
         {

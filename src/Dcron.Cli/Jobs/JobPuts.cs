@@ -57,11 +57,8 @@ internal static class JobPuts
         var refused = results.Where(result => result.Rejection is not null).ToList();
         if (refused.Count == 0)
             return;
-        var lines = refused.SelectMany(FormatRejection).ToList();
-        throw Failure.CreateRefused(
-            $"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} rejected",
-            lines
-        );
+        var message = $"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} rejected";
+        throw Failure.CreateRefused(message, [.. refused.SelectMany(FormatRejection)]);
     }
 
     private static async Task<Result> CaptureResultAsync(JobPut put, Task<Response<JobResponse>> sent)

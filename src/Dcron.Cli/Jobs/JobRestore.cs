@@ -88,33 +88,23 @@ internal static class JobRestore
     public static Task PrintDeletedAsync(Session session, CancellationToken cancel)
     {
         var jobs = session.Api.ListDeletedJobsAsync(cancel);
-        return session.PrintListAsync(
-            jobs,
-            job => job.Name,
-            async () =>
-            {
-                // Scripts treat the rest of the line as the schedule, so the command is shown only on a terminal.
-                var columns = session.Terminal.OutIsTerminal ? 5 : 4;
-                var grid = new Grid(((string[])["Name", "Deleted", "Kept until", "Schedule", "Command"])[..columns]);
-                await foreach (var job in jobs.Select(item => item.Value))
-                {
-                    var command = job.Definition.FindMember("Work")?.FindMember("Command")?.GetStringOrNull();
-                    grid.Add(
-                        (
-                            (object?[])
-                                [
-                                    job.Name,
-                                    job.DeletedAt,
-                                    job.KeptUntil,
-                                    JobList.FormatSchedule(new(job.Definition)),
-                                    command,
-                                ]
-                        )[..columns]
-                    );
-                }
+        return session.PrintListAsync(jobs, job => job.Name, PrintGridAsync);
 
-                grid.Print(session.Terminal);
+        async Task PrintGridAsync()
+        {
+            // Scripts treat the rest of the line as the schedule, so the command is shown only on a terminal.
+            var columns = session.Terminal.OutIsTerminal ? 5 : 4;
+            string[] headings = ["Name", "Deleted", "Kept until", "Schedule", "Command"];
+            var grid = new Grid(headings[..columns]);
+            await foreach (var job in jobs.Select(item => item.Value))
+            {
+                var command = job.Definition.FindMember("Work")?.FindMember("Command")?.GetStringOrNull();
+                var schedule = JobList.FormatSchedule(new(job.Definition));
+                object?[] cells = [job.Name, job.DeletedAt, job.KeptUntil, schedule, command];
+                grid.Add(cells[..columns]);
             }
-        );
+
+            grid.Print(session.Terminal);
+        }
     }
 }

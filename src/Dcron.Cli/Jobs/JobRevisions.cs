@@ -22,10 +22,8 @@ internal static class JobRevisions
             async (parsed, session, cancel) =>
             {
                 var job = parsed.GetRequiredValue(name);
-                var earlier = await session.Api.ListRevisionsAsync(
-                    await JobName.ResolveAsync(job, session, cancel),
-                    cancel
-                );
+                var resolved = await JobName.ResolveAsync(job, session, cancel);
+                var earlier = await session.Api.ListRevisionsAsync(resolved, cancel);
                 if (parsed.GetValue(number) is { } wanted)
                     PrintDefinition(session, GetRevisionDocument(job, [.. earlier.Select(one => one.Value)], wanted));
                 else

@@ -7,6 +7,8 @@ namespace Dcron.Cli.Jobs;
 /// <summary>Starts a manual run: <c>dcron run</c>, and its older form <c>dcron job run</c>.</summary>
 internal static class JobRun
 {
+    private const string ArgumentsHint = "Arguments for the job go after '--'.";
+
     private static readonly TimeSpan FailoverTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
@@ -22,42 +24,37 @@ internal static class JobRun
         {
             Description = "Check the inputs and overlap policy and show what would run, without running it.",
         };
-        return shared.AddTo(
-            new Verb(
-                "run",
-                "Runs a job now and prints the execution ID.",
-                "dcron run nightly-backup --wait --env LEVEL=debug -- --full",
-                options,
-                async (parsed, session, cancel) =>
-                {
-                    UsageErrors.RequireDoubleDashBeforeValues(
-                        parsed,
-                        shared.Arguments,
-                        "Arguments for the job go after '--'."
-                    );
-                    var typed = JobName.Validate(parsed.GetRequiredValue(name));
-                    var run = shared.Read(parsed, session.Terminal);
-                    var job = await JobName.ResolveAsync(typed, session, cancel);
-                    var follow = parsed.GetValue(shared.FollowOutputOption);
-                    if (parsed.GetValue(dryRun))
-                        await RunPreview.PrintAsync(session, job, run, cancel);
-                    else if (follow || parsed.GetValue(wait))
-                        await WaitForExecutionAsync(
-                            session,
-                            await StartWithRetriesAsync(session, job, run, cancel),
-                            follow,
-                            cancel
-                        );
-                    else
-                        PrintExecutionId(session, await session.Api.RunJobAsync(job, run, cancel));
-                }
-            )
+        var verb = new Verb(
+            "run",
+            "Runs a job now and prints the execution ID.",
+            "dcron run nightly-backup --wait --env LEVEL=debug -- --full",
+            options,
+            async (parsed, session, cancel) =>
             {
-                name,
-                wait,
-                dryRun,
+                UsageErrors.RequireDoubleDashBeforeValues(parsed, shared.Arguments, ArgumentsHint);
+                var typed = JobName.Validate(parsed.GetRequiredValue(name));
+                var run = shared.Read(parsed, session.Terminal);
+                var job = await JobName.ResolveAsync(typed, session, cancel);
+                var follow = parsed.GetValue(shared.FollowOutputOption);
+                if (parsed.GetValue(dryRun))
+                    await RunPreview.PrintAsync(session, job, run, cancel);
+                else if (follow || parsed.GetValue(wait))
+                    await WaitForExecutionAsync(
+                        session,
+                        await StartWithRetriesAsync(session, job, run, cancel),
+                        follow,
+                        cancel
+                    );
+                else
+                    PrintExecutionId(session, await session.Api.RunJobAsync(job, run, cancel));
             }
-        );
+        )
+        {
+            name,
+            wait,
+            dryRun,
+        };
+        return shared.AddTo(verb);
     }
 
     /// <summary><c>dcron job run</c> passes unknown options to the job; existing scripts may rely on that.</summary>
@@ -72,25 +69,18 @@ internal static class JobRun
             options,
             async (parsed, session, cancel) =>
             {
-                if (
-                    UsageErrors
-                        .GetValuesBeforeDoubleDash(parsed, shared.Arguments)
-                        .FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is
-                    { } unknown
-                )
+                var early = UsageErrors.GetValuesBeforeDoubleDash(parsed, shared.Arguments);
+                if (early.FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is { } unknown)
                 {
                     session.Terminal.PrintNote(
                         $"Warning: 'dcron job run' has no option '{unknown}' and passes it to the job. "
-                            + "Use 'dcron run', which has --wait and --dry-run and rejects unknown options. Arguments for the job go after '--'."
+                            + $"Use 'dcron run', which has --wait and --dry-run and rejects unknown options. {ArgumentsHint}"
                     );
                 }
 
                 var run = shared.Read(parsed, session.Terminal);
-                var started = await session.Api.RunJobAsync(
-                    await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel),
-                    run,
-                    cancel
-                );
+                var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
+                var started = await session.Api.RunJobAsync(job, run, cancel);
                 if (parsed.GetValue(shared.FollowOutputOption))
                     await WaitForExecutionAsync(session, started.Value.ExecutionId, follow: true, cancel);
                 else
@@ -150,11 +140,8 @@ internal static class JobRun
     {
         (follow || !session.IsHumanReadable ? session.Terminal.Error : session.Terminal.Out).WriteLine(id);
         session.Terminal.Out.Flush();
-        var execution = await new ExecutionFollow(session, id)
-        {
-            PrintsOutput = follow,
-            IsKnownToExist = true,
-        }.RunAsync(cancel);
+        var follower = new ExecutionFollow(session, id) { PrintsOutput = follow, IsKnownToExist = true };
+        var execution = await follower.RunAsync(cancel);
         session.Print(execution, _ => [id], _ => { });
         if (execution.Value is { Outcome: not "Succeeded" } failed)
         {

@@ -30,10 +30,8 @@ internal static class JobShow
             options,
             async (parsed, session, cancel) =>
             {
-                var job = await session.Api.GetJobAsync(
-                    await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel),
-                    cancel
-                );
+                var resolved = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
+                var job = await session.Api.GetJobAsync(resolved, cancel);
                 string[] names = [new JobOutline(job.Json).Name];
                 var firing =
                     session.IsHumanReadable && !parsed.GetValue(document)
@@ -93,15 +91,10 @@ internal static class JobShow
 
         facts.Add("state", JobList.FormatState(job));
         facts.Add("fault", job.Fault);
-        facts.Add(
-            "firing",
-            string.Join(
-                '\n',
-                firing.Select(alert =>
-                    $"{alert.Kind} since {alert.At.ToDisplayText()}: {StoredReason.ToDisplayText(alert.Cause)}"
-                )
-            )
+        var alerts = firing.Select(alert =>
+            $"{alert.Kind} since {alert.At.ToDisplayText()}: {StoredReason.ToDisplayText(alert.Cause)}"
         );
+        facts.Add("firing", string.Join('\n', alerts));
         if (job.Paused is { } pause)
         {
             var withOthers = pause.Rule is { Length: > 0 } rule
@@ -116,25 +109,14 @@ internal static class JobShow
         for (var index = 0; index < next.Length; index++)
             next[index] = job.Next[index].ToDisplayText() + within;
         facts.Add("next due", string.Join('\n', next));
-        facts.Add(
-            "excluded",
-            string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.ToDisplayText()} {excluded.Reason}"))
-        );
+        var excluded = job.NextExcluded.Select(one => $"{one.Due.ToDisplayText()} {one.Reason}");
+        facts.Add("excluded", string.Join('\n', excluded));
         facts.Add("unfinished", piped: "open", string.Join('\n', job.Open.Select(execution => execution.Id)));
-        facts.Add(
-            "last",
-            string.Join(
-                '\n',
-                job.Last.Select(last =>
-                    $"{last.ExecutionId} {last.Outcome} {StoredReason.ToDisplayText(last.Reason)}".TrimEnd()
-                )
-            )
-        );
+        var last = job.Last.Select(one => $"{one.ExecutionId} {one.Outcome} {StoredReason.ToDisplayText(one.Reason)}");
+        facts.Add("last", string.Join('\n', last.Select(line => line.TrimEnd())));
         AddDependencyAndBackfillFacts(facts, job);
-        facts.Add(
-            "revision",
-            $"{job.Revision}, updated {job.UpdatedAt.ToDisplayText()}; created {job.CreatedAt.ToDisplayText()}"
-        );
+        var dates = $"updated {job.UpdatedAt.ToDisplayText()}; created {job.CreatedAt.ToDisplayText()}";
+        facts.Add("revision", $"{job.Revision}, {dates}");
         facts.Print(terminal);
     }
 
@@ -160,10 +142,9 @@ internal static class JobShow
         if (value.ValueKind == JsonValueKind.Object)
             foreach (var member in value.EnumerateObject())
                 AddFlattenedJson(facts, $"{name}.{member.Name}", member.Value);
+        else if (value.ValueKind == JsonValueKind.String && value.ToString() is "")
+            facts.Add(name, "\"\"");
         else
-            facts.Add(
-                name,
-                value.ToString() is "" && value.ValueKind == JsonValueKind.String ? "\"\"" : value.ToString()
-            );
+            facts.Add(name, value.ToString());
     }
 }

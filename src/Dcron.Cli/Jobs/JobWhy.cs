@@ -35,17 +35,16 @@ internal static class JobWhy
                 if (at is not null && (begin ?? end) is not null)
                     throw Failure.CreateUsageError("TIME cannot be combined with --from or --to.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
-                session.Print(
-                    await session.Api.ExplainJobAsync(job, at, begin, end, cancel),
-                    why => why.Items.Select(entry => entry.Due.ToDisplayText()),
-                    why =>
-                    {
-                        if (why.At is null)
-                            PrintDueTimeTable(session.Terminal, why, hasRange: (begin ?? end) is not null);
-                        else
-                            PrintDueTimeDetails(session.Terminal, why);
-                    }
-                );
+                var answer = await session.Api.ExplainJobAsync(job, at, begin, end, cancel);
+                session.Print(answer, why => why.Items.Select(entry => entry.Due.ToDisplayText()), PrintExplanation);
+
+                void PrintExplanation(WhyResponse why)
+                {
+                    if (why.At is null)
+                        PrintDueTimeTable(session.Terminal, why, hasRange: (begin ?? end) is not null);
+                    else
+                        PrintDueTimeDetails(session.Terminal, why);
+                }
             }
         )
         {
@@ -61,14 +60,10 @@ internal static class JobWhy
         PrintCurrentState(terminal, answer);
         var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why") { IsLastColumnReason = true };
         foreach (var due in answer.Items)
-            grid.Add(
-                FormatDueTime(due),
-                due.Outcome,
-                due.Node,
-                FormatLateness(due),
-                FormatCandidateNodes(due, maxNames: 3),
-                due.Reason
-            );
+        {
+            var candidates = FormatCandidateNodes(due, maxNames: 3);
+            grid.Add(FormatDueTime(due), due.Outcome, due.Node, FormatLateness(due), candidates, due.Reason);
+        }
         if (grid.RowCount == 0)
         {
             terminal.PrintNote(
@@ -133,10 +128,8 @@ internal static class JobWhy
         facts.Add("reason", piped: "why", StoredReason.ToDisplayText(entry.Reason ?? ""));
         facts.Add("execution", entry.ExecutionId);
         facts.Add("node", entry.Node);
-        facts.Add(
-            "started",
-            entry.StartedAt is { } started ? $"{started.ToDisplayText()}, {FormatLateness(entry)} late" : ""
-        );
+        if (entry.StartedAt is { } started)
+            facts.Add("started", $"{started.ToDisplayText()}, {FormatLateness(entry)} late");
         facts.Add("decided", entry.DecidedAt);
         facts.Add("candidates", FormatCandidateNodes(entry, maxNames: 10));
         if (entry.Candidates is { } candidates)

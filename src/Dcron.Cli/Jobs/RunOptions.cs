@@ -20,19 +20,19 @@ internal sealed class RunOptions
 
     private readonly Option<bool> force = new("--force") { Description = "Ignore the job's overlap policy." };
 
-    private readonly Option<string?> executionToRerunOption = new("--in-place-of")
+    private readonly Option<string?> rerunOf = new("--in-place-of")
     {
         Description = "Rerun this execution: use its due time, then continue with the dependent jobs.",
         HelpName = "ID",
     };
 
-    private readonly Option<string?> idempotencyKeyOption = new("--key")
+    private readonly Option<string?> key = new("--key")
     {
         Description = "Idempotency key. Repeating the command with the same key does not run the job twice.",
         HelpName = "KEY",
     };
 
-    private readonly Option<string?> requestedByOption = new("--by")
+    private readonly Option<string?> requestedBy = new("--by")
     {
         Description = "Who is making the request. Defaults to your OS user name.",
         HelpName = "NAME",
@@ -53,19 +53,8 @@ internal sealed class RunOptions
 
     public Verb AddTo(Verb verb)
     {
-        foreach (
-            var option in new Option[]
-            {
-                inputs,
-                inputFiles,
-                environment,
-                force,
-                executionToRerunOption,
-                idempotencyKeyOption,
-                requestedByOption,
-                FollowOutputOption,
-            }
-        )
+        Option[] options = [inputs, inputFiles, environment, force, rerunOf, key, requestedBy, FollowOutputOption];
+        foreach (var option in options)
             verb.Add(option);
         verb.Add(Arguments);
         return verb;
@@ -86,9 +75,9 @@ internal sealed class RunOptions
             Inputs = given,
             Arguments = parsed.GetValue(Arguments),
             Force = parsed.GetValue(force),
-            InPlaceOf = parsed.GetValue(executionToRerunOption),
-            By = parsed.GetValue(requestedByOption) ?? terminal.UserName,
-            IdempotencyKey = parsed.GetValue(idempotencyKeyOption),
+            InPlaceOf = parsed.GetValue(rerunOf),
+            By = parsed.GetValue(requestedBy) ?? terminal.UserName,
+            IdempotencyKey = parsed.GetValue(key),
         };
     }
 }

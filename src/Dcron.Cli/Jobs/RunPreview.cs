@@ -72,11 +72,8 @@ internal static class RunPreview
         if (!request.Overrides.IsEmpty)
             yield return WatchedJobs.WhyOverridesRefused(definition);
         yield return request.Overrides.WhyNotApplicable(definition.Work);
-        if (
-            !request.IgnoresOverlapPolicy
-            && definition.Overlap == OverlapPolicy.Skip
-            && job.Open.FirstOrDefault(open => open.Due <= now) is { } unfinished
-        )
+        var skipsOverlap = !request.IgnoresOverlapPolicy && definition.Overlap == OverlapPolicy.Skip;
+        if (skipsOverlap && job.Open.FirstOrDefault(open => open.Due <= now) is { } unfinished)
             yield return $"{unfinished.Id} has not finished and the job's overlap policy is skip; wait for it, or use --force";
     }
 

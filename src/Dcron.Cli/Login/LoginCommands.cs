@@ -45,10 +45,8 @@ internal static class LoginCommands
                         "Logins are stored in contexts. Use --context instead of --endpoint."
                     );
                 var file = ContextCommands.OpenContextFile(session.Terminal);
-                if (
-                    (parsed.GetValue(options.Context) ?? file.CurrentContextName) is not { } name
-                    || ParseLoginToken(file.FindToken(name)) is not { } token
-                )
+                var name = parsed.GetValue(options.Context) ?? file.CurrentContextName;
+                if (name is null || ParseLoginToken(file.FindToken(name)) is not { } token)
                     throw Failure.CreateUsageError(
                         "Not signed in with this context. See 'dcron context list'. To revoke an API token, use 'dcron token revoke'."
                     );
@@ -92,25 +90,18 @@ internal static class LoginCommands
         // Reload the file, which may have changed while the user was in the browser.
         file = ContextCommands.OpenContextFile(terminal);
         var known = file.GetEndpoints(name);
-        file.AddOrUpdateContext(
-            name,
-            known.Any(one => IsSameUrl(one, address))
-                ? [endpoint, .. known.Where(one => !IsSameUrl(one, address))]
-                : [endpoint],
-            token.Text
-        );
+        var others = known.Where(one => !IsSameUrl(one, address));
+        var isKnown = known.Any(one => IsSameUrl(one, address));
+        file.AddOrUpdateContext(name, isKnown ? [endpoint, .. others] : [endpoint], token.Text);
         file.SetCurrentContext(name);
         file.Save();
 
         var role = me.Role + (me.Labels.ToDisplayText() is { Length: > 0 } labels ? $" of jobs with {labels}" : "");
         var message = $"signed in as {me.Name}, {role}, until {me.ExpiresAt:u}; context {name} is in use";
         session.PrintMessage(answer, name, message);
-        foreach (
-            var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable }.Where(v =>
-                terminal.GetEnvironmentVariable(v) is { Length: > 0 }
-            )
-        )
-            terminal.PrintNote($"{variable} is set and overrides the context. Unset it, or use --context {name}.");
+        foreach (var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable })
+            if (terminal.GetEnvironmentVariable(variable) is { Length: > 0 })
+                terminal.PrintNote($"{variable} is set and overrides the context. Unset it, or use --context {name}.");
     }
 
     private static Token ReadLoginToken(Terminal terminal)
@@ -130,10 +121,8 @@ internal static class LoginCommands
     {
         var host = address.Host.Trim('[', ']').Replace(':', '-');
         var known = file
-            .Contexts.Where(one =>
-                file.GetEndpoints(one.Name).Any(url => IsSameUrl(url, address)) && CanReplaceToken(file, one.Name)
-            )
-            .Select(one => one.Name);
+            .Contexts.Select(one => one.Name)
+            .Where(name => file.GetEndpoints(name).Any(url => IsSameUrl(url, address)) && CanReplaceToken(file, name));
         var fresh = Enumerable
             .Range(1, file.Contexts.Count + 1)
             .Select(n => n == 1 ? host : $"{host}-{n}")

@@ -35,12 +35,8 @@ internal static class MigrateCommands
             async (parsed, session, cancel) =>
             {
                 var timeout = DurationText.Parse(parsed.GetRequiredValue(options.Timeout));
-                var jobs = await DkronRecord.ReadAllAsync(
-                    parsed.GetRequiredValue(from),
-                    parsed.GetValue(disabled),
-                    timeout,
-                    cancel
-                );
+                var address = parsed.GetRequiredValue(from);
+                var jobs = await DkronRecord.ReadAllAsync(address, parsed.GetValue(disabled), timeout, cancel);
                 var migration = new DkronMigration(session, jobs);
                 await migration.ValidateOnServerAsync(cancel);
                 MigrationReport.PrintPlan(session, migration, parsed.GetValue(dryRun));

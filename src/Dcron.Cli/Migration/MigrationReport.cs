@@ -11,32 +11,28 @@ internal static class MigrationReport
     public static void PrintPlan(Session session, DkronMigration migration, bool dryRun)
     {
         if (dryRun)
-            session.Print(
-                json => WriteJobs(json, migration),
-                GetAcceptedJobNames(migration),
-                () => PrintJobs(session.Terminal, migration)
-            );
+            Print(session, migration, () => PrintJobs(session.Terminal, migration));
         if (!session.IsHumanReadable)
             return;
-        foreach (
-            var difference in migration
-                .Jobs.SelectMany(job => (migration.FindResponse(job)?.Notes ?? []).Select(note => (note, job.Name)))
-                .GroupBy(each => each.note, each => each.Name)
-        )
-            session.Terminal.PrintNote(
-                $"{DkronNote.ToDisplayText(difference.Key)} ({NameList.Summarize([.. difference])})"
-            );
+        var differences =
+            from job in migration.Jobs
+            from note in migration.FindResponse(job)?.Notes ?? []
+            group job.Name by note;
+        foreach (var same in differences)
+            session.Terminal.PrintNote($"{DkronNote.ToDisplayText(same.Key)} ({NameList.Summarize([.. same])})");
     }
 
-    public static void PrintResult(Session session, DkronMigration migration) =>
-        session.Print(
-            json => WriteJobs(json, migration),
-            GetAcceptedJobNames(migration),
-            () => session.Terminal.Out.WriteLine($"{migration.CopiedCount} of {migration.Jobs.Count} jobs copied")
-        );
+    public static void PrintResult(Session session, DkronMigration migration)
+    {
+        var summary = $"{migration.CopiedCount} of {migration.Jobs.Count} jobs copied";
+        Print(session, migration, () => session.Terminal.Out.WriteLine(summary));
+    }
 
-    private static IEnumerable<string> GetAcceptedJobNames(DkronMigration migration) =>
-        migration.Jobs.Where(migration.IsAcceptedByServer).Select(job => job.Name);
+    private static void Print(Session session, DkronMigration migration, Action table)
+    {
+        var accepted = migration.Jobs.Where(migration.IsAcceptedByServer).Select(job => job.Name);
+        session.Print(json => WriteJobs(json, migration), accepted, table);
+    }
 
     private static void PrintJobs(Terminal terminal, DkronMigration migration)
     {

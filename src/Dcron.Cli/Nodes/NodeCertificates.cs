@@ -109,11 +109,8 @@ internal static class NodeCertificates
                     "Rotate the CA? Browsers and clients that trust the current CA certificate will need the new one."
                 );
                 var answer = await session.Api.RotateAuthorityAsync(cancel);
-                session.Print(answer, GetNodeNames, list =>
-                    session.Terminal.Out.WriteLine(
-                        $"{list.Rotation} Run 'dcron node certificates' to see the progress."
-                    )
-                );
+                const string hint = "Run 'dcron node certificates' to see the progress.";
+                session.Print(answer, GetNodeNames, list => session.Terminal.Out.WriteLine($"{list.Rotation} {hint}"));
             }
         )
         {

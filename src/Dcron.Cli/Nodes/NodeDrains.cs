@@ -28,12 +28,8 @@ internal static class NodeDrains
                 var waitTimeout = parsed.GetValue(wait);
                 if (waitTimeout is not null && !DurationText.TryParse(waitTimeout, out _))
                     throw Failure.CreateUsageError($"--wait '{waitTimeout}' is not a valid duration. Example: 10m.");
-                var answer = await session.Api.DrainNodeAsync(
-                    node,
-                    reason.Read(parsed, session.Terminal),
-                    waitTimeout,
-                    cancel
-                );
+                var why = reason.Read(parsed, session.Terminal);
+                var answer = await session.Api.DrainNodeAsync(node, why, waitTimeout, cancel);
                 session.PrintMessage(answer, node, $"drained {node}{DescribeRemainingAttempts(answer.Value)}");
                 if (PinnedJobs.GetDrainWarning(node, [.. answer.Value.TiedJobs ?? []]) is { } warning)
                     session.Terminal.PrintNote(warning);
@@ -61,11 +57,8 @@ internal static class NodeDrains
             {
                 var node = parsed.GetRequiredValue(name);
                 var answer = await session.Api.UndrainNodeAsync(NodeName.Validate(node), cancel);
-                session.PrintMessage(
-                    answer,
-                    node,
-                    answer.Value.Change == "none" ? $"{node} was not drained" : $"undrained {node}"
-                );
+                var message = answer.Value.Change == "none" ? $"{node} was not drained" : $"undrained {node}";
+                session.PrintMessage(answer, node, message);
             }
         )
         {

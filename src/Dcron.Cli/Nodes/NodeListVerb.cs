@@ -12,19 +12,15 @@ internal static class NodeListVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var search = CreateStringOption("--search", "TEXT", "Filter by words in the name, address, version or tags.");
+        var search = Text("--search", "TEXT", "Filter by words in the name, address, version or tags.");
         var tags = new Option<string[]>("--tag")
         {
             Description = "Filter by tag. Can be repeated.",
             HelpName = "NAME=VALUE",
         };
-        var role = CreateStringOption("--role", "ROLE", "Filter by role: scheduler, executor or api.");
-        var status = CreateStringOption(
-            "--status",
-            "STATUS",
-            $"Filter by status: {string.Join(", ", NodeQuery.Statuses)}."
-        );
-        var groupBy = CreateStringOption("--group-by", "TAG", "Show totals for each value of this tag.");
+        var role = Text("--role", "ROLE", "Filter by role: scheduler, executor or api.");
+        var status = Text("--status", "STATUS", $"Filter by status: {string.Join(", ", NodeQuery.Statuses)}.");
+        var groupBy = Text("--group-by", "TAG", "Show totals for each value of this tag.");
         var watching = new WatchOption();
         return new Verb(
             "list",
@@ -39,12 +35,8 @@ internal static class NodeListVerb
                     parsed.GetValue(status),
                     parsed.GetValue(tags)
                 );
-                return watching.RunAsync(
-                    parsed,
-                    session,
-                    on => PrintAsync(on, filter, parsed.GetValue(groupBy), cancel),
-                    cancel
-                );
+                var by = parsed.GetValue(groupBy);
+                return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, by, cancel), cancel);
             }
         )
         {
@@ -57,7 +49,7 @@ internal static class NodeListVerb
         };
     }
 
-    private static Option<string?> CreateStringOption(string name, string help, string description) =>
+    private static Option<string?> Text(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };
 
     private static async Task<bool> PrintAsync(Session session, NodeFilter filter, string? by, CancellationToken cancel)

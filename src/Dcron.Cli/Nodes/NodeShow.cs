@@ -29,11 +29,8 @@ internal static class NodeShow
 
     private static async Task<bool> PrintAsync(Session session, string name, CancellationToken cancel)
     {
-        session.Print(
-            await session.Api.GetNodeAsync(name, cancel),
-            node => [node.Name],
-            node => Print(session.Terminal, node)
-        );
+        var answer = await session.Api.GetNodeAsync(name, cancel);
+        session.Print(answer, node => [node.Name], node => Print(session.Terminal, node));
         return false;
     }
 
@@ -52,10 +49,8 @@ internal static class NodeShow
             ? $"{running} running ({DescribeSlots(node, running)}), {node.Queued} queued, {node.Armed} armed"
             : "";
         facts.Add("load", piped: "holds", load);
-        facts.Add(
-            "clock",
-            node.ClockOffset is { Length: > 0 } offset ? $"{offset} offset from the active scheduler" : ""
-        );
+        if (node.ClockOffset is { Length: > 0 } offset)
+            facts.Add("clock", $"{offset} offset from the active scheduler");
         facts.Add("warning", node.Warning);
         facts.Add("crontabs", string.Join('\n', NodeProblems.Split(node.Problems?.GetValueOrDefault("crontabs"))));
         facts.Print(terminal);
@@ -71,16 +66,12 @@ internal static class NodeShow
             terminal.PrintNote($"Showing the first {grid.RowCount} of {total} attempts.");
     }
 
-    private static string DescribeSlots(NodeResponse node, int running) =>
-        node switch
-        {
-            { MaxRequests: { } most, RunningRequests: > 0 and int requests } => NodeView.FormatSlotUsage(
-                running,
-                node.MaxRunning,
-                requests,
-                most
-            ),
-            { MaxRequests: { } most } => $"limit {node.MaxRunning} commands and {most} requests",
-            _ => $"limit {node.MaxRunning}",
-        };
+    private static string DescribeSlots(NodeResponse node, int running)
+    {
+        if (node.MaxRequests is not { } most)
+            return $"limit {node.MaxRunning}";
+        return node.RunningRequests is > 0 and int requests
+            ? NodeView.FormatSlotUsage(running, node.MaxRunning, requests, most)
+            : $"limit {node.MaxRunning} commands and {most} requests";
+    }
 }

@@ -59,29 +59,16 @@ internal sealed class Grid(params string[] headings)
         var before = widths[..^1].Sum(width => width + ColumnSeparator.Length);
         var room = terminal.GetWindowSize().Width - before;
         var fold = room >= MinWrapWidth && room < widths[^1] ? room : int.MaxValue;
-        var painted = shown.Select(
-            (heading, column) =>
-                AnsiStyle.ApplyStyle(terminal, AnsiStyle.Heading, heading) + GetPadding(heading, column, widths)
-        );
-        terminal.Out.WriteLine(string.Join(ColumnSeparator, painted).TrimEnd());
+        PrintLine(terminal.Out, widths, shown, heading => AnsiStyle.ApplyStyle(terminal, AnsiStyle.Heading, heading));
         foreach (var row in body)
         {
             var last = Wrap(row[^1], fold);
-            var cells = row[..^1].Append(last[0]);
-            terminal.Out.WriteLine(
-                string.Join(
-                        ColumnSeparator,
-                        cells.Select(
-                            (cell, column) =>
-                                AnsiStyle.ApplyStyle(terminal, AnsiStyle.ForStatus(cell), cell)
-                                + GetPadding(cell, column, widths)
-                        )
-                    )
-                    .TrimEnd()
-            );
+            PrintLine(terminal.Out, widths, [.. row[..^1], last[0]], Paint);
             foreach (var more in last.Skip(1))
                 terminal.Out.WriteLine(new string(' ', before) + more);
         }
+
+        string Paint(string cell) => AnsiStyle.ApplyStyle(terminal, AnsiStyle.ForStatus(cell), cell);
     }
 
     private void PrintForRedirectedOutput(TextWriter output, int[] widths)
@@ -91,11 +78,11 @@ internal sealed class Grid(params string[] headings)
             PrintLine(output, widths, [.. row.Select(cell => cell.Length == 0 ? "-" : cell)]);
     }
 
-    private static void PrintLine(TextWriter output, int[] widths, string[] cells) =>
-        output.WriteLine(
-            string.Join(ColumnSeparator, cells.Select((cell, column) => cell + GetPadding(cell, column, widths)))
-                .TrimEnd()
-        );
+    private static void PrintLine(TextWriter output, int[] widths, string[] cells, Func<string, string>? paint = null)
+    {
+        var padded = cells.Select((cell, column) => (paint?.Invoke(cell) ?? cell) + GetPadding(cell, column, widths));
+        output.WriteLine(string.Join(ColumnSeparator, padded).TrimEnd());
+    }
 
     private static string GetPadding(string cell, int column, int[] widths) =>
         new(' ', Math.Max(0, widths[column] - TextWidth.Measure(cell)));

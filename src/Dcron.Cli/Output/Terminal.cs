@@ -74,10 +74,8 @@ internal sealed record Terminal(
 
     private static bool SupportsColours()
     {
-        if (
-            Environment.GetEnvironmentVariable("NO_COLOR") is { Length: > 0 }
-            || Environment.GetEnvironmentVariable("TERM") == "dumb"
-        )
+        var isDisabled = Environment.GetEnvironmentVariable("NO_COLOR") is { Length: > 0 };
+        if (isDisabled || Environment.GetEnvironmentVariable("TERM") == "dumb")
             return false;
         // Reading this capability also enables ANSI mode on older Windows consoles.
         return !OperatingSystem.IsWindows() || AnsiConsole.Profile.Capabilities.Ansi;

@@ -10,12 +10,8 @@ internal static class TextWidth
 
     private static int MeasureRune(Rune rune)
     {
-        var isZeroWidth =
-            Rune.GetUnicodeCategory(rune)
-            is UnicodeCategory.NonSpacingMark
-                or UnicodeCategory.EnclosingMark
-                or UnicodeCategory.Format;
-        if (isZeroWidth)
+        var category = Rune.GetUnicodeCategory(rune);
+        if (category is UnicodeCategory.NonSpacingMark or UnicodeCategory.EnclosingMark or UnicodeCategory.Format)
             return 0;
         return IsWide(rune.Value) ? 2 : 1;
     }

@@ -44,15 +44,8 @@ internal static class TimeText
             return Instants.FormatWithFullPrecision(terminal.Clock.GetUtcNow() + (ahead ? span : -span));
         }
 
-        if (
-            !DateTime.TryParseExact(
-                text,
-                LocalFormats,
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.None,
-                out var local
-            )
-        )
+        var culture = CultureInfo.InvariantCulture;
+        if (!DateTime.TryParseExact(text, LocalFormats, culture, DateTimeStyles.None, out var local))
         {
             var meaning = ahead ? "from now" : "ago";
             throw Failure.CreateUsageError(

@@ -154,7 +154,7 @@ internal sealed class LineEditor(
             return;
         var common = found[0];
         foreach (var other in found)
-            common = common[..CommonPrefixLength(common, other)];
+            common = common[..common.AsSpan().CommonPrefixLength(other)];
         if (found.Count == 1)
             common += " ";
         if (common.Length > word.Length)
@@ -165,14 +165,6 @@ internal sealed class LineEditor(
 
         terminal.Out.WriteLine();
         terminal.Out.WriteLine(string.Join("  ", found));
-    }
-
-    private static int CommonPrefixLength(string one, string other)
-    {
-        var length = 0;
-        while (length < Math.Min(one.Length, other.Length) && one[length] == other[length])
-            length++;
-        return length;
     }
 
     // A long line scrolls horizontally around the cursor, because a wrapped line could not be redrawn.

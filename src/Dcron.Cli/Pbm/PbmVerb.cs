@@ -25,20 +25,13 @@ internal static class PbmVerb
             {
                 var given = GetCommandWords(parsed, options);
                 var host = given.Count > 0 && given[0].Contains(':') ? given[0] : null;
-                using var named = host is null
-                    ? null
-                    : options.OpenSession(
-                        parsed,
-                        [host.Contains("://", StringComparison.Ordinal) ? host : "http://" + host]
-                    );
+                var url = host is null || host.Contains("://", StringComparison.Ordinal) ? host : "http://" + host;
+                using var named = url is null ? null : options.OpenSession(parsed, [url]);
                 var at = named ?? session;
                 var command = host is null ? given : given[1..];
+                var line = string.Join(' ', command.Select(QuoteIfNeeded));
                 if (command.Count > 0)
-                    await new OpsCommandClient(at.Api).RunAsync(
-                        string.Join(' ', command.Select(QuoteIfNeeded)),
-                        at.Terminal.Out,
-                        cancel
-                    );
+                    await new OpsCommandClient(at.Api).RunAsync(line, at.Terminal.Out, cancel);
                 else if (at.Terminal is { CanPrompt: true, OutIsTerminal: true })
                     await RunInteractiveShellAsync(at, cancel);
                 else
@@ -59,13 +52,10 @@ internal static class PbmVerb
         Option[] own = [options.Endpoint, options.Context, options.Output, options.Timeout];
         var taken = own.SelectMany(option => parsed.GetResult(option)?.Tokens ?? [])
             .ToHashSet(ReferenceEqualityComparer.Instance);
-        return
-        [
-            .. parsed
-                .Tokens.SkipWhile(token => token.Type != TokenType.Command)
-                .Where(token => token.Type == TokenType.Argument && !taken.Contains(token))
-                .Select(token => token.Value),
-        ];
+        var arguments = parsed
+            .Tokens.SkipWhile(token => token.Type != TokenType.Command)
+            .Where(token => token.Type == TokenType.Argument && !taken.Contains(token));
+        return [.. arguments.Select(token => token.Value)];
     }
 
     private static string QuoteIfNeeded(string word)
@@ -90,13 +80,8 @@ internal static class PbmVerb
     private static async Task RunScriptFromStdinAsync(Session session, CancellationToken cancel)
     {
         var ops = new OpsCommandClient(session.Api);
-        foreach (
-            var line in InputFile
-                .ReadText("-", session.Terminal)
-                .Split('\n')
-                .Select(line => line.Trim())
-                .Where(line => line.Length > 0 && !line.StartsWith('#'))
-        )
+        var lines = InputFile.ReadText("-", session.Terminal).Split('\n').Select(line => line.Trim());
+        foreach (var line in lines.Where(line => line.Length > 0 && !line.StartsWith('#')))
             await ops.RunAsync(line, session.Terminal.Out, cancel);
     }
 }

@@ -42,26 +42,22 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
         new(Dcron.Cli.Primitives.ExitCode.Unreachable, message, []);
 
     /// <summary>Converts an API client error, adding advice for CLI users.</summary>
-    public static Failure FromApiException(DcronApiException e) =>
-        e.Error switch
+    public static Failure FromApiException(DcronApiException e)
+    {
+        const string tokenHint = "Set DCRON_TOKEN, or use a context that has a token.";
+        return e.Error switch
         {
             ApiError.ConnectionFailed => CreateUnreachable(
                 e.Message.Replace("https:// and a token", "https:// and DCRON_TOKEN", StringComparison.Ordinal)
                     + " Is dcrond running there? Use --endpoint or DCRON_ENDPOINT to set another address."
             ),
             ApiError.Timeout => CreateUnreachable(e.Message + " Use --timeout to wait longer."),
-            ApiError.Unavailable => new(Primitives.ExitCode.Unreachable, e.Message, e.Details)
-            {
-                HttpStatus = e.Status,
-            },
-            ApiError.NoCredentials => new(
-                Primitives.ExitCode.Refused,
-                e.Message,
-                [.. e.Details, "Set DCRON_TOKEN, or use a context that has a token."]
-            )
-            {
-                HttpStatus = e.Status,
-            },
-            _ => new(Primitives.ExitCode.Refused, e.Message, e.Details) { HttpStatus = e.Status },
+            ApiError.Unavailable => WithStatus(Primitives.ExitCode.Unreachable, e.Details),
+            ApiError.NoCredentials => WithStatus(Primitives.ExitCode.Refused, [.. e.Details, tokenHint]),
+            _ => WithStatus(Primitives.ExitCode.Refused, e.Details),
         };
+
+        Failure WithStatus(int code, IReadOnlyList<string> lines) =>
+            new(code, e.Message, lines) { HttpStatus = e.Status };
+    }
 }

@@ -53,13 +53,9 @@ internal static class RunReportVerb
                 if (parsed.GetValue(from) is not [_, ..] jobs)
                     await ShowReportAsync(session, filter, cancel);
                 else
-                    await RerunAsync(
-                        session,
-                        filter,
-                        jobs,
-                        question => consent.Confirm(parsed, session.Terminal, question, named: false),
-                        cancel
-                    );
+                    await RerunAsync(session, filter, jobs, Confirm, cancel);
+
+                void Confirm(string question) => consent.Confirm(parsed, session.Terminal, question, named: false);
             }
         )
         {
@@ -104,10 +100,8 @@ internal static class RunReportVerb
         if (jobs.Except(dueTimes.Select(due => due.Split('.')[0])).FirstOrDefault() is { } job)
         {
             var causes = groups.Where(group => group.Downstream.Contains(job)).Select(group => group.Summary);
-            throw Failure.CreateRefused(
-                $"'{job}' is not the root cause of any failed or missed run in that period",
-                [.. causes]
-            );
+            var message = $"'{job}' is not the root cause of any failed or missed run in that period";
+            throw Failure.CreateRefused(message, [.. causes]);
         }
 
         var which =
@@ -133,10 +127,8 @@ internal static class RunReportVerb
             .Select(same =>
                 $"{same.First().DueTime}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}: {same.Key.Refusal}"
             );
-        if (begun.Count < dueTimes.Count)
-            throw Failure.CreateRefused(
-                $"{dueTimes.Count - begun.Count} of {dueTimes.Count} due times were not run",
-                [.. refused]
-            );
+        var notRun = dueTimes.Count - begun.Count;
+        if (notRun > 0)
+            throw Failure.CreateRefused($"{notRun} of {dueTimes.Count} due times were not run", [.. refused]);
     }
 }

@@ -9,7 +9,7 @@ namespace Dcron.Cli.Status;
 internal static class StatusVerb
 {
     private const string UnhealthyStatus = "unhealthy";
-    private const int MaxQueueItemsToFetch = 100;
+    private const int MaxQueueItems = 100;
 
     public static Verb Build(GlobalOptions options) =>
         new(
@@ -36,18 +36,11 @@ internal static class StatusVerb
             return new(api.Connection.Endpoint, findings, null, null);
 
         var cluster = (await FetchOrAddWarningAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
-        var firing = (await FetchOrAddWarningAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))
-            ?.Value
-            .OpenCount;
-        var queue = await FetchOrAddWarningAsync(
-            "queue",
-            () => api.GetQueueAsync(MaxQueueItemsToFetch, cancel),
-            findings
-        );
-        return new(api.Connection.Endpoint, findings, cluster, firing)
-        {
-            WaitingExecutionCount = queue?.Value.Items.Count ?? 0,
-        };
+        var alerts = await FetchOrAddWarningAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings);
+        var firing = alerts?.Value.OpenCount;
+        var queue = await FetchOrAddWarningAsync("queue", () => api.GetQueueAsync(MaxQueueItems, cancel), findings);
+        var waiting = queue?.Value.Items.Count ?? 0;
+        return new(api.Connection.Endpoint, findings, cluster, firing) { WaitingExecutionCount = waiting };
     }
 
     // A failed request becomes a warning, so that the other findings are still shown.
@@ -73,22 +66,17 @@ internal static class StatusVerb
         facts.Add("endpoint", report.Endpoint);
         if (report.Cluster is { } cluster)
         {
-            facts.Add(
-                "scheduler",
-                $"{cluster.Scheduler.Node} (term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.ToDisplayText()})"
-            );
+            var active = $"term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.ToDisplayText()}";
+            facts.Add("scheduler", $"{cluster.Scheduler.Node} ({active})");
             var away = cluster.Awaited ?? [];
             var removed = away.Select(node => node.Node).Except(cluster.Members.Select(member => member.Name)).Count();
-            facts.Add(
-                "nodes",
-                $"{report.NodesUp} of {cluster.Members.Count} up{(removed == 0 ? "" : $", {removed} more away")}"
-            );
+            var moreAway = removed == 0 ? "" : $", {removed} more away";
+            facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up{moreAway}");
             var running = cluster.Members.Sum(node => node.Running ?? 0);
             var queued = cluster.Members.Sum(node => node.Queued ?? 0);
-            var waiting =
-                report.WaitingExecutionCount == 0
-                    ? ""
-                    : $", {report.WaitingExecutionCount}{(report.WaitingExecutionCount < MaxQueueItemsToFetch ? "" : " or more")} waiting for a concurrency limit";
+            var limited = report.WaitingExecutionCount;
+            var orMore = limited < MaxQueueItems ? "" : " or more";
+            var waiting = limited == 0 ? "" : $", {limited}{orMore} waiting for a concurrency limit";
             var awaited = away.Count == 0 ? "" : $", {away.Sum(node => node.Attempts)} awaited";
             facts.Add("attempts", $"{running} running{awaited}, {queued} queued{waiting}");
             facts.Add("paused labels", string.Join(", ", cluster.Pauses.Select(pause => pause.Label).OfType<string>()));

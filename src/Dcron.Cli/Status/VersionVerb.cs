@@ -53,14 +53,8 @@ internal static class VersionVerb
         try
         {
             var nodes = await session.Api.ListNodesAsync(cancel: cancel);
-            return
-            [
-                .. nodes
-                    .Select(node => node.Value.Version ?? "")
-                    .Where(version => version.Length > 0)
-                    .Distinct()
-                    .Order(StringComparer.Ordinal),
-            ];
+            var versions = nodes.Select(node => node.Value.Version ?? "").Where(version => version.Length > 0);
+            return [.. versions.Distinct().Order(StringComparer.Ordinal)];
         }
         catch (Failure failure) when (failure.ExitCode != ExitCode.UsageError)
         {

@@ -70,11 +70,8 @@ internal static class StoreCommands
     private static string FindDcrond()
     {
         var name = OperatingSystem.IsWindows() ? "dcrond.exe" : "dcrond";
-        string[] near =
-        [
-            Path.Combine(AppContext.BaseDirectory, name),
-            Path.Combine(AppContext.BaseDirectory, "..", "dcrond", name),
-        ];
+        var folder = AppContext.BaseDirectory;
+        string[] near = [Path.Combine(folder, name), Path.Combine(folder, "..", "dcrond", name)];
         return Array.Find(near, File.Exists) ?? name;
     }
 
@@ -94,10 +91,8 @@ internal static class StoreCommands
         await dcrond.WaitForExitAsync(CancellationToken.None);
         if (dcrond.ExitCode == 0)
             return;
-        var lines = (await errorOutput).Split(
-            '\n',
-            StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
-        );
+        var errors = await errorOutput;
+        var lines = errors.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var first = lines.FirstOrDefault()?.Replace("dcrond: ", "", StringComparison.Ordinal)
             ?? "The copy was interrupted. No data was lost; run it again.";
         var code =

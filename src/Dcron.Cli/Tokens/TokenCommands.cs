@@ -25,8 +25,9 @@ internal static class TokenCommands
             options,
             async (_, session, cancel) =>
             {
+                var answer = await session.Api.WhoAmIAsync(cancel);
                 session.Print(
-                    await session.Api.WhoAmIAsync(cancel),
+                    answer,
                     caller => [caller.Name],
                     caller =>
                     {
@@ -113,19 +114,12 @@ internal static class TokenCommands
     private static void PrintTokens(Terminal terminal, List<TokenResponse> tokens)
     {
         var grid = new Grid("Name", "Id", "Kind", "Role", "Labels", "State", "Expires", "Last used", "Made by");
-        foreach (var token in tokens)
+        foreach (var one in tokens)
         {
-            grid.Add(
-                token.Name,
-                token.Id,
-                token.Kind,
-                token.Role,
-                token.Labels.ToDisplayText(),
-                token.State,
-                FormatTime(token.ExpiresAt),
-                FormatTime(token.LastUsedAt),
-                token.CreatedBy
-            );
+            var labels = one.Labels.ToDisplayText();
+            var expires = FormatTime(one.ExpiresAt);
+            var lastUsed = FormatTime(one.LastUsedAt);
+            grid.Add(one.Name, one.Id, one.Kind, one.Role, labels, one.State, expires, lastUsed, one.CreatedBy);
         }
 
         if (grid.RowCount == 0)

@@ -9,11 +9,8 @@ internal static class TokenCreate
     public static Verb Build(GlobalOptions options)
     {
         var name = new Argument<string>("name") { Description = "Token name, shown in lists and in the audit log." };
-        var role = new Option<string>("--role")
-        {
-            Description = "Role to grant.",
-            Required = true,
-        }.AcceptOnlyFromAmong([.. RoleNames.All]);
+        var role = new Option<string>("--role") { Description = "Role to grant.", Required = true };
+        role.AcceptOnlyFromAmong([.. RoleNames.All]);
         var labels = new Option<string[]>("--label")
         {
             Description = "Limit to jobs with this label. If repeated, all must match.",

@@ -58,15 +58,17 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
                 $"{path}.{WellKnown.TypeUrlJsonProperty}",
                 "must name a type that the server knows, as type.googleapis.com/package.Message"
             );
-        var bytes =
-            !WellKnown.UsesValuePropertyInAny(type)
-                ? EncodeFields(
-                    type,
-                    json.EnumerateObject().Where(member => member.Name != WellKnown.TypeUrlJsonProperty),
-                    path
-                )
-            : json.TryGetProperty("value", out var value) ? Encode(type, value, $"{path}.value")
-            : throw CreateInvalidFieldError($"{path}.value", "is missing");
+        byte[] bytes;
+        if (!WellKnown.UsesValuePropertyInAny(type))
+            bytes = EncodeFields(
+                type,
+                json.EnumerateObject().Where(one => one.Name != WellKnown.TypeUrlJsonProperty),
+                path
+            );
+        else if (json.TryGetProperty("value", out var value))
+            bytes = Encode(type, value, $"{path}.value");
+        else
+            throw CreateInvalidFieldError($"{path}.value", "is missing");
         return new Any { TypeUrl = url.ToString(), Value = ByteString.CopyFrom(bytes) }.ToByteArray();
     }
 
@@ -104,20 +106,13 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
         foreach (var member in json.EnumerateObject())
         {
             output.WriteTag(field.FieldNumber, WireType.LengthDelimited);
-            output.WriteBytes(
-                ByteString.CopyFrom(
-                    WriteToArray(entry =>
-                    {
-                        WriteField(
-                            entry,
-                            field.MessageType.Fields[1],
-                            JsonSerializer.SerializeToElement(member.Name),
-                            $"each key of {path}"
-                        );
-                        WriteField(entry, field.MessageType.Fields[2], member.Value, $"{path}.{member.Name}");
-                    })
-                )
-            );
+            var bytes = WriteToArray(entry =>
+            {
+                var key = JsonSerializer.SerializeToElement(member.Name);
+                WriteField(entry, field.MessageType.Fields[1], key, $"each key of {path}");
+                WriteField(entry, field.MessageType.Fields[2], member.Value, $"{path}.{member.Name}");
+            });
+            output.WriteBytes(ByteString.CopyFrom(bytes));
         }
     }
 
@@ -145,25 +140,17 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
                 output.WriteString(isText ? text : throw CreateInvalidFieldError(path, "must be text"));
                 break;
             case FieldType.Bytes:
-                output.WriteBytes(
-                    ByteString.CopyFrom(
-                        (isText ? FromBase64(text) : null) ?? throw CreateInvalidFieldError(path, "must be base64")
-                    )
-                );
+                var bytes = isText ? FromBase64(text) : null;
+                output.WriteBytes(ByteString.CopyFrom(bytes ?? throw CreateInvalidFieldError(path, "must be base64")));
                 break;
             case FieldType.Bool:
-                output.WriteBool(
-                    bool.TryParse(text, out var flag)
-                        ? flag
-                        : throw CreateInvalidFieldError(path, "must be true or false")
-                );
+                if (!bool.TryParse(text, out var flag))
+                    throw CreateInvalidFieldError(path, "must be true or false");
+                output.WriteBool(flag);
                 break;
             case FieldType.Enum:
-                output.WriteEnum(
-                    json.ValueKind == JsonValueKind.Null && AcceptsNull(field)
-                        ? 0
-                        : ParseEnum(field.EnumType, text, path)
-                );
+                var isNull = json.ValueKind == JsonValueKind.Null && AcceptsNull(field);
+                output.WriteEnum(isNull ? 0 : ParseEnum(field.EnumType, text, path));
                 break;
             case FieldType.Double:
                 output.WriteDouble(ParseFloatingPoint<double>(text, path));
@@ -223,16 +210,14 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
             ? field.MessageType.FullName == Value.Descriptor.FullName
             : WellKnown.IsNullValue(field);
 
-    private static int ParseEnum(EnumDescriptor type, string text, string path) =>
-        type.FindValueByName(text)?.Number
-        ?? (
-            int.TryParse(text, out var number)
-                ? number
-                : throw CreateInvalidFieldError(
-                    path,
-                    $"must be one of {string.Join(", ", type.Values.Select(one => one.Name))}"
-                )
-        );
+    private static int ParseEnum(EnumDescriptor type, string text, string path)
+    {
+        if (type.FindValueByName(text) is { } named)
+            return named.Number;
+        if (int.TryParse(text, out var number))
+            return number;
+        throw CreateInvalidFieldError(path, $"must be one of {string.Join(", ", type.Values.Select(one => one.Name))}");
+    }
 
     private static T ParseInteger<T>(string text, string path)
         where T : struct, IBinaryInteger<T>, IMinMaxValue<T> =>

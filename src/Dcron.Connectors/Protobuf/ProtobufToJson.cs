@@ -36,15 +36,11 @@ internal sealed class ProtobufToJson(TypeRegistry typeRegistry)
         {
             return Decode(type, ByteString.CopyFrom(bytes), 0)?.ToJsonString(RelaxedEscapingOptions) ?? "null";
         }
-        catch (Exception fault)
-            when (fault
-                    is InvalidProtocolBufferException
-                        or InvalidOperationException
-                        or JsonException
-                        or ArgumentException
+        catch (Exception e)
+            when (e is InvalidProtocolBufferException or InvalidOperationException or JsonException or ArgumentException
             )
         {
-            return $"[{bytes.Length} bytes that cannot be shown as {type.FullName}: {fault.Message}]";
+            return $"[{bytes.Length} bytes that cannot be shown as {type.FullName}: {e.Message}]";
         }
     }
 
@@ -68,11 +64,8 @@ internal sealed class ProtobufToJson(TypeRegistry typeRegistry)
                 var start = (int)input.Position;
                 input.SkipLastField();
                 var end = (int)input.Position - CodedOutputStream.ComputeTagSize(field.FieldNumber);
-                AddFieldValue(
-                    json,
-                    field,
-                    Decode(field.MessageType, ByteString.CopyFrom(bytes.Span[start..end]), depth + 1)
-                );
+                var group = ByteString.CopyFrom(bytes.Span[start..end]);
+                AddFieldValue(json, field, Decode(field.MessageType, group, depth + 1));
             }
             else if (field is not null && wire == GetWireType(field))
             {

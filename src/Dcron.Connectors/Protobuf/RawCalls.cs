@@ -6,7 +6,7 @@ namespace Dcron.Connectors.Protobuf;
 /// four method types.</summary>
 internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
 {
-    private static readonly Marshaller<byte[]> ByteArrayMarshaller = Marshallers.Create(bytes => bytes, bytes => bytes);
+    private static readonly Marshaller<byte[]> RawBytes = Marshallers.Create(bytes => bytes, bytes => bytes);
 
     /// <returns>The server's status. A status that the library generates for a broken connection is thrown instead, so
     /// it cannot match a job's expected status.</returns>
@@ -17,17 +17,8 @@ internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
         Action<byte[]> onResponse
     )
     {
-        using var call = invoker.AsyncDuplexStreamingCall(
-            new Method<byte[], byte[]>(
-                MethodType.DuplexStreaming,
-                service,
-                method,
-                ByteArrayMarshaller,
-                ByteArrayMarshaller
-            ),
-            null,
-            options
-        );
+        var duplex = new Method<byte[], byte[]>(MethodType.DuplexStreaming, service, method, RawBytes, RawBytes);
+        using var call = invoker.AsyncDuplexStreamingCall(duplex, null, options);
         _ = WriteRequestsAsync(call.RequestStream, requests);
         try
         {

@@ -32,10 +32,8 @@ internal sealed class ServerSchema(RawCalls grpcCalls)
         var files = BuildFileDescriptors();
         if (files.SelectMany(file => file.Services).FirstOrDefault(one => one.FullName == service) is not { } found)
         {
-            var listed = (await SendReflectionRequestAsync(new ServerReflectionRequest { ListServices = "*" }))
-                .ListServicesResponse
-                ?.Service
-                ?? [];
+            var response = await SendReflectionRequestAsync(new ServerReflectionRequest { ListServices = "*" });
+            var listed = response.ListServicesResponse?.Service ?? [];
             throw CreateNotFoundError($"the server has no service '{service}'", listed.Select(one => one.Name));
         }
 
@@ -113,11 +111,8 @@ internal sealed class ServerSchema(RawCalls grpcCalls)
                 throw new ConnectorException(
                     $"not sent: the server's reflection answers {status.StatusCode}: {status.Detail}"
                 );
-            foreach (
-                var file in (response.FileDescriptorResponse?.FileDescriptorProto ?? []).Select(
-                    FileDescriptorProto.Parser.ParseFrom
-                )
-            )
+            var descriptors = response.FileDescriptorResponse?.FileDescriptorProto ?? [];
+            foreach (var file in descriptors.Select(FileDescriptorProto.Parser.ParseFrom))
                 receivedFilesByName.TryAdd(file.Name, file);
             return response;
         }

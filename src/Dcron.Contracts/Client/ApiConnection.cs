@@ -73,11 +73,8 @@ public sealed class ApiConnection : IDisposable
     )
         where T : class
     {
-        using var response = await SendRequestAsync(
-            CreateRequest(method, path, body, header),
-            cancel,
-            untimed: untimed
-        );
+        var request = CreateRequest(method, path, body, header);
+        using var response = await SendRequestAsync(request, cancel, untimed: untimed);
         var bytes = await response.Content.ReadAsByteArrayAsync(cancel);
         if (!response.IsSuccessStatusCode)
             throw CreateResponseError((int)response.StatusCode, bytes);
@@ -95,20 +92,14 @@ public sealed class ApiConnection : IDisposable
     /// <summary>Posts to the Dkron API, whose errors are plain text.</summary>
     public async Task<PlainAnswer> PostPlainAsync(string path, string body, CancellationToken cancel)
     {
-        using var response = await SendRequestAsync(
-            CreateRequest(HttpMethod.Post, path, RequestBody.FromJson(body)),
-            cancel
-        );
+        var request = CreateRequest(HttpMethod.Post, path, RequestBody.FromJson(body));
+        using var response = await SendRequestAsync(request, cancel);
         var status = (int)response.StatusCode;
-        return IsUnavailableStatus(status)
-            ? throw CreateUnavailableError(
+        if (IsUnavailableStatus(status))
+            throw CreateUnavailableError(
                 $"has no active scheduler, or its reverse proxy cannot reach it ({status}). Try again in a few seconds."
-            )
-            : new PlainAnswer(
-                status,
-                await response.Content.ReadAsStringAsync(cancel),
-                [.. GetWarningHeaders(response)]
             );
+        return new(status, await response.Content.ReadAsStringAsync(cancel), [.. GetWarningHeaders(response)]);
     }
 
     public void Dispose() => http.Dispose();
@@ -117,11 +108,10 @@ public sealed class ApiConnection : IDisposable
     internal async Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel)
     {
         using var response = await SendRequestAsync(CreateRequest(HttpMethod.Get, "health/ready", null), cancel);
-        return
-            ParseJsonOrNull(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health
-            && health.FindMember("checks") is not null
-            ? new Response<HealthResponse>(this, health)
-            : throw CreateUnavailableError("returned an unexpected response; it does not seem to be a Dcron node.");
+        var json = ParseJsonOrNull(await response.Content.ReadAsByteArrayAsync(cancel));
+        if (json is { } health && health.FindMember("checks") is not null)
+            return new(this, health);
+        throw CreateUnavailableError("returned an unexpected response; it does not seem to be a Dcron node.");
     }
 
     /// <summary>Enumerates the items of a paged list.</summary>
@@ -139,16 +129,10 @@ public sealed class ApiConnection : IDisposable
         var cursor = "";
         while (left > 0)
         {
-            var query = Query.Build(
-                ("limit", $"{Math.Min(left, MaxPageSize)}"),
-                ("cursor", cursor.Length == 0 ? null : cursor)
-            );
-            var page = await SendAsync<T>(
-                HttpMethod.Get,
-                path + (path.Contains('?') ? '&' + query[1..] : query),
-                null,
-                cancel
-            );
+            var pageSize = Math.Min(left, MaxPageSize);
+            var query = Query.Build(("limit", $"{pageSize}"), ("cursor", cursor.Length == 0 ? null : cursor));
+            var pagePath = path + (path.Contains('?') ? '&' + query[1..] : query);
+            var page = await SendAsync<T>(HttpMethod.Get, pagePath, null, cancel);
             foreach (var item in GetItems(page))
             {
                 if (wanted?.Invoke(item.Value) == false)
@@ -201,10 +185,8 @@ public sealed class ApiConnection : IDisposable
         Action<string>? onNote = null
     )
     {
-        using var response = await OpenStreamingResponseAsync(
-            CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Post, path, body),
-            cancel
-        );
+        var request = CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Post, path, body);
+        using var response = await OpenStreamingResponseAsync(request, cancel);
         foreach (var note in GetWarningHeaders(response))
             onNote?.Invoke(note);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
@@ -287,20 +269,14 @@ public sealed class ApiConnection : IDisposable
         }
         catch (HttpRequestException e)
         {
-            throw TranslateException(
-                new(
-                    ApiError.ConnectionFailed,
-                    $"{Endpoint} cannot be reached: {DescribeConnectionError(e)}.{DescribeOtherEndpoints(e)}"
-                )
-            );
+            var reason = $"{DescribeConnectionError(e)}.{DescribeOtherEndpoints(e)}";
+            throw TranslateException(new(ApiError.ConnectionFailed, $"{Endpoint} cannot be reached: {reason}"));
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
+            var message = $"{Endpoint} did not respond within {timeout.TotalSeconds:0.###} s";
             throw TranslateException(
-                new(
-                    ApiError.Timeout,
-                    $"{Endpoint} did not respond within {timeout.TotalSeconds:0.###} s; the request may or may not have been applied."
-                )
+                new(ApiError.Timeout, $"{message}; the request may or may not have been applied.")
             );
         }
     }
@@ -315,12 +291,10 @@ public sealed class ApiConnection : IDisposable
         if (problem.FindMember("errors") is { ValueKind: JsonValueKind.Object } errors)
         {
             foreach (var field in errors.EnumerateObject())
-            foreach (
-                var message in field.Value.ValueKind == JsonValueKind.Array
-                    ? field.Value.EnumerateArray().ToArray()
-                    : [field.Value]
-            )
-                details.Add($"{field.Name}: {message}");
+                if (field.Value.ValueKind == JsonValueKind.Array)
+                    details.AddRange(field.Value.EnumerateArray().Select(item => $"{field.Name}: {item}"));
+                else
+                    details.Add($"{field.Name}: {field.Value}");
         }
 
         var said = problem.GetText(details.Count > 0 ? "title" : "detail");
@@ -333,8 +307,9 @@ public sealed class ApiConnection : IDisposable
             : status == 401 && endpoints.CurrentEndpoint.Authorization is null ? ApiError.NoCredentials
             : ApiError.Refused;
         var type = problem.FindMember("type")?.ToString();
+        var message = $"{said.TrimEnd('.')} ({status})";
         return TranslateException(
-            new(error, $"{said.TrimEnd('.')} ({status})")
+            new(error, message)
             {
                 Status = status,
                 ProblemType = type,
@@ -371,9 +346,8 @@ public sealed class ApiConnection : IDisposable
             { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } =>
                 "the connection was refused",
             { HttpRequestError: HttpRequestError.NameResolutionError } => "the host name could not be resolved",
-            { HttpRequestError: HttpRequestError.SecureConnectionError } => "the TLS handshake failed ("
-                + GetInnermostMessage(e)
-                + ")",
+            { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+                $"the TLS handshake failed ({GetInnermostMessage(e)})",
             { HttpRequestError: HttpRequestError.ResponseEnded }
                 when endpoints.CurrentEndpoint.Address.Scheme == Uri.UriSchemeHttp =>
                 "it closed the connection without responding (a node set up with init or join requires https:// and a token)",

@@ -23,10 +23,8 @@ public sealed record ApiEndpoint(Uri Address, string? Token = null, IServerTrust
                 return new AuthenticationHeaderValue("Bearer", Token);
             if (Address.UserInfo.Length == 0)
                 return null;
-            return new AuthenticationHeaderValue(
-                "Basic",
-                Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(Address.UserInfo)))
-            );
+            var credentials = Encoding.UTF8.GetBytes(Uri.UnescapeDataString(Address.UserInfo));
+            return new AuthenticationHeaderValue("Basic", Convert.ToBase64String(credentials));
         }
     }
 

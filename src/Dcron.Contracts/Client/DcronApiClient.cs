@@ -41,12 +41,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         IReadOnlyDictionary<string, string>? labels = null,
         string? lifetime = null,
         CancellationToken cancel = default
-    ) =>
-        PostAsync<TokenResponse>(
-            "api/tokens",
-            RequestBody.FromMembers(("name", name), ("role", role), ("labels", labels), ("for", lifetime)),
-            cancel
-        );
+    )
+    {
+        var body = RequestBody.FromMembers(("name", name), ("role", role), ("labels", labels), ("for", lifetime));
+        return PostAsync<TokenResponse>("api/tokens", body, cancel);
+    }
 
     public Task<Response<TokensRevokedResponse>> RevokeTokenAsync(
         string nameOrId,
@@ -57,24 +56,14 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         AuditFilter filter,
         int? limit = null,
         CancellationToken cancel = default
-    ) =>
-        connection.EnumeratePagedItemsAsync<AuditEntryResponse>(
-            "api/audit" + BuildAuditQuery(filter, format: null),
-            limit,
-            cancel
-        );
+    ) => GetPagesAsync<AuditEntryResponse>("api/audit" + BuildAuditQuery(filter, format: null), limit, cancel);
 
     /// <summary>Lists one job's audit entries. Requires only read access to the job.</summary>
     public IAsyncEnumerable<Response<AuditEntryResponse>> ListJobAuditAsync(
         string name,
         int? limit = null,
         CancellationToken cancel = default
-    ) =>
-        connection.EnumeratePagedItemsAsync<AuditEntryResponse>(
-            BuildResourcePath("jobs", name) + "/audit",
-            limit,
-            cancel
-        );
+    ) => GetPagesAsync<AuditEntryResponse>(BuildResourcePath("jobs", name) + "/audit", limit, cancel);
 
     /// <summary>The lines of the audit log in the <paramref name="format"/> <c>jsonl</c> or <c>csv</c>.</summary>
     public IAsyncEnumerable<string> ExportAuditAsync(
@@ -94,14 +83,9 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
     )
     {
         var file = (await PostWithoutTimeoutAsync<object>("api/backup:create", null, cancel)).Json;
-        return (
-            file,
-            new(
-                connection,
-                file.FindMember("contents")
-                    ?? throw connection.CreateUnavailableError("returned a response that is not a backup.")
-            )
-        );
+        var contents = file.FindMember("contents")
+            ?? throw connection.CreateUnavailableError("returned a response that is not a backup.");
+        return (file, new(connection, contents));
     }
 
     public Task<Response<BackupRestoredResponse>> RestoreBackupAsync(
@@ -110,17 +94,12 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         bool paused,
         bool dryRun,
         CancellationToken cancel = default
-    ) =>
-        PostWithoutTimeoutAsync<BackupRestoredResponse>(
-            "api/backup:restore"
-                + Query.Build(
-                    ("catchUp", Query.FormatFlag(catchUp)),
-                    ("paused", Query.FormatFlag(paused)),
-                    ("dryRun", Query.FormatFlag(dryRun))
-                ),
-            new StreamContent(file) { Headers = { ContentType = new("application/json") } },
-            cancel
-        );
+    )
+    {
+        var query = Query.Build(Flag("catchUp", catchUp), Flag("paused", paused), Flag("dryRun", dryRun));
+        var body = new StreamContent(file) { Headers = { ContentType = new("application/json") } };
+        return PostWithoutTimeoutAsync<BackupRestoredResponse>("api/backup:restore" + query, body, cancel);
+    }
 
     private static string BuildAuditQuery(AuditFilter filter, string? format) =>
         Query.Build(
@@ -140,7 +119,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         JobFilter? filter = null,
         int? limit = null,
         CancellationToken cancel = default
-    ) => connection.EnumeratePagedItemsAsync<JobResponse>(BuildJobListPath(filter, limit: null), limit, cancel);
+    ) => GetPagesAsync<JobResponse>(BuildJobListPath(filter, limit: null), limit, cancel);
 
     /// <summary>The number of jobs that match.</summary>
     public async Task<int> CountJobsAsync(JobFilter? filter = null, CancellationToken cancel = default) =>
@@ -181,14 +160,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string name,
         string ifMatch,
         CancellationToken cancel = default
-    ) =>
-        connection.SendAsync<JobDeletedResponse>(
-            HttpMethod.Delete,
-            BuildResourcePath("jobs", name),
-            null,
-            cancel,
-            ("If-Match", ifMatch)
-        );
+    )
+    {
+        var path = BuildResourcePath("jobs", name);
+        return connection.SendAsync<JobDeletedResponse>(HttpMethod.Delete, path, null, cancel, ("If-Match", ifMatch));
+    }
 
     /// <summary>Starts a manual run without waiting for it to finish.</summary>
     public Task<Response<RunStartedResponse>> RunJobAsync(
@@ -211,13 +187,9 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             throw connection.TranslateException(
                 new(ApiError.Refused, "The idempotency key must consist of printable ASCII characters.")
             );
-        return connection.SendAsync<RunStartedResponse>(
-            HttpMethod.Post,
-            BuildResourcePath("jobs", name) + "/run",
-            body,
-            cancel,
-            ("Idempotency-Key", run.IdempotencyKey)
-        );
+        var path = BuildResourcePath("jobs", name) + "/run";
+        var header = ("Idempotency-Key", run.IdempotencyKey);
+        return connection.SendAsync<RunStartedResponse>(HttpMethod.Post, path, body, cancel, header);
     }
 
     public Task<Response<JobResponse>> PauseJobAsync(
@@ -242,7 +214,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         DeleteAsync<PauseResponse>(BuildResourcePath("pauses", id), cancel);
 
     public IAsyncEnumerable<Response<DeletedJobResponse>> ListDeletedJobsAsync(CancellationToken cancel = default) =>
-        connection.EnumeratePagedItemsAsync<DeletedJobResponse>("api/jobs:deleted", null, cancel);
+        GetPagesAsync<DeletedJobResponse>("api/jobs:deleted", null, cancel);
 
     public Task<Response<JobResponse>> RestoreJobAsync(string name, CancellationToken cancel = default) =>
         PostAsync<JobResponse>(BuildResourcePath("jobs", name) + "/restore", null, cancel);
@@ -265,18 +237,17 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string? from = null,
         string? name = null,
         CancellationToken cancel = default
-    ) =>
-        GetAsync<SchedulePreviewResponse>(
-            "api/schedule/preview"
-                + Query.Build(
-                    ("schedule", schedule),
-                    ("timezone", timezone),
-                    ("count", count?.ToString()),
-                    ("from", from),
-                    ("name", name)
-                ),
-            cancel
+    )
+    {
+        var query = Query.Build(
+            ("schedule", schedule),
+            ("timezone", timezone),
+            ("count", count?.ToString()),
+            ("from", from),
+            ("name", name)
         );
+        return GetAsync<SchedulePreviewResponse>("api/schedule/preview" + query, cancel);
+    }
 
     /// <summary>
     /// Creates or replaces jobs in bulk. The <paramref name="documents"/> are a JSON array or
@@ -289,18 +260,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         bool dryRun = false,
         bool paused = false,
         CancellationToken cancel = default
-    ) =>
-        PostWithoutTimeoutAsync<AppliedResponse>(
-            "api/jobs:apply"
-                + Query.Build(
-                    ("owner", owner),
-                    ("prune", Query.FormatFlag(prune)),
-                    ("dryRun", Query.FormatFlag(dryRun)),
-                    ("paused", Query.FormatFlag(paused))
-                ),
-            documents,
-            cancel
-        );
+    )
+    {
+        var query = Query.Build(("owner", owner), Flag("prune", prune), Flag("dryRun", dryRun), Flag("paused", paused));
+        return PostWithoutTimeoutAsync<AppliedResponse>("api/jobs:apply" + query, documents, cancel);
+    }
 
     /// <summary>Streams one JSON document per line. <paramref name="onNote"/> receives the server's warnings.</summary>
     public IAsyncEnumerable<string> ExportJobsAsync(
@@ -310,7 +274,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         CancellationToken cancel = default
     ) =>
         connection.ReadLinesAsync(
-            "api/jobs:export" + Query.Build(("owner", owner), ("full", Query.FormatFlag(full))),
+            "api/jobs:export" + Query.Build(("owner", owner), Flag("full", full)),
             "The connection was lost before the last job was received. The export is incomplete.",
             cancel,
             onNote: onNote
@@ -354,12 +318,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string icalendar,
         int years,
         CancellationToken cancel = default
-    ) =>
-        PostAsync<CalendarResponse>(
-            $"{BuildResourcePath("calendars", name)}:import?years={years}",
-            new StringContent(icalendar, null, "text/calendar"),
-            cancel
-        );
+    )
+    {
+        var path = $"{BuildResourcePath("calendars", name)}:import?years={years}";
+        return PostAsync<CalendarResponse>(path, new StringContent(icalendar, null, "text/calendar"), cancel);
+    }
 
     public Task<Response<JobDeletedResponse>> DeleteCalendarAsync(string name, CancellationToken cancel = default) =>
         DeleteAsync<JobDeletedResponse>(BuildResourcePath("calendars", name), cancel);
@@ -370,13 +333,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string? to = null,
         string? timezone = null,
         CancellationToken cancel = default
-    ) =>
-        GetAsync<CalendarPreviewResponse>(
-            BuildResourcePath("calendars", name)
-                + "/preview"
-                + Query.Build(("from", from), ("to", to), ("timezone", timezone)),
-            cancel
-        );
+    )
+    {
+        var query = Query.Build(("from", from), ("to", to), ("timezone", timezone));
+        return GetAsync<CalendarPreviewResponse>(BuildResourcePath("calendars", name) + "/preview" + query, cancel);
+    }
 
     private static string BuildJobListPath(JobFilter? filter, string? limit)
     {
@@ -388,7 +349,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
                 ("state", state),
                 ("outcome", outcome),
                 ("node", node),
-                ("blocked", Query.FormatFlag(filter is { Blocked: true })),
+                Flag("blocked", filter is { Blocked: true }),
                 ("sort", sort),
                 ("limit", limit)
             );
@@ -422,7 +383,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             ("to", to),
             .. Query.Repeat("outcome", outcomes),
         ]);
-        return connection.EnumeratePagedItemsAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
+        return GetPagesAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
     }
 
     /// <summary>
@@ -452,12 +413,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string id,
         OperationReason reason,
         CancellationToken cancel = default
-    ) =>
-        PostAsync<MarkedResponse>(
-            BuildResourcePath("executions", id) + "/mark-succeeded",
-            CreateReasonBody(reason),
-            cancel
-        );
+    )
+    {
+        var path = BuildResourcePath("executions", id) + "/mark-succeeded";
+        return PostAsync<MarkedResponse>(path, CreateReasonBody(reason), cancel);
+    }
 
     /// <summary>Deletes an execution's recorded output, and its excerpts in alerts.</summary>
     public Task<Response<OutputDeletedResponse>> DeleteExecutionOutputAsync(
@@ -478,14 +438,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         int attempt,
         string? lastEventId = null,
         CancellationToken cancel = default
-    ) =>
-        OpenStreamAsync(
-            BuildResourcePath("executions", id)
-                + "/output"
-                + Query.Build(("follow", "true"), ("node", node), ("attempt", $"{attempt}")),
-            lastEventId,
-            cancel
-        );
+    )
+    {
+        var query = Query.Build(("follow", "true"), ("node", node), ("attempt", $"{attempt}"));
+        return OpenStreamAsync(BuildResourcePath("executions", id) + "/output" + query, lastEventId, cancel);
+    }
 
     /// <summary>The output of an attempt so far. The attempt may still be running.</summary>
     public async Task<string> GetOutputAsync(string id, string node, int attempt, CancellationToken cancel = default)
@@ -545,12 +502,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         IEnumerable<string> dueTimes,
         string? by = null,
         CancellationToken cancel = default
-    ) =>
-        PostAsync<ListResponse<RerunResponse>>(
-            "api/night:rerun",
-            RequestBody.FromMembers(("dueTimes", dueTimes), ("by", by)),
-            cancel
-        );
+    )
+    {
+        var body = RequestBody.FromMembers(("dueTimes", dueTimes), ("by", by));
+        return PostAsync<ListResponse<RerunResponse>>("api/night:rerun", body, cancel);
+    }
 
     private static string BuildRunReportPath(NightFilter filter, string? format) =>
         "api/night"
@@ -655,12 +611,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         OperationReason? reason,
         string? wait,
         CancellationToken cancel = default
-    ) =>
-        PostWithoutTimeoutAsync<NodeDrainedResponse>(
-            BuildResourcePath("nodes", name) + "/drain" + Query.Build(("wait", wait)),
-            CreateReasonBody(reason),
-            cancel
-        );
+    )
+    {
+        var path = BuildResourcePath("nodes", name) + "/drain" + Query.Build(("wait", wait));
+        return PostWithoutTimeoutAsync<NodeDrainedResponse>(path, CreateReasonBody(reason), cancel);
+    }
 
     public Task<Response<NodeUndrainedResponse>> UndrainNodeAsync(string name, CancellationToken cancel = default) =>
         PostAsync<NodeUndrainedResponse>(BuildResourcePath("nodes", name) + "/undrain", null, cancel);
@@ -673,12 +628,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string? roles,
         string? lifetime,
         CancellationToken cancel = default
-    ) =>
-        PostAsync<InvitationResponse>(
-            "api/invitations",
-            RequestBody.FromMembers(("roles", roles), ("for", lifetime)),
-            cancel
-        );
+    )
+    {
+        var body = RequestBody.FromMembers(("roles", roles), ("for", lifetime));
+        return PostAsync<InvitationResponse>("api/invitations", body, cancel);
+    }
 
     public Task<Response<CertificatesResponse>> GetCertificatesAsync(CancellationToken cancel = default) =>
         GetAsync<CertificatesResponse>("api/certificates", cancel);
@@ -719,8 +673,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         bool force,
         CancellationToken cancel
     )
-        where T : class =>
-        PostAsync<T>($"api/cluster/{verb}{Query.Build(("force", Query.FormatFlag(force)))}", body, cancel);
+        where T : class => PostAsync<T>($"api/cluster/{verb}{Query.Build(Flag("force", force))}", body, cancel);
 
     // Alerts, silences and notification channels
 
@@ -744,12 +697,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string? channel,
         string? job,
         CancellationToken cancel = default
-    ) =>
-        await PostForItemsAsync<DeliveryResponse>(
-            "api/alerts/test" + Query.Build(("channel", channel), ("job", job)),
-            null,
-            cancel
-        );
+    )
+    {
+        var query = Query.Build(("channel", channel), ("job", job));
+        return await PostForItemsAsync<DeliveryResponse>("api/alerts/test" + query, null, cancel);
+    }
 
     public Task<IReadOnlyList<Response<SilenceResponse>>> ListSilencesAsync(CancellationToken cancel = default) =>
         GetItemsAsync<SilenceResponse>("api/silences", cancel);
@@ -781,12 +733,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string? node,
         OperationReason? why = null,
         CancellationToken cancel = default
-    ) =>
-        await PostForItemsAsync<AlertResponse>(
-            "api/alerts/acknowledge",
-            RequestBody.FromMembers(("job", job), ("node", node), ("reason", why?.Reason), ("by", why?.By)),
-            cancel
-        );
+    )
+    {
+        var body = RequestBody.FromMembers(("job", job), ("node", node), ("reason", why?.Reason), ("by", why?.By));
+        return await PostForItemsAsync<AlertResponse>("api/alerts/acknowledge", body, cancel);
+    }
 
     /// <summary>Removes the acknowledgement from the firing alerts of either a job or a node, and returns
     /// them.</summary>
@@ -794,12 +745,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         string? job,
         string? node,
         CancellationToken cancel = default
-    ) =>
-        await PostForItemsAsync<AlertResponse>(
-            "api/alerts/unacknowledge",
-            RequestBody.FromMembers(("job", job), ("node", node)),
-            cancel
-        );
+    )
+    {
+        var body = RequestBody.FromMembers(("job", job), ("node", node));
+        return await PostForItemsAsync<AlertResponse>("api/alerts/unacknowledge", body, cancel);
+    }
 
     public Task<IReadOnlyList<Response<ChannelResponse>>> ListChannelsAsync(CancellationToken cancel = default) =>
         GetItemsAsync<ChannelResponse>("api/channels", cancel);
@@ -825,6 +775,11 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             ? $"api/{collection}/{Uri.EscapeDataString(name)}"
             : throw new ArgumentException($"'{name}' is not a valid name or id.", nameof(name));
 
+    private static (string, string?) Flag(string name, bool isSet) => (name, Query.FormatFlag(isSet));
+
+    private IAsyncEnumerable<Response<T>> GetPagesAsync<T>(string path, int? limit, CancellationToken cancel)
+        where T : class => connection.EnumeratePagedItemsAsync<T>(path, limit, cancel);
+
     private Task<Response<T>> GetAsync<T>(string path, CancellationToken cancel)
         where T : class => connection.SendAsync<T>(HttpMethod.Get, path, null, cancel);
 
@@ -833,10 +788,8 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
 
     private async Task<string> GetTextAsync(string path, CancellationToken cancel)
     {
-        using var response = await connection.OpenStreamingResponseAsync(
-            ApiConnection.CreateRequest(HttpMethod.Get, path, null),
-            cancel
-        );
+        var request = ApiConnection.CreateRequest(HttpMethod.Get, path, null);
+        using var response = await connection.OpenStreamingResponseAsync(request, cancel);
         return await response.Content.ReadAsStringAsync(cancel);
     }
 
