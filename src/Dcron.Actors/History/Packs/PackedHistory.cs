@@ -139,7 +139,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         if (packedThrough is not { } horizon || query.From?.ToUnixTimeSeconds() > horizon)
             return await rows.SearchAsync(query, cursor, limit, cancel);
 
-        var search = new PackedSearch(rows, query, horizon, batchSize: limit + 1);
+        var search = new PackedSearch(rows, query, horizon, firstBatchSize: limit + 1);
         return await ExecutionSearch.FindPageAsync(query, cursor, limit, id => search.ReadCandidatesAsync(id, cancel));
     }
 

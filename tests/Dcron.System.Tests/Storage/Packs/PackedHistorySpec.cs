@@ -202,7 +202,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     [Fact]
     public void Packing_accounts_for_every_record_field() =>
         Assert.Equal(
-            "ExitCode FinishedAt Id Keep Outcome Output OutputCut PlannedAt Reason Request Result Revision StartedAt ToStartAt Trigger Usage".Split(
+            "ExitCode ExpectedStartAt FinishedAt Id Outcome Output PlannedAt Reason Request Result RetentionPolicy Revision StartedAt Trigger TruncatedOutputBytes Usage".Split(
                 ' '
             ),
             typeof(AttemptRecord)
