@@ -93,7 +93,8 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribeToMember
             Apply(entry);
             asker.Tell(new ChangeAnswer([]));
             // A snapshot can be megabytes, so wait until the journal that it replaces is at least as large.
-            if (journalBytesSinceSnapshot < Math.Max(MinJournalBytesForSnapshot, history.TotalBytes))
+            var bytes = journalBytesSinceSnapshot;
+            if (bytes < MinJournalBytesForSnapshot || bytes < history.TotalBytes)
                 return;
             journalBytesSinceSnapshot = 0;
             SaveStateSnapshot(history.CreateSnapshot());
