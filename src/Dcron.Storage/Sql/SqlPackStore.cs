@@ -98,9 +98,10 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
                     );
                 }
 
+                if (limit is null)
+                    return true;
                 var addedBytes = Math.Max(0, EstimateBytes(fresh) - EstimateBytes(old));
-                if (limit is not null)
-                    Interlocked.Add(ref bytesWrittenSinceMeasurement, addedBytes);
+                Interlocked.Add(ref bytesWrittenSinceMeasurement, addedBytes);
                 return true;
             },
             cancel

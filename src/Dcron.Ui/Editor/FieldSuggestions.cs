@@ -16,10 +16,10 @@ internal static class FieldSuggestions
 
         List<(string, string)> After(string[] kept, string begun)
         {
-            var unused = known.Where(entry => !kept.Any(other => GetEntryName(other) == GetEntryName(entry)));
-            var matches = unused.Where(entry => entry.Contains(begun, StringComparison.OrdinalIgnoreCase));
+            var matches = known.Where(entry => entry.Contains(begun, StringComparison.OrdinalIgnoreCase));
+            var unused = matches.Where(entry => !kept.Any(other => GetEntryName(other) == GetEntryName(entry)));
             var before = kept.Where(other => other.Length > 0);
-            return [.. matches.Take(MaxSuggestions).Select(one => (one, string.Join(separator, before.Append(one))))];
+            return [.. unused.Take(MaxSuggestions).Select(one => (one, string.Join(separator, before.Append(one))))];
         }
     }
 
