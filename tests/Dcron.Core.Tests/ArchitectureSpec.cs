@@ -128,7 +128,7 @@ public sealed class ArchitectureSpec
     private static IEnumerable<string> FindInAkkaCode(string pattern) =>
         from file in SourceTree.FilesIn("src")
         let text = File.ReadAllText(file)
-        where text.Contains("using Akka.", StringComparison.Ordinal)
+        where text.Contains("using Akka.", StringComparison.Ordinal) || IsImportedByProject(file, "Akka")
         from match in Regex.Matches(text, pattern, RegexOptions.None, TimeSpan.FromSeconds(10))
         select Path.GetRelativePath(Repository.PathOf("src"), file).Replace('\\', '/');
 
@@ -143,8 +143,16 @@ public sealed class ArchitectureSpec
         );
         return SourceTree
             .FilesIn(path)
-            .Where(file => uses.IsMatch(File.ReadAllText(file)))
+            .Where(file => uses.IsMatch(File.ReadAllText(file)) || IsImportedByProject(file, namespaceName))
             .Select(file => Path.GetRelativePath(path, file).Replace('\\', '/'));
+    }
+
+    private static bool IsImportedByProject(string file, string namespaceName)
+    {
+        var project = Path.GetRelativePath(Repository.PathOf("src"), file).Split('/', '\\')[0];
+        return File.Exists(Path.Combine(Repository.Root, "src", project, project + ".csproj"))
+            && References(project, "Using")
+                .Any(name => $"{name}.".StartsWith($"{namespaceName}.", StringComparison.Ordinal));
     }
 
     private static IEnumerable<string> References(string project, string kind) =>

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+
 namespace Dcron.Actors.Wire;
 
 /// <summary>Serializes an attempt for its shim to hand to the node's next process, of any release.</summary>

@@ -1,4 +1,5 @@
 using Dcron.Actors.Protocol;
+using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 

@@ -1,4 +1,5 @@
 using Dcron.Actors.Wire.Ends;
+using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 

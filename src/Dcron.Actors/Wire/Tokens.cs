@@ -1,4 +1,5 @@
 using Dcron.Actors.Protocol;
+using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Google.Protobuf;
 using Google.Protobuf.Collections;
 
 namespace Dcron.Actors.Wire;

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;
 

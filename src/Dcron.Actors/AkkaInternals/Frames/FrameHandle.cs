@@ -1,4 +1,5 @@
 using Akka.Remote.Transport;
+using Google.Protobuf;
 
 namespace Dcron.Actors.AkkaInternals.Frames;
 

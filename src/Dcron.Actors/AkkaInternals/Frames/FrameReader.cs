@@ -1,4 +1,5 @@
 using Dcron.Actors.Wire;
+using Google.Protobuf;
 
 namespace Dcron.Actors.AkkaInternals.Frames;
 

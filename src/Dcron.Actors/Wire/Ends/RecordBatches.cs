@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Ends;

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
+using Google.Protobuf;
 
 namespace Dcron.Actors.Wire.Journal;
 
