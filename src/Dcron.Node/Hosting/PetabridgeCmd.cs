@@ -22,7 +22,7 @@ internal static class PetabridgeCmd
         // Any job on this machine could use the port, so it stays closed if authentication is required. 'dcron pbm'
         // replaces it.
         var config = services.GetRequiredService<NodeConfig>();
-        if (config.Access.Required)
+        if (config.Access.IsAuthenticationRequired)
             return;
         // By default Petabridge.Cmd listens on all addresses, and it has no authentication.
         akka.AddHocon("petabridge.cmd.host = \"127.0.0.1\"", HoconAddMode.Append);
@@ -53,7 +53,7 @@ internal sealed class DcronPaletteHandler(IServiceProvider services) : CommandPa
                 a.WithName(argument.Name)
                     .WithDescription(argument.Description)
                     .IsMandatory(argument.Required)
-                    .WithSwitch(argument.Switch)
+                    .WithSwitch(argument.ShortOption)
             );
         return builder.Build();
     }
@@ -87,11 +87,11 @@ internal sealed class DcronPaletteActor : CommandHandlerActor
         {
             var values = command
                 .Arguments.Select(argument =>
-                    (argument.Name, Given: call.Arguments.FirstOrDefault(given => given.Item1 == argument.Switch))
+                    (argument.Name, Given: call.Arguments.FirstOrDefault(given => given.Item1 == argument.ShortOption))
                 )
                 .Where(pair => pair.Given is not null)
                 .ToDictionary(pair => pair.Name, pair => pair.Given!.Item2);
-            await foreach (var line in command.Run(new OpsValues(values), CancellationToken.None))
+            await foreach (var line in command.Handler(new OpsValues(values), CancellationToken.None))
                 client.Tell(new CommandResponse(line, false));
             client.Tell(CommandResponse.Empty);
         }
