@@ -75,7 +75,7 @@ internal sealed record SystemdService(string Unit, bool IsUserUnit)
 
     private static string RunAndReadOutput(string program, params string[] arguments)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true };
         using var process = Process.Start(start)!;
         return process.StandardOutput.ReadToEnd();
     }
