@@ -39,7 +39,7 @@ public sealed class JobsApiSpec : ApiSpec
     }
 
     [Fact]
-    public async Task Names_the_nodes_that_did_not_confirm()
+    public async Task Put_pause_and_delete_responses_list_the_nodes_that_did_not_confirm_the_change()
     {
         Client.Unreached = ["b"];
 

@@ -16,7 +16,8 @@ internal sealed class CapacityMonitor(
     public void UpdateCapacity()
     {
         var files = runners.MeasureOpenFiles(ComputeCapacity(files: null).RequiredFileDescriptors);
-        // The measurement itself needs a descriptor: if it fails for lack of one, the lowered limit must stay.
+        // Counting open files needs a file descriptor, so it can fail when none is left. In that case, keep the
+        // capacity that the open-file limit has already reduced.
         var isLimitLowered = (ledger.Capacity.RequestPoolCapacity ?? ledger.Capacity).OpenFileLimit is not null;
         if (files is null && isLimitLowered && ledger.SlotsInUse > 0)
             return;

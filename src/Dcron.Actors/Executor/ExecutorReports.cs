@@ -82,7 +82,7 @@ internal sealed class ExecutorReports(
             if (BatchDeadline is not null)
                 return;
 
-            // The next round of starts sets the timer.
+            // Wake the executor, which sets the timer for BatchDeadline when it next starts due attempts.
             BatchDeadline = until;
             executor.Tell(Wake.Instance);
             return;

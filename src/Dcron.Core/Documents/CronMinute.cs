@@ -41,7 +41,8 @@ internal static class CronMinute
         return string.Join($" {UnionSchedule.Separator} ", parts);
     }
 
-    // H(0-7) resolves to a number but is excluded, because another minute could be outside its range.
+    // Returns an empty string for a hash range such as H(0-7), because a replacement minute could fall outside that
+    // range.
     private static string GetMinuteField(Schedule part) =>
         part is CronSchedule cron
         && (

@@ -29,7 +29,8 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
     /// <summary>Records when the wait for another attempt of the job ended.</summary>
     public void MarkOverlapWaitEnded(DateTimeOffset now) => Attempt = Attempt with { TurnAt = now };
 
-    /// <summary>Set while it holds a slot or waits for one.</summary>
+    /// <summary>The per-host slot group that this attempt counts against. Null unless the attempt holds a slot or waits
+    /// for one.</summary>
     public HostShare? SlotHostShare { get; set; }
 
     public bool AwaitsSlot { get; set; }

@@ -30,7 +30,8 @@ public static class ImportedLines
         // Pausing the imported job is the documented way to roll back to the crontab line.
         if (imported is { Deleted: true } or { Pause: { Rule: null, Until: null } })
             return Duplication.None;
-        // A job that starts soon counts too, so the node is told before it arms the same due time.
+        // An imported job whose start time is within the misfire threshold already counts as a duplicate. The node then
+        // learns of it before arming the crontab line for the same due time.
         if (job.ExpiresAt <= now || job.StartsAt > now + MisfirePolicy.Threshold)
             return Duplication.None;
         var user = ((ShellWork)job.Work).User;

@@ -26,8 +26,8 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
     /// a single node.</summary>
     public string? GetSharedNamePrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
 
-    /// <summary>Whether a linked executor may use this name. A shared certificate allows only the executor role, and no
-    /// name that has further roles.</summary>
+    /// <summary>Whether a linked executor may use this node name. A shared certificate matches names by prefix, but
+    /// only if both the certificate and the named node have just the executor role.</summary>
     public bool AllowsNodeName(string node)
     {
         if (node == Name)

@@ -70,7 +70,7 @@ public sealed class ClientRulesSpec
         );
 
     [Fact]
-    public void Reports_a_start_of_the_old_definition_after_an_acknowledged_edit()
+    public void Reports_a_violation_if_a_run_uses_the_old_job_definition_after_an_acknowledged_edit()
     {
         var story = EvidenceBuilder.Clean();
         Assert.Equal(["after reply"], story.Put(25, edition: 2).GetViolatedRules());

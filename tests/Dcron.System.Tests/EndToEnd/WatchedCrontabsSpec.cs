@@ -89,8 +89,8 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
 
         foreach (var node in new[] { x, Scheduler })
             Assert.Equal(0, await node.TerminateAsync());
-        // The cluster's host also stops when the node retries its startup. Reporting that would make systemd stop the
-        // service.
+        // A startup retry also stops the cluster's .NET host. The node must not report that as STOPPING=1, or systemd
+        // would stop the service.
         Assert.Equal(["READY=1"], ReadSystemdNotifications().Distinct());
         Assert.Single(ReadRuns("boot", "x"));
         Assert.Distinct(ReadRuns(""));

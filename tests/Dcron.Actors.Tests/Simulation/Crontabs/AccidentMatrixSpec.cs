@@ -193,7 +193,7 @@ public sealed class AccidentMatrixSpec
     }
 
     [Fact]
-    public void Results_that_are_lost_on_the_node_leave_a_record_and_an_alert()
+    public void Due_times_whose_results_the_node_lost_are_recorded_as_skipped_and_raise_an_alert()
     {
         using var world = new CrontabWorld();
         var machine = Start(world);
