@@ -22,15 +22,22 @@ public sealed class AlertMeters : IDisposable
 
     private readonly Meter gaugeMeter = new("Dcron.Alerts.Book");
     private volatile int firingAlertCount;
-    private volatile int undeliveredCount;
+    private volatile int undeliveredNotificationCount;
 
     internal AlertMeters()
     {
-        AddGauge("dcron.alerts.open", () => firingAlertCount, "Job and node alerts that are firing.");
-        AddGauge("dcron.alerts.undelivered", () => undeliveredCount, "Notifications that are queued or being retried.");
-
-        void AddGauge(string name, Func<int> read, string description) =>
-            gaugeMeter.CreateObservableGauge(name, read, unit: null, description);
+        gaugeMeter.CreateObservableGauge(
+            "dcron.alerts.open",
+            () => firingAlertCount,
+            unit: null,
+            "Job and node alerts that are firing."
+        );
+        gaugeMeter.CreateObservableGauge(
+            "dcron.alerts.undelivered",
+            () => undeliveredNotificationCount,
+            unit: null,
+            "Notifications that are queued or being retried."
+        );
     }
 
     public static void RecordRaisedAlerts(IEnumerable<Alert> alerts)
@@ -40,13 +47,21 @@ public sealed class AlertMeters : IDisposable
     }
 
     public static void RecordDeliveryAttempt(Delivery settled) =>
-        AddDeliveryAttempts(1, settled.Channel, settled.IsOver ? settled.State.ToName() : "retry");
+        DeliveryAttempts.Add(
+            1,
+            CreateTag("channel", settled.Channel),
+            CreateTag("result", settled.IsOver ? settled.State.ToName() : "retry")
+        );
 
     /// <summary>Creates the series at 0, because Prometheus sees no increase in one that begins at 1.</summary>
     public static void InitializeFailureCounters(AlertPolicy policy)
     {
         foreach (var channel in policy.Channels)
-            AddDeliveryAttempts(0, channel.Name, DeliveryState.Failed.ToName());
+            DeliveryAttempts.Add(
+                0,
+                CreateTag("channel", channel.Name),
+                CreateTag("result", DeliveryState.Failed.ToName())
+            );
     }
 
     public static void RecordHeartbeat(bool arrived) =>
@@ -57,11 +72,8 @@ public sealed class AlertMeters : IDisposable
     internal void UpdateGauges(AlertState book)
     {
         firingAlertCount = book.StatesBySubject.Values.Sum(w => w.Open.Length);
-        undeliveredCount = book.Deliveries.Values.Count(d => !d.IsOver);
+        undeliveredNotificationCount = book.Deliveries.Values.Count(d => !d.IsOver);
     }
-
-    private static void AddDeliveryAttempts(long count, string channel, string result) =>
-        DeliveryAttempts.Add(count, CreateTag("channel", channel), CreateTag("result", result));
 
     private static KeyValuePair<string, object?> CreateTag(string name, string value) => new(name, value);
 }

@@ -68,22 +68,41 @@ internal sealed class ExecutorMeters : IDisposable
             "Duration of attempts, by outcome.",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBucketsSeconds }
         );
-        endedAttempts = AddCounter("dcron.attempts.ended", "Attempts that ended on this node, by outcome.");
+        endedAttempts = meter.CreateCounter<long>(
+            "dcron.attempts.ended",
+            unit: null,
+            "Attempts that ended on this node, by outcome."
+        );
         // These names follow Dkron's documentation.
-        succeededAttempts = AddCounter(
+        succeededAttempts = meter.CreateCounter<long>(
             "dkron.job.executions.succeeded",
+            unit: null,
             "Attempts that succeeded on this node, by job_name."
         );
-        failedAttempts = AddCounter("dkron.job.executions.failed", "Attempts that failed on this node, by job_name.");
-        AddGauge("dcron.attempts.armed", () => gauges.Armed, "Armed attempts, which this node will start on its own.");
-        AddGauge("dcron.attempts.running", () => gauges.Running, "Attempts running on this node.");
-        AddGauge("dcron.scheduler.term", () => gauges.Term, "Highest scheduler term that this node has seen.");
+        failedAttempts = meter.CreateCounter<long>(
+            "dkron.job.executions.failed",
+            unit: null,
+            "Attempts that failed on this node, by job_name."
+        );
+        meter.CreateObservableGauge(
+            "dcron.attempts.armed",
+            () => gauges.Armed,
+            unit: null,
+            "Armed attempts, which this node will start on its own."
+        );
+        meter.CreateObservableGauge(
+            "dcron.attempts.running",
+            () => gauges.Running,
+            unit: null,
+            "Attempts running on this node."
+        );
+        meter.CreateObservableGauge(
+            "dcron.scheduler.term",
+            () => gauges.Term,
+            unit: null,
+            "Highest scheduler term that this node has seen."
+        );
     }
-
-    private Counter<long> AddCounter(string name, string help) => meter.CreateCounter<long>(name, unit: null, help);
-
-    private void AddGauge<T>(string name, Func<T> read, string help)
-        where T : struct => meter.CreateObservableGauge(name, read, unit: null, help);
 
     /// <summary>Starts the job's counters at 0: Prometheus sees no increase in a series that begins at 1.</summary>
     public void RecordArmed(ArmedAttempt attempt)
@@ -98,10 +117,12 @@ internal sealed class ExecutorMeters : IDisposable
 
     public void RecordEnded(ArmedAttempt attempt, AttemptResult result)
     {
-        var outcome = new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome));
-        endedAttempts.Add(1, outcome);
+        endedAttempts.Add(1, new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome)));
         if (result.StartedAt is { } started)
-            duration.Record(Math.Max(0, (result.FinishedAt - started).TotalSeconds), outcome);
+            duration.Record(
+                Math.Max(0, (result.FinishedAt - started).TotalSeconds),
+                new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome))
+            );
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
         if (result.Outcome == Outcome.Succeeded)
             succeededAttempts.Add(1, job);
