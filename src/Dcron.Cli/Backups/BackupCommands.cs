@@ -33,7 +33,7 @@ internal static class BackupCommands
             async (parsed, session, cancel) =>
             {
                 var path = parsed.GetRequiredValue(file);
-                using var target = path == "-" ? null : new BackupTarget(path, parsed.GetValue(force));
+                using var target = path == "-" ? null : CreateBackupFile(path, parsed.GetValue(force));
                 var (backup, contents) = await session.Api.CreateBackupAsync(cancel);
                 if (target is null)
                 {
@@ -42,7 +42,7 @@ internal static class BackupCommands
                     return;
                 }
 
-                target.Write(JsonMarshal.GetRawUtf8Value(backup));
+                target.Write(JsonMarshal.GetRawUtf8Value(backup), parsed.GetValue(force));
                 session.PrintMessage(contents, path, $"saved {DescribeContents(contents.Value)} in {path}");
             }
         )
@@ -50,6 +50,23 @@ internal static class BackupCommands
             file,
             force,
         };
+    }
+
+    /// <exception cref="Failure">The file already exists or cannot be created.</exception>
+    private static PrivateOutputFile CreateBackupFile(string path, bool overwrite)
+    {
+        if (path.Length == 0 || Directory.Exists(path))
+            throw Failure.CreateUsageError($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
+        // Never replace a link, or a device or pipe (which have length 0), with a regular file.
+        if (new FileInfo(path) is { Exists: true } and ({ Length: 0 } or { LinkTarget: not null }))
+            throw Failure.CreateUsageError(
+                $"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output."
+            );
+        if (File.Exists(path) && !overwrite)
+            throw Failure.CreateUsageError(
+                $"{path} already exists. Specify another file, or use --force to overwrite it."
+            );
+        return new PrivateOutputFile(path);
     }
 
     private static Verb BuildRestoreVerb(GlobalOptions options)

@@ -107,14 +107,9 @@ internal sealed class ContextFile
         try
         {
             Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
-            var tempPath = Path + ".new";
-            File.Delete(tempPath);
-            var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-            if (!OperatingSystem.IsWindows())
-                how.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            using (var file = new StreamWriter(tempPath, how))
-                file.WriteLine(jsonRoot.ToJsonString(IndentedJsonOptions));
-            File.Move(tempPath, Path, overwrite: true);
+            using var file = new PrivateOutputFile(Path);
+            var json = jsonRoot.ToJsonString(IndentedJsonOptions) + Environment.NewLine;
+            file.Write(Encoding.UTF8.GetBytes(json), overwrite: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

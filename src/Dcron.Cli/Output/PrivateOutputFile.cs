@@ -3,48 +3,26 @@ using System.Security.AccessControl;
 using System.Security.Principal;
 using Dcron.Cli.Primitives;
 
-namespace Dcron.Cli.Backups;
+namespace Dcron.Cli.Output;
 
-/// <summary>A backup file that only its owner can read. It is written under a temporary name, and renamed once it is
-/// flushed to disk.</summary>
-internal sealed class BackupTarget : IDisposable
+/// <summary>A file that only its owner can read. It is written under a temporary name, and renamed once it is flushed
+/// to disk.</summary>
+internal sealed class PrivateOutputFile : IDisposable
 {
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
     private readonly string path;
-    private readonly bool overwrite;
     private readonly string tempPath;
     private readonly FileStream tempFileStream;
 
-    /// <exception cref="Failure">The file already exists or cannot be created.</exception>
-    public BackupTarget(string path, bool overwrite)
+    /// <exception cref="Failure">The file cannot be created.</exception>
+    public PrivateOutputFile(string path)
     {
         this.path = path;
-        this.overwrite = overwrite;
         tempPath = $"{path}.{Guid.NewGuid():n}.part";
-        if (path.Length == 0 || Directory.Exists(path))
-            throw Failure.CreateUsageError($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
-        // Never replace a link, or a device or pipe (which have length 0), with a regular file.
-        if (new FileInfo(path) is { Exists: true } and ({ Length: 0 } or { LinkTarget: not null }))
-            throw Failure.CreateUsageError(
-                $"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output."
-            );
-        if (File.Exists(path) && !overwrite)
-            throw Failure.CreateUsageError(
-                $"{path} already exists. Specify another file, or use --force to overwrite it."
-            );
         try
         {
-            tempFileStream = OperatingSystem.IsWindows()
-                ? CreateOnWindows(tempPath)
-                : new FileStream(
-                    tempPath,
-                    new FileStreamOptions
-                    {
-                        Mode = FileMode.CreateNew,
-                        Access = FileAccess.Write,
-                        BufferSize = 0,
-                        UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-                    }
-                );
+            tempFileStream = OperatingSystem.IsWindows() ? CreateOnWindows(tempPath) : CreateOnUnix(tempPath);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -53,11 +31,11 @@ internal sealed class BackupTarget : IDisposable
     }
 
     /// <exception cref="Failure">The write failed. An existing file is left unchanged.</exception>
-    public void Write(ReadOnlySpan<byte> backup)
+    public void Write(ReadOnlySpan<byte> content, bool overwrite)
     {
         try
         {
-            tempFileStream.Write(backup);
+            tempFileStream.Write(content);
             tempFileStream.Flush(flushToDisk: true);
             tempFileStream.Dispose();
             File.Move(tempPath, path, overwrite);
@@ -73,6 +51,19 @@ internal sealed class BackupTarget : IDisposable
         tempFileStream.Dispose();
         File.Delete(tempPath);
     }
+
+    [UnsupportedOSPlatform("windows")]
+    private static FileStream CreateOnUnix(string path) =>
+        new(
+            path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                BufferSize = 0,
+                UnixCreateMode = OwnerOnly,
+            }
+        );
 
     [SupportedOSPlatform("windows")]
     private static FileStream CreateOnWindows(string path)
