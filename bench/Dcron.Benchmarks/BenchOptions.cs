@@ -97,7 +97,8 @@ internal sealed record BenchOptions(
             }
         }
 
-        // A short run shares the machine with the tests, so a node may get no CPU for seconds.
+        // A short run shares the machine with the tests, so a node may get no CPU for seconds. Make the failure
+        // detector tolerate such pauses.
         if (size.IsShortRun)
             settings.Insert(0, "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
         if (named.Count == 0)

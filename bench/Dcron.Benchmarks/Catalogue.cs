@@ -86,8 +86,8 @@ internal static class Catalogue
             "--jobs --settle",
             s => s.GetJobCounts(20, 100_000).Select(jobs => new ManyJobsScenario(jobs, s.GetTiming(10, 0).WarmUpTime))
         ),
-        // The JIT recompiles once-a-second code after 30 calls and again after 60. A longer warm-up keeps that out of
-        // the measurement.
+        // The idle scenario has a longer warm-up, which keeps JIT compilation out of the measurement. The JIT
+        // recompiles code that runs once per second after 30 calls and again after 60.
         new(
             "idle",
             "100 jobs due hourly: CPU and memory of a node and of an executor that have nothing to do",

@@ -170,8 +170,8 @@ internal sealed class NodeUnderTest : IAsyncDisposable
     public static Process Launch(string program, IEnumerable<string> arguments) =>
         Process.Start(CreateStartInfo(program, arguments))!;
 
-    /// <summary>Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that is unset. The CLI also
-    /// falls back, because CI does not publish it.</summary>
+    /// <summary>Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that variable is unset. An
+    /// unpublished CLI is also taken from next to the benchmark, because CI does not publish the CLI.</summary>
     public static string FindExecutable(string program)
     {
         var beside = Path.Combine(AppContext.BaseDirectory, program);
@@ -197,7 +197,7 @@ internal sealed class NodeUnderTest : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        // A shim outlives its node, and its commands would disturb the next measurement.
+        // Kill the node's shims too. A shim outlives its node, and its commands would disturb the next measurement.
         var shims = ProcessId is { } running ? ProcessStats.FindShims(running) : [];
         await KillAsync();
         foreach (var shim in shims)
@@ -254,7 +254,7 @@ internal sealed class NodeUnderTest : IAsyncDisposable
             "dcron.node.name=bench",
             "dcron.log.level=warning",
             "dcron.log.format=text",
-            // A long timeout, because a million executions are counted while the cores are busy.
+            // The timeout is long, because the node may have to count a million executions while all cores are busy.
             "dcron.client.timeout=60s",
             .. extraSettings,
             .. Settings,

@@ -14,7 +14,7 @@ internal static class ResultFile
         WriteIndented = true,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        // The duration of something that never happened is infinity.
+        // Allow infinity, which is the duration reported for an event that never happened.
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
     };
 

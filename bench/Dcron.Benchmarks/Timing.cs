@@ -21,7 +21,7 @@ internal sealed record Window(long StartUnixSeconds, int DurationSeconds)
     /// <summary>Meters are read this long before a whole second, so that reading them delays no job.</summary>
     public static readonly TimeSpan MeterReadLeadTime = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Exclusive.</summary>
+    /// <summary>The exclusive end of the window.</summary>
     public long EndUnixSeconds => StartUnixSeconds + DurationSeconds;
 
     public Task WaitForStartAsync() => WaitUntilJustBeforeAsync(StartUnixSeconds);

@@ -4,8 +4,8 @@ using Hangfire.Server;
 
 namespace Dcron.Peers;
 
-/// <summary>Hangfire on PostgreSQL. More workers or faster polling take CPU from its scheduler. At its default 15 s
-/// poll interval, it cannot run a job every second.</summary>
+/// <summary>Hangfire on PostgreSQL. It polls more often than its default of 15 s, at which it cannot run a job every
+/// second. More workers or even faster polling would take CPU from its scheduler.</summary>
 public sealed class HangfirePeer : IPeer
 {
     public HangfirePeer(string database)

@@ -7,7 +7,8 @@ namespace Dcron.Pack;
 /// it works on any machine.</summary>
 internal sealed class Debs(Plan plan, string platform, string architecture)
 {
-    // Nothing runs from this directory: see postinst.
+    // dpkg unpacks the files here, but no program runs from this directory. The postinst script hard-links them into a
+    // version directory, and switches to it atomically.
     private const string InstallStagingDirectory = "usr/lib/dcron/unpacked";
 
     // A systemd drop-in cannot remove a dependency. So the unit's network dependency is in this separate file, which
@@ -69,7 +70,8 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
             [
                 Entry.FromSourceFile("etc/pam.d/dcron-cron", "debian/dcron-cron.pam"),
                 Entry.FromSourceFile(SystemdDropInPath, "debian/dcron-cron.conf"),
-                // A symlink, because removing cron leaves a dpkg-statoverride that would make a regular file setgid.
+                // crontab is a symlink, because removing cron leaves a dpkg-statoverride that would make a regular file
+                // setgid.
                 Entry.CreateSymlink("usr/bin/crontab", "dcrond"),
                 Entry
                     .FromSourceFile("usr/share/man/man1/crontab.1", "debian/crontab.1")

@@ -11,7 +11,8 @@ internal static class Layouts
 
     public static async Task PublishAsync(Plan plan)
     {
-        // Precompiling is most of the work and does not depend on libc, so musl reuses glibc's.
+        // Precompiling is most of the work and does not depend on libc, so the musl build reuses the glibc build's
+        // precompiled assemblies.
         var muslReusesGlibc = plan.Platforms.Contains(MuslPlatform) && plan.Platforms.Contains(GlibcPlatform);
         var precompiled = plan.Platforms.Where(platform =>
             !plan.IsForTests && !(muslReusesGlibc && platform == MuslPlatform)

@@ -33,7 +33,8 @@ internal sealed record Plan(string[] Platforms, string OutputDirectory, bool IsF
 
     public string PackagesDirectory => Path.Combine(OutputDirectory, "packages");
 
-    /// <summary>Replaces <see cref="PackagesDirectory"/> once all packages are complete.</summary>
+    /// <summary>The directory in which packages are built. It replaces <see cref="PackagesDirectory"/> once all
+    /// packages are complete.</summary>
     public string StagingDirectory => Path.Combine(WorkDirectory, "packages");
 
     /// <returns>Null if the arguments are invalid.</returns>

@@ -26,8 +26,8 @@ public sealed class EtcdPersistence : IExtension
         HousekeepingSettings.From(sharedConfig, EtcdSettings.Section);
         system.RegisterOnTermination(CloseConnections);
 
-        // Start housekeeping before any plugin is used, unless plugins set their own endpoints: the shared ones may
-        // then be unconfigured.
+        // Open the shared connection now, so that housekeeping starts before any plugin is used. Skip this if a plugin
+        // sets its own endpoints, because the shared endpoints may then be unconfigured.
         if (!AnyPluginHasOwnEndpoints("journal") && !AnyPluginHasOwnEndpoints("snapshot-store"))
             GetAccess(EtcdSettings.Section, section: null);
     }

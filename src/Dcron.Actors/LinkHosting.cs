@@ -26,8 +26,8 @@ public sealed record LinkedExecutor(
 /// <summary>Starts the actors of a linked executor, in a system without remoting, gossip or a store.</summary>
 public static class LinkHosting
 {
-    /// <summary>More than one, because a scheduler node that is starting or stopping also closes the connection
-    /// once.</summary>
+    /// <summary>One closed connection does not prove that links are refused, because a scheduler node that is starting
+    /// or stopping also closes a connection once.</summary>
     private const int MaxConsecutiveDisconnects = 3;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(300);

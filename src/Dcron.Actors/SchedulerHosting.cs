@@ -61,7 +61,7 @@ public static class SchedulerHosting
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);
 
-    /// <summary>For nodes with role scheduler.</summary>
+    /// <summary>Runs the scheduler as a cluster singleton. Call it on nodes that have the scheduler role.</summary>
     public static AkkaConfigurationBuilder WithScheduler(
         this AkkaConfigurationBuilder builder,
         DcronSettings settings,
@@ -85,7 +85,8 @@ public static class SchedulerHosting
             }
         );
 
-    /// <summary>For every member.</summary>
+    /// <summary>Starts the proxy that forwards messages to the active scheduler. Call it on every cluster
+    /// member.</summary>
     public static AkkaConfigurationBuilder WithSchedulerProxy(this AkkaConfigurationBuilder builder) =>
         builder.WithActors(
             (system, registry) =>

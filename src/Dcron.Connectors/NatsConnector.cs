@@ -45,7 +45,8 @@ public sealed class NatsConnector : IConnector
         }
         finally
         {
-            // A connect cannot be cancelled. It publishes nothing, so it may time out in the background.
+            // The library cannot cancel a connection attempt. A pending attempt publishes nothing, so it is left to
+            // time out in the background instead of being awaited.
             var closing = CloseAsync(connection, connecting);
             if (connecting.IsCompleted)
                 await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -67,7 +68,8 @@ public sealed class NatsConnector : IConnector
                 headers?[JetStreamPublish.MessageIdHeader] = id;
             var inbox = connection.NewInbox();
             var replies = await connection.SubscribeCoreAsync<byte[]>(inbox, cancellationToken: stop);
-            // Check the subscribe permission first. Without it, the message would be stored but never acknowledged.
+            // Flush before publishing, to detect a missing subscribe permission. Without that permission, the message
+            // would be stored but its acknowledgement would never arrive.
             await FlushAsync();
             await connection.PublishAsync(subject, body, headers, replyTo: inbox, cancellationToken: stop);
             await FlushAsync();

@@ -75,7 +75,8 @@ public sealed class RabbitMqConnector : IConnector
         }
     }
 
-    // Declaring an existing queue fails unless all its arguments match, such as the type of a quorum queue.
+    // Checks for the queue before it is declared, because declaring an existing queue fails unless all its arguments
+    // match, such as the type of a quorum queue.
     private static async Task<bool> QueueExistsAsync(IConnection connection, string queue, CancellationToken stop)
     {
         // Uses a separate channel, because the broker closes it if the queue is missing. It is disposed with the

@@ -63,7 +63,8 @@ internal sealed record NodeCommandLine(
         return new NodeCommandLine(files, settings, result.GetValue(syntax.PrintConfigOption), null);
     }
 
-    // A service must not start empty and unauthenticated just because init was run in another directory.
+    // A missing configuration file is an error unless the data directory holds a node that is set up. Otherwise,
+    // running init in the wrong directory would let the service start empty and unauthenticated.
     private static string? GetMissingConfigFileError(string file, string[] settings, IDictionary environment)
     {
         try

@@ -84,7 +84,8 @@ internal sealed class NodeLifecycle(
         }
     }
 
-    // Created explicitly: as an implicit parent directory, it would not be private.
+    // The data directory is created explicitly. If it were created implicitly as the parent of another directory, it
+    // would not be private.
     private static void CreateDataDir(string path)
     {
         try
@@ -140,7 +141,8 @@ internal sealed class NodeLifecycle(
                 log.Error(start is null ? e : null, "This node cannot join its cluster: {Reason:l}", failure.Message);
             }
 
-            // A revocation is intended, and its alert would never be resolved.
+            // Do not report a revoked node as a failure. The revocation is intended, and the alert would never be
+            // resolved.
             if (TrustAgent.GetRevocationMessage(config) is null)
                 await reporting.ReportClusterFailureAsync(config, failure.Code, failure.Message);
             if (TimeProvider.System.GetElapsedTime(began) > UptimeToResetBackoff)
@@ -170,7 +172,8 @@ internal sealed class NodeLifecycle(
             throw;
         }
 
-        // The valid settings may have other addresses and certificates.
+        // Close the standalone host and the probe port, because the valid settings may use other addresses and
+        // certificates.
         await reporting.DisposeAsync();
         await CloseProbesAsync();
         return valid with { ShimProgram = fallback.ShimProgram };
@@ -263,7 +266,7 @@ internal sealed class NodeLifecycle(
     private static string DescribeExit(NodeConfig config) =>
         config.Crontabs.WatchesAnyCrontab ? "This node has left its cluster" : "dcrond is exiting";
 
-    // A revoked node never returns to adopt its running commands.
+    // Terminates the running commands of a revoked node, because it will never return to adopt them.
     private void TerminateRunningJobCommands(NodeConfig config)
     {
         try
@@ -330,8 +333,8 @@ internal sealed class NodeLifecycle(
             await ExecutorShutdown.SkipDrainIfIdleAsync(system, crontabs, isRestart(), TimeProvider.System);
         if (isRestart())
             _ = shutdown.Run(Restarting.Instance);
-        // On a downed node, open requests would wait for an unreachable scheduler while the cluster waits for the
-        // node's restart.
+        // A downed node waits only briefly for open HTTP requests. They would otherwise wait for an unreachable
+        // scheduler and delay the restart that the cluster is waiting for.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
         var drainTimeout = isDowned ? RequestDrainTimeoutWhenDowned : Timeout.InfiniteTimeSpan;
         using var stopTimeout = new CancellationTokenSource(drainTimeout, TimeProvider.System);

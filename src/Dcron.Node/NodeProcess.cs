@@ -15,8 +15,8 @@ internal static class NodeProcess
     /// at this minimum.</summary>
     private const int MinWorkerThreads = 16;
 
-    /// <param name="load">Reads the configuration again.</param>
-    /// <param name="start">Reads it as the next process would.</param>
+    /// <param name="load">Reads the configuration again, for a reload.</param>
+    /// <param name="start">Reads the configuration as the next process would, to validate it before a restart.</param>
     public static async Task<NodeExitCode> RunAsync(
         NodeConfig config,
         Func<NodeConfig> load,
@@ -42,8 +42,8 @@ internal static class NodeProcess
         foreach (var warning in config.Warnings)
             log.Warning("{Warning}", warning);
         var reloader = new Reloader(config, load, levels, log);
-        // systemd cannot cancel a restart. It would wait for its stop timeout, and then kill the node together with its
-        // jobs.
+        // Under systemd, a restart is never refused, because systemd cannot cancel it. It would wait for its stop
+        // timeout, and then kill the node together with its jobs.
         var mayRestart = () => new SystemdNotifier().IsEnabled || reloader.ValidateConfigForRestart(start);
         using var signals = new StopSignals(log, mayRestart, service?.StopToken ?? default);
         hangUps?.SetReloadHandler(reloader.Reload, log);

@@ -22,7 +22,7 @@ if (!OperatingSystem.IsWindows())
 if (Console.IsOutputRedirected)
     Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
 
-// The second condition covers a manually installed service.
+// A manually installed service lacks the folder option, so also ask Windows whether this process is a service.
 var isService = args is [NodeService.FolderOption, ..] || WindowsServiceHelpers.IsWindowsService();
 return isService ? new NodeService(args, RunAsync).RunUntilStopped() : await RunAsync(args, null);
 

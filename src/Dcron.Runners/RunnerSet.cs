@@ -140,7 +140,8 @@ public sealed class RunnerSet
         }
     }
 
-    // The request has the input names and the work has their values. The prefix separates them from the node's secrets.
+    // The run request names the secret inputs, and the work's environment holds their values. The "input:" prefix
+    // distinguishes their names from those of the node's secrets.
     private static IEnumerable<(string Name, string Value)> GetSecretInputs(ArmedAttempt attempt) =>
         from variable in attempt.Request?.Overrides.SecretInputs ?? []
         let value = (attempt.Work as ShellWork)?.Environment.GetValueOrDefault(variable) ?? ""
@@ -174,7 +175,8 @@ public sealed class RunnerSet
             run.Output.Append(masking.UnmaskedSecretsNotice);
         return end with { Reason = SecretMask.MaskText(masking.EncodedSecrets, end.Reason) };
 
-        // Async, so that a synchronous exception from the runner is masked too.
+        // This wrapper is async, so that an exception that the runner throws synchronously also becomes a failure with
+        // a masked reason.
         async ValueTask<RunEnd> StartAsync() => await runner.RunAsync(run with { Masking = masking }, stop);
     }
 

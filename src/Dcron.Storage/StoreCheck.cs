@@ -44,7 +44,8 @@ public static class StoreCheck
         return warnings;
     }
 
-    /// <summary>Converts a startup failure in the data directory to a store error. Null otherwise.</summary>
+    /// <summary>Converts a startup failure that the start ledger caused to a store error. Returns null for any other
+    /// failure.</summary>
     public static StartException? FindStoreError(Exception fault)
     {
         for (var cause = fault; cause is not null; cause = cause.InnerException)
@@ -159,7 +160,7 @@ public static class StoreCheck
         {
             if (store.IsSqlite)
                 SqliteFiles.PrepareDatabaseFile(GetSqlitePath(store));
-            // Without pooling, so that the next attempt sees a file that was replaced or made writable.
+            // Disable pooling, so that the next attempt sees a file that was replaced or made writable.
             await using DbConnection connection = store.IsSqlite
                 ? new SqliteConnection(
                     new SqliteConnectionStringBuilder(store.ConnectionString) { Pooling = false }.ToString()

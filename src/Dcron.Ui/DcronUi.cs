@@ -22,7 +22,7 @@ public static class DcronUi
     public static IServiceCollection AddDcronUi(this IServiceCollection services, string keys)
     {
         services.AddDataProtection().SetApplicationName("dcron").PersistKeysToFileSystem(CreatePrivateDirectory(keys));
-        // A pasted crontab or script arrives as a single SignalR message.
+        // Raise the message size limit, because a pasted crontab or script arrives as a single SignalR message.
         services
             .AddRazorComponents()
             .AddInteractiveServerComponents()
@@ -61,7 +61,7 @@ public static class DcronUi
                 return next(http);
             }
         );
-        // Otherwise routing would run first, on the path that still has the prefix.
+        // Without this explicit call, routing would run before UsePathBase and see the path with its prefix.
         app.UseRouting();
         return app;
     }

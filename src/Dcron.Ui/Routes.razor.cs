@@ -23,7 +23,8 @@ public sealed partial class Routes : IDisposable
             }
             : Viewer;
 
-    // Not in OnAfterRender, which waits for an acknowledgement that the browser might never send.
+    // Start watching for the end of the session here. OnAfterRender would wait for an acknowledgement that the browser
+    // might never send.
     protected override void OnInitialized()
     {
         if (!RendererInfo.IsInteractive)

@@ -155,8 +155,8 @@ public sealed class ApiFuzzSpec : ApiSpec
                             && request.Target.Contains("%00", StringComparison.Ordinal)
                         )
                     {
-                        // Kestrel rejects such a URL itself, and closes the connection while a long body is still being
-                        // sent.
+                        // Kestrel itself rejects a URL that contains %00, and closes the connection while a long body
+                        // is still being sent.
                     }
                 },
                 iter: count,

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Api.Tests;
 
-/// <summary>Libraries parse these formats. Dcron limits their cost and reports their exceptions.</summary>
+/// <summary>Fuzzes YAML and iCalendar parsing. Third-party libraries do the parsing, so Dcron must limit their resource
+/// use and report their exceptions as errors.</summary>
 public sealed class FileFormatFuzzSpec
 {
     private static readonly string[] Yaml =

@@ -95,7 +95,7 @@ public sealed class JobListApiSpec : ApiSpec
             Assert.Contains("alpha", answer.Text);
         }
 
-        // Not 404: the job may have been created since the read model went stale.
+        // An unknown job returns 503 instead of 404, because it may have been created since the read model went stale.
         (await Host.GetAsync("/api/jobs/zulu")).AssertProblem(503, "scheduler-unavailable");
     }
 

@@ -31,7 +31,8 @@ public sealed class RunsApiSpec : ApiSpec
         );
     }
 
-    // A rerun resolves to the execution that it replaced, because dependent jobs know only the original ID.
+    // A request that names an earlier rerun is resolved to the original execution, because dependent jobs know only the
+    // original ID.
     [Theory]
     [InlineData("backup.20261124T070000Z")]
     [InlineData("backup.20261124T070000Z.m1")]

@@ -65,7 +65,7 @@ catch (ChaosException e)
 }
 catch (Exception e)
 {
-    // An unhandled exception would end the process without cleaning up the run.
+    // Catch every exception, because an unhandled one would end the process without cleaning up the run.
     Console.Error.WriteLine($"chaos could not run, by a fault of its own: {e}\nlogs: {run.OutputDirectory}");
     return 2;
 }

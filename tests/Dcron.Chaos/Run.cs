@@ -13,7 +13,7 @@ namespace Dcron.Chaos;
 /// except the logs.</summary>
 internal sealed class Run(Options options, Action<string> log) : IAsyncDisposable
 {
-    // Counted from when all nodes are back, so it needs no allowance for the return grace.
+    // This timeout starts once all nodes are back, so it needs no allowance for the return grace.
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(5);
@@ -241,7 +241,8 @@ internal sealed class Run(Options options, Action<string> log) : IAsyncDisposabl
         {
             if ((open = (await collector.GetJobsAsync()).Open).Count > 0)
                 return open.Count < fewest;
-            // Dependent jobs start, and history records are written, shortly after an execution ends.
+            // Wait and check again, because dependent jobs start and history records are written shortly after an
+            // execution ends.
             await Wait.ForAsync(QuietPeriod, stop);
             return (open = (await collector.GetJobsAsync()).Open).Count < fewest;
         }

@@ -58,7 +58,7 @@ internal static class Wait
         }
         catch (OperationCanceledException)
         {
-            // The caller checks the token itself.
+            // Cancellation only ends the wait. The caller checks the token itself.
         }
     }
 }

@@ -34,7 +34,7 @@ public sealed partial class DkronFidelitySpec
         Assert.Equal((0, "5 of 5 jobs copied\n"), (run.ExitCode, run.Out));
         foreach (var (before, after) in JsonElement.Parse(DkronJobs).EnumerateArray().Zip(copied.EnumerateArray()))
         {
-            // The next due time is recalculated.
+            // The "next" field is not compared, because Dcron recalculates the next due time.
             foreach (var field in before.EnumerateObject().Where(field => field.Name != "next"))
                 Assert.Equal(
                     $"{field.Name} {ExtraFractionDigits().Replace(field.Value.GetRawText(), "")}",

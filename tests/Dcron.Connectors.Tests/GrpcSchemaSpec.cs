@@ -51,7 +51,7 @@ public sealed class GrpcSchemaSpec(GrpcServer server)
     public void Delimited_fields_are_written_and_read_as_groups()
     {
         const string json = """{"children":[{"children":[{}],"id":1},{"id":2}],"id":3}""";
-        // Field 16 starts with 83 01 and ends with 84 01.
+        // In this protobuf message, each group of field 16 starts with the tag bytes 83 01 and ends with 84 01.
         var wire = Convert.FromHexString("8301" + "83018401" + "0801" + "8401" + "8301" + "0802" + "8401" + "0803");
         var node = DelimitedNode();
 

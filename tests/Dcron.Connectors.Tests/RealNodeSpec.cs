@@ -64,7 +64,8 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
             }
         );
         var record = kafka.ConsumeFirst("dkron");
-        // The FNV-1a hash of an empty key is -2128831035. Dkron uses the absolute remainder as the partition.
+        // Partition 3 is expected because Dkron takes the FNV-1a hash of the key modulo the partition count, without
+        // its sign. The hash of an empty key is -2128831035.
         Assert.Equal(("", "hello", 3), (record.Message.Key, record.Message.Value, record.Partition.Value));
 
         var late = await RunAsync("grpc", new() { ["url"] = $"{service}.Hang", ["timeout"] = "1" }, succeeds: false);

@@ -75,8 +75,8 @@ internal sealed class FakeServer : IAsyncDisposable
 
     public ValueTask DisposeAsync() => this.app.DisposeAsync();
 
-    // A command first checks that a job with the exact name exists. That lookup always succeeds here and is not
-    // recorded.
+    // A CLI command first checks that a job with the exact name exists. This server always answers that lookup with
+    // success and does not record it.
     private bool IsNameLookup(string request) =>
         request.Split('/') is ["GET ", .., "api", "jobs", var name] && pendingLookups.Remove(name);
 }

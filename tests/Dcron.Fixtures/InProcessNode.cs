@@ -19,7 +19,8 @@ namespace Dcron.Fixtures;
 /// shim.</summary>
 internal sealed class InProcessNode : INodeRun
 {
-    // This node cannot be killed, so a test would otherwise wait for its commands at shutdown.
+    // An in-process node cannot be killed. Without a short drain timeout, a test would wait for the node's commands at
+    // shutdown.
     private const string ShortDrainTimeout = "dcron.node.drain-timeout=100ms";
 
     private readonly CancellationTokenSource stop = new();

@@ -34,7 +34,7 @@ internal sealed class ScriptedProvider : IAsyncDisposable
 
     public string AccessToken { get; set; } = "opaque";
 
-    /// <summary>Null makes the endpoint return 401.</summary>
+    /// <summary>The response of the user info endpoint. Null makes the endpoint return 401.</summary>
     public string? UserInfo { get; set; }
 
     /// <summary>Key requests wait for this task, and fail if its result is false.</summary>

@@ -48,7 +48,7 @@ internal sealed class TestConfigLoader : IDisposable
         return this;
     }
 
-    /// <summary>Null to use this machine's identity.</summary>
+    /// <summary>The host identity to load the configuration with. Null to use this machine's identity.</summary>
     public HostIdentity? Host { get; set; }
 
     public NodeConfig Load() => NodeConfig.Load(files, this.options, environment, Host);

@@ -82,8 +82,8 @@ public sealed partial class FolderCyclesSpec
         from import in UsingDirective().Matches(File.ReadAllText(file))
         select (NamespaceOf(file), import.Groups["name"].Value, Path.GetFileName(file));
 
-    // Reads compiled code, because Razor components and types of an enclosing namespace need no using directive. The
-    // connectors have neither, and are loaded at run time.
+    // Reads compiled code, because Razor components and types of an enclosing namespace need no using directive.
+    // Dcron.Connectors is skipped: it uses neither of those, and is loaded only at run time.
     private static IEnumerable<(string From, string To, string Where)> FindCompiledDependencies(string project)
     {
         if (project == "Dcron.Connectors")

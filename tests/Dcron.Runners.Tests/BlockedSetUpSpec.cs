@@ -113,7 +113,8 @@ public sealed class BlockedSetUpSpec : IDisposable
     {
         using var stop = new CancellationTokenSource();
         var ending = runners.RunAsync(run, stop.Token).AsTask();
-        // Without a secret the setup does not block, so wait for it before advancing the clock.
+        // The setup of work without a secret does not block, so wait until the connector has started before advancing
+        // the clock.
         if (Equals(run.Attempt.Work, Nats))
             await Runs.Until(() => run.Output.BytesWritten > 0, "the connector has started");
         await stop.CancelAsync();

@@ -72,7 +72,7 @@ public sealed class SqliteSpaceSpec : IDisposable
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
-    /// <summary>Writes 40 MB, and returns the only record that is left.</summary>
+    /// <summary>Writes 40 MB of history, trims all records but one, and returns the remaining record.</summary>
     private static async Task<AttemptRecord> WriteAndTrimAsync(SqlExecutionStore store)
     {
         var output = new string('x', 200_000);

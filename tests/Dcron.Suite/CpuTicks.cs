@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Dcron.Suite;
 
-/// <summary>CPU ticks of the whole machine, because nodes and servers outlive their parent processes. Zero outside
-/// Linux.</summary>
+/// <summary>A reading of the CPU ticks of the whole machine, or zero outside Linux. Per-process counts would miss nodes
+/// and servers that outlive their parent processes.</summary>
 internal readonly record struct CpuTicks(long Busy, long All)
 {
     public static CpuTicks Read()

@@ -9,7 +9,7 @@ internal sealed class Report
     private readonly ConcurrentQueue<Result> results = [];
     private readonly List<string> stages = [];
 
-    /// <summary>Runs the lanes concurrently.</summary>
+    /// <summary>Runs the given tasks concurrently as one stage, and records the stage's duration.</summary>
     /// <returns>True if nothing has failed so far.</returns>
     public async Task<bool> RunStageAsync(string name, params Func<Task>[] lanes)
     {

@@ -7,7 +7,7 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
 {
     public const string Logs = "artifacts/test-results";
 
-    // Each test has its own timeout. This one ends a hanging build or fixture.
+    // This timeout ends a hanging build or fixture. Each test also has its own timeout.
     private static readonly TimeSpan StepTimeout =
         Environment.GetEnvironmentVariable("TEST_DEPTH") == "explore"
             ? Timeout.InfiniteTimeSpan

@@ -7,7 +7,8 @@ internal sealed record TestProject(string Name)
 {
     public static TestProject System { get; } = new("Dcron.System.Tests");
 
-    /// <summary>All test projects, largest first, so that two parallel lanes finish at about the same time.</summary>
+    /// <summary>All test projects, largest first, so that two workers that run them in parallel finish at about the
+    /// same time.</summary>
     public static IReadOnlyList<TestProject> All { get; } =
     [
         .. from folder in new DirectoryInfo("tests").GetDirectories("*.Tests")

@@ -6,7 +6,7 @@ namespace Dcron.Suite;
 /// <summary>Defines the build and test stages of each form of <c>./build.sh test</c>.</summary>
 internal sealed class Tiers(Report report)
 {
-    // Fixed, so that a CI failure is caused by the change under test. "./build.sh chaos" picks a new seed.
+    // The seed is fixed, so that a CI failure is caused by the change under test. "./build.sh chaos" picks a new seed.
     private const string ChaosSeed = "226699";
 
     private const string Benchmarks = "bench/Dcron.Benchmarks";
@@ -242,7 +242,8 @@ internal sealed class Tiers(Report report)
             report.Add(await project.RunAsync(filter));
     }
 
-    /// <param name="first">Tasks that the two lanes run before any project.</param>
+    /// <summary>Runs the projects on two parallel workers that share one queue.</summary>
+    /// <param name="first">Up to two tasks, one per worker, that run before that worker's first project.</param>
     private Task RunInTwoLanesAsync(IEnumerable<TestProject> projects, string[] filter, params Func<Task>[] first)
     {
         var waiting = new ConcurrentQueue<TestProject>(projects);

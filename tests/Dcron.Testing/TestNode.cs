@@ -10,11 +10,12 @@ namespace Dcron.Testing;
 /// own.</summary>
 public sealed class TestNode : IAsyncDisposable
 {
-    /// <summary>The default for test nodes, so that a node starved of CPU is not downed. A crash is still detected at
-    /// once by its closed port.</summary>
+    /// <summary>Tolerates long heartbeat pauses, so that a node starved of CPU is not downed. This is the default for
+    /// test nodes. A crash is still detected at once by the node's closed port.</summary>
     public const string ToleratesPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=2m";
 
-    /// <summary>The product's default, for specs that test failure detection.</summary>
+    /// <summary>Sets the acceptable heartbeat pause to the product's default, for specs that test failure
+    /// detection.</summary>
     public const string DetectsPauses = "akka.cluster.failure-detector.acceptable-heartbeat-pause=3s";
 
     private readonly Command command;
@@ -32,7 +33,7 @@ public sealed class TestNode : IAsyncDisposable
             ["DCRON_PACKED"] = null,
             ["DCRON_TEST_CACHE"] = null,
             [TestShims.Variable] = Shims.Value,
-            // The browser's console then shows errors of the web UI in full.
+            // This variable makes the browser's console show errors of the web UI in full.
             ["ASPNETCORE_DETAILEDERRORS"] = "true",
         };
         foreach (var (key, value) in command.Variables)

@@ -14,8 +14,8 @@ public sealed class TimedFactAttribute : FactAttribute
     )
         : base(sourceFilePath, sourceLineNumber) => Timeout = DefaultTimeout;
 
-    /// <summary>In milliseconds. Longer than <see cref="Until.Patience"/>, which fails with a better message. Explore
-    /// mode has no timeout.</summary>
+    /// <summary>The test timeout in milliseconds, or none in explore mode. It is longer than
+    /// <see cref="Until.Patience"/>, so that a wait times out first, with a more helpful message.</summary>
     internal static int DefaultTimeout =>
         TestDepth.IsExploring
             ? 0

@@ -54,7 +54,8 @@ public static class Until
                 last = e.Message;
             }
 
-            // Measure up to the start of the read, so that a test process starved past its timeout polls once more.
+            // The elapsed time is measured up to the start of the read, so that a test process that was starved of CPU
+            // until after the timeout polls once more.
             var waited = clock.GetElapsedTime(began, readAt);
             if (waited >= Patience)
                 Assert.Fail(

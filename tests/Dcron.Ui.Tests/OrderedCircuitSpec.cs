@@ -31,7 +31,7 @@ public sealed class OrderedCircuitSpec
         await Task.WhenAll(rendering, click, acknowledgement);
         Assert.Equal(["click", "old handlers discarded"], seen);
 
-        // Like Blazor's renderer, on a thread that is suspended right after it has sent the changes.
+        // Simulates Blazor's renderer on a thread that is suspended right after it has sent its changes to the browser.
         async Task RenderAsync()
         {
             sent.SetResult();

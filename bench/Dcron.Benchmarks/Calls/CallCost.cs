@@ -60,7 +60,8 @@ internal sealed record CallCost(double CpuMillisPerFire, double LatenessP99Milli
                 $"{caller.Name} DID NOT KEEP UP: {arrivals.SortedLatenessMillis.Count:#,0} of {fires:#,0} calls arrived before they were due again"
             );
 
-        // Calls that were never made must not lower the cost of a call.
+        // If the scheduler did not keep up, divide by the calls that arrived. Counting calls that were never made would
+        // lower the cost per call.
         var spent = after.GetUsagePerFireSince(before, keptUp ? fires : Math.Max(1, receiver.CountArrivalsIn(window)));
         report.AddFigure($"{caller.Name}: calls missing", arrivals.MissingCount, exactly: 0);
         report.AddFigure($"{caller.Name}: calls repeated", arrivals.DuplicateCount, exactly: 0);

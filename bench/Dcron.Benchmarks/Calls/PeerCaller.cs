@@ -4,7 +4,7 @@ namespace Dcron.Benchmarks;
 /// URL.</summary>
 internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
 {
-    /// <summary>Three periods, plus startup time.</summary>
+    /// <summary>The time allowed for loading the jobs: three of the workload's periods, plus startup time.</summary>
     public static TimeSpan GetLoadTimeout(Workload work) => TimeSpan.FromSeconds((3 * work.PeriodSeconds) + 20);
 
     public string Name => name;

@@ -15,7 +15,7 @@ internal sealed class Receiver : IAsyncDisposable
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30),
         StartPollInterval = TimeSpan.FromMilliseconds(100);
 
-    // Longer than nginx's log flush interval.
+    // The poll interval is longer than nginx's log flush interval.
     private static readonly TimeSpan LogPollInterval = TimeSpan.FromSeconds(2);
 
     private readonly string directory = Directory.CreateTempSubdirectory("dcron-bench-nginx-").FullName;

@@ -9,8 +9,8 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
     private const string ShellJobJson =
         $$"""{"schedule": "{{Jobs.EverySecondSchedule}}", "history": {"keep": 100}, "work": {"kind": "shell", "command": "seq 1000"} }""";
 
-    /// <summary>Between the middle and the last third of the run, each gauge may grow by a fraction plus a noise
-    /// allowance.</summary>
+    /// <summary>From the middle third to the last third of the run, each gauge may grow by at most its growth fraction
+    /// plus its noise allowance.</summary>
     private static readonly Gauge[] Gauges =
     [
         new("memory", "MiB", sample => sample.ResidentMiB, MaxGrowthFraction: 0.05, NoiseAllowance: 5),

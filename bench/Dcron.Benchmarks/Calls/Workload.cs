@@ -33,8 +33,8 @@ internal sealed record Workload(string Name, int JobCount, int PeriodSeconds, bo
     /// <summary>The latest due time of the job at or before this Unix second.</summary>
     public long GetLatestDueTime(int job, long second) => second - ((second - GetDueSecond(job)) % PeriodSeconds);
 
-    /// <summary>In milliseconds. A call does not carry its due time, so one that is a full period late is attributed to
-    /// the next.</summary>
+    /// <summary>A call's lateness in milliseconds. A call does not carry its due time, so a call that is a full period
+    /// late is attributed to the next due time.</summary>
     public long GetLateness(Arrival call) =>
         call.ArrivalUnixMillis - (GetLatestDueTime(call.JobNumber, call.ArrivalUnixMillis / 1000) * 1000);
 

@@ -78,7 +78,7 @@ internal sealed class LinkedExecutors(int executorCount, int jobCount, Timing ti
     {
         foreach (var crowd in crowds)
             await crowd.ResetHellosAsync();
-        // Extend the window past the attempts that were armed before the failover.
+        // Lengthen the window, so that it also covers due times that were not yet armed when the failover began.
         var window = new Timing(
             TimeSpan.Zero,
             timing.MeasurementSeconds + (int)timing.WarmUpTime.TotalSeconds

@@ -3,7 +3,8 @@ namespace Dcron.Benchmarks;
 /// <summary>One node with all roles.</summary>
 internal sealed class DcronContender(NodeUnderTest node, Store storeKind) : IContender
 {
-    // The load continues during this wait, so a history that is too slow never catches up.
+    // How long to wait for the history to catch up. The load continues during the wait, so a history that is too slow
+    // never catches up.
     private static readonly TimeSpan HistoryCatchUpTimeout = TimeSpan.FromSeconds(10);
 
     private StoreUnderTest? store;

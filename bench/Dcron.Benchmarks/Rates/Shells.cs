@@ -78,7 +78,7 @@ internal sealed class Shells(int maxJobs, Timing timing) : Scenario
                 "ms"
             );
             report.AddFigure("shims: RSS", shims.Sum(ProcessStats.ReadResidentMiB), "MiB");
-            // RSS counts the runtime's files again, which the node has already mapped.
+            // The target applies to PSS, because a shim's RSS includes the runtime files that it shares with the node.
             report.AddFigure("shims: PSS", shims.Sum(ProcessStats.ReadProportionalSetMiB), "MiB", below: 40);
         }
 

@@ -6,8 +6,8 @@ namespace Akka.Persistence.Etcd.Chunks;
 /// <summary>Stores and reads values that exceed the request limit, as chunks under separate keys.</summary>
 internal sealed class ChunkStore(EtcdConnection connection, int maxInFlight)
 {
-    /// <summary>Stores the first chunk alone, then the others concurrently. A concurrent deletion of any chunk
-    /// therefore also removes the first.</summary>
+    /// <summary>Stores the first chunk on its own, then the other chunks concurrently. A concurrent range deletion that
+    /// removes any chunk therefore also removes the first, so callers need to check only the first.</summary>
     /// <returns>The number of chunks.</returns>
     public async Task<int> PutAsync(
         string what,

@@ -24,7 +24,7 @@ public sealed class EtcdConnection : IDisposable
         this.time = time;
         endpoints = new EndpointList(settings);
         token = new EtcdToken(settings);
-        // All Akka nodes have the same list, so start at random to spread the load.
+        // All Akka nodes have the same endpoint list, so start at a random endpoint to spread the load.
         currentEndpoint = Random.Shared.GetItems(endpoints.Current, 1)[0];
     }
 
@@ -115,7 +115,7 @@ public sealed class EtcdConnection : IDisposable
                 else
                     throw Describe(what, endpoint, e);
 
-                // Tokens expire in normal operation, so retry the first rejection immediately.
+                // Tokens expire in normal operation, so retry immediately the first time that etcd rejects the token.
                 var pause = isStaleToken && refusedTokens++ == 0 ? TimeSpan.Zero : GetBackoff(attempt);
                 if (time.GetElapsedTime(began) + pause >= settings.Deadline)
                 {
@@ -232,7 +232,8 @@ public sealed class EtcdConnection : IDisposable
     /// <summary>Closes the connections to all endpoints.</summary>
     public void Dispose() => endpoints.Dispose();
 
-    // Try the next endpoint immediately. Back off exponentially after each full round.
+    // Returns no delay until every endpoint has been tried. After each pass over all endpoints, the delay grows
+    // exponentially.
     private TimeSpan GetBackoff(int attempt)
     {
         if (attempt % Endpoints.Count != 0)

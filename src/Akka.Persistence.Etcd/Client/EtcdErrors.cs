@@ -5,13 +5,14 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>The scope of an etcd error, which determines how to retry.</summary>
 internal enum EtcdErrorScope
 {
-    /// <summary>The request or the whole cluster. Another endpoint would return the same error.</summary>
+    /// <summary>The error concerns the request or the whole cluster. Another endpoint would return the same
+    /// error.</summary>
     Request,
 
-    /// <summary>The member that was called. Another member may succeed.</summary>
+    /// <summary>The error concerns only the member that was called. Another member may succeed.</summary>
     Member,
 
-    /// <summary>The authentication token. A new token may succeed.</summary>
+    /// <summary>The error concerns the authentication token. A retry with a new token may succeed.</summary>
     Token,
 }
 

@@ -59,8 +59,8 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         return true;
     }
 
-    // Missing permission is harmless if etcd or another client compacts. Detects this by checking whether a revision
-    // that we were not allowed to compact has since been compacted.
+    // Returns whether etcd or another client compacts, in which case this client's missing permission is harmless. It
+    // checks whether a revision that this client was not allowed to compact has since been compacted.
     private async Task<bool> DetectExternalCompactionAsync(long last, CancellationToken stop)
     {
         if (deniedRevision > 0 && await IsCompactedAsync(deniedRevision, stop))

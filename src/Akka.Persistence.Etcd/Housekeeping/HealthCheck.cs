@@ -5,7 +5,8 @@ using Etcdserverpb;
 
 namespace Akka.Persistence.Etcd.Housekeeping;
 
-/// <summary>Queries all members concurrently, so that it returns quickly even when etcd is down.</summary>
+/// <summary>Checks the health of etcd. All members are queried concurrently, so the check returns quickly even when
+/// etcd is down.</summary>
 internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, EtcdSettings settings)
 {
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(2);

@@ -17,8 +17,9 @@ public sealed class EtcdJournal : AsyncWriteJournal
     private readonly HighestSequenceNr highestSequenceNrReader;
     private readonly EventDeletion deletion;
 
-    // Each writer's first rejected sequence number since its last write. Its next write is fenced from that number,
-    // because another writer may have used it meanwhile and only one of the two may continue.
+    // Each writer's first rejected sequence number since its last write. The writer's next write requires the journal
+    // to be empty from that number on, because a competing writer may have used the number meanwhile, and only one of
+    // the two writers may continue.
     private readonly Dictionary<(string PersistenceId, string? Writer), long> firstRejectedSequenceNrs = [];
 
     /// <param name="config">The plugin's section.</param>

@@ -15,7 +15,7 @@ internal sealed class EventReader(
     int targetPageBytes
 )
 {
-    // Start small, because one event can be a megabyte.
+    // The first page is small, because a single event can be a megabyte.
     private const int InitialPageEvents = 32;
     private const int PageGrowthFactor = 4;
 
@@ -67,7 +67,8 @@ internal sealed class EventReader(
                 await foreach (var events in DecodeEntriesAsync(persistenceId, from, to, page.Kvs, stop))
                     yield return events;
 
-                // A large write that spans the upper bound has its key beyond the bound.
+                // A large write is stored under its last sequence number, so one that spans the upper bound is in the
+                // first entry beyond the bound.
                 if (end > to && to < long.MaxValue && EtcdKeys.ParseSequenceNr(page.Kvs[^1].Key) < to)
                 {
                     var next = await FindFirstEntryAsync(persistenceId, end, stop);

@@ -9,7 +9,8 @@ namespace Akka.Persistence.Etcd.Lease;
 /// <param name="grantRequestedAt">The time just before the grant request was sent.</param>
 internal sealed class LeaseValidity(TimeProvider clock, TimeSpan timeToLive, LeaseValidity.Instant grantRequestedAt)
 {
-    // The remaining time-to-live lets the owner stop before another can acquire the lease.
+    // The owner uses only this fraction of the time-to-live. The rest gives it time to stop before another owner can
+    // acquire the lease.
     private const double UsableTimeToLiveFraction = 0.8;
 
     private Instant validFrom = grantRequestedAt;

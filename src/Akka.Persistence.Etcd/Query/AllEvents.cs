@@ -91,7 +91,8 @@ internal sealed class AllEvents(
         yield return (null, through);
     }
 
-    // A large write is alone in its transaction. Its events' offsets count back from the entry's.
+    // A large write is alone in its transaction. Its last event has the entry's offset, and the offsets of its earlier
+    // events count backwards from there.
     private async IAsyncEnumerable<EventEnvelope> CreateEnvelopesAsync(
         JournalEntry entry,
         IReadOnlyList<KeyValue> found,

@@ -56,7 +56,9 @@ internal sealed class EventsById(
                     ? news.WrittenKeys.Max(kv => EtcdKeys.ParseSequenceNr(kv.Key))
                     : await highestSequenceNrReader.ReadAsync(persistenceId, next, stop);
 
-            // Later writes send their own notification. Skip deleted events, which will never arrive.
+            // Read only up to the sequence number known to be written, because later writes cause their own
+            // notification. Then continue after that number, even if events are missing: they were deleted and will
+            // never arrive.
             var last = Math.Min(to, written);
             if (last < next)
                 continue;

@@ -35,7 +35,8 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
                 count += AddKeyToTransaction(picked, kv);
                 while (count > maxBufferedEntries && picked.Count > 1)
                 {
-                    // Defer the entire latest transaction to the next pass.
+                    // The buffer is over its limit, so defer the whole of the newest selected transaction to the next
+                    // pass.
                     bound = picked.Keys.Last();
                     count -= picked[bound].Count;
                     picked.Remove(bound);

@@ -124,7 +124,8 @@ internal sealed class KeyWatch(
         if (response.Created)
             return new WatchNotification(WatchNotification.Kind.Opened, []);
 
-        // An empty response reports progress. Track it to avoid resuming at a compacted revision.
+        // A response without events is a progress notification. Advance the revision for those too, so that the watch
+        // does not resume at a compacted revision.
         if (nextRevision > 0)
             nextRevision =
                 (response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : response.Header.Revision) + 1;
@@ -140,7 +141,8 @@ internal sealed class KeyWatch(
             throw connection.Describe(operationName, endpoint, e);
         if (EtcdFaults.Classify(e) is EtcdFault.Credentials or EtcdFault.Permission)
         {
-            // etcd also reports an expired token to a watch as a permission error.
+            // On a watch, etcd reports an expired token as a permission error. The failure is therefore permanent only
+            // if a new token is rejected too.
             if (isTokenNew)
                 throw connection.Describe(operationName, endpoint, e);
             connection.ForgetToken(authHeaders);

@@ -92,7 +92,8 @@ internal sealed class TokenActor(
         }
         else if (entry is null)
         {
-            // The command may repeat a revocation that a node has not confirmed.
+            // Nothing changed, but broadcast anyway: the command may repeat a revocation that a node has not confirmed
+            // yet.
             BroadcastThenReply(asker, answer);
         }
         else
@@ -115,8 +116,8 @@ internal sealed class TokenActor(
     private void HandleSubscriberReport(FollowTokens follow)
     {
         Sender.Tell(new TokensUpdate(version, follow.Version == version ? null : tokens.Snapshot, sharedKey));
-        // A node with a higher version predates a journal restore. It ignored the update, so its report is not a
-        // confirmation.
+        // A node that reports a higher version than this actor's got its replica before the journal was restored. That
+        // node ignored the update, so its report is not a confirmation.
         foreach (var one in pendingReplies.Where(one => one.Version <= follow.Version && follow.Version <= version))
             one.UnconfirmedNodes.RemoveAll(node => node.Address == Sender.Path.Address);
         SendConfirmedOrTimedOutReplies();

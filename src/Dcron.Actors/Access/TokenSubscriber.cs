@@ -11,8 +11,8 @@ public sealed class TokenSubscriber : UntypedActor
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    // Longer, because polls queue up while there is no scheduler, and the next scheduler answers each one with all
-    // tokens.
+    // Polling slows down while polls go unanswered, because they queue up while there is no scheduler, and the next
+    // scheduler answers each one with all tokens.
     private static readonly TimeSpan UnansweredPollInterval = TimeSpan.FromSeconds(5);
 
     private readonly TokenCopy tokenReplica;

@@ -121,7 +121,8 @@ internal sealed class AlertActor(
             case RemoveSilence m:
                 PersistDecisionAndReply(AlertControls.DecideRemoveSilence(state, m, Clock.Now()), Sender);
                 break;
-            // A running evaluation may already have read the output.
+            // Defer the deletion until the running evaluation ends, because that evaluation may already have read the
+            // output for a new alert.
             case DeleteAlertOutput when isEvaluating:
                 Stash.Stash();
                 break;
@@ -165,7 +166,7 @@ internal sealed class AlertActor(
         PersistAndContinue(reminders, RaiseStallAlerts);
     }
 
-    // Bypasses the evaluator, which could block on the stalled partitions.
+    // Raises stall alerts without the evaluator, which could block on the stalled partitions.
     private void RaiseStallAlerts()
     {
         var found = pendingStallReport is null

@@ -28,7 +28,8 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     private readonly Queue<JobId> changedJobs = [];
     private readonly Queue<JobId> periodicJobs = [];
 
-    // An upload of results may finish without an event, so poll these jobs until it does.
+    // Jobs whose node is still uploading its results. The upload may finish without an event, so these jobs are polled
+    // until it does.
     private readonly HashSet<JobId> jobsCatchingUp = [];
 
     // The shell jobs in the current evaluation.
@@ -39,7 +40,8 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
     public bool HasBacklog => changedJobs.Count >= MaxChangedJobsPerEvaluation;
 
-    /// <summary>Needed after a partition restarts, because its last events may not have been sent.</summary>
+    /// <summary>Schedules a scan of a partition's jobs. This is needed after the partition restarts, because it may not
+    /// have sent its last events.</summary>
     public void SchedulePartitionScan(int partition) => unscannedPartitions.Add(partition);
 
     public void Enqueue(JobId job, RunFailure? setback)
@@ -201,7 +203,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {
-                // An unresponsive history raises its own alert.
+                // Ignore the failed read, because a separate alert reports an unresponsive history.
             }
         });
     }

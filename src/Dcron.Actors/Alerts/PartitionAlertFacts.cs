@@ -2,8 +2,8 @@ using Dcron.Actors.Scheduler.Partitions;
 
 namespace Dcron.Actors.Alerts;
 
-/// <summary>Queries job state from the local scheduler's partitions. They answer between rounds, from persisted
-/// state.</summary>
+/// <summary>Queries job state from the local scheduler's partitions. A partition answers between its journal writes, so
+/// the answer reflects only persisted state.</summary>
 internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, TimeSpan timeout)
 {
     // Small enough that a scan does not delay due jobs.
@@ -87,8 +87,8 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     public void PublishAllFiringAlerts(int index, ImmutableDictionary<string, Watch> watches) =>
         partitions[index].Tell(new FiringAlerts(watches, null));
 
-    // Null if the job has its own duration limit, or is a crontab line on a disconnected node, where it may have ended
-    // long ago.
+    // Returns the job's usual run durations. Null if the job has its own duration limit, or if it is a per-node line
+    // with an open run on a disconnected node, because that run may have ended long ago.
     private static Durations? GetBaselineDurations(JobState job, Partition partition) =>
         job.Definition.Expect.RunsAtMost is not null
         || (

@@ -128,7 +128,8 @@ public sealed class AuditLog : IAudit, IDisposable
 
         lock (gate)
         {
-            // The buffered entry may have been replaced by one with a higher count.
+            // Remove the buffered entry only if it is the one that was written. It may have been replaced meanwhile by
+            // one with a higher repeat count.
             if (ReferenceEquals(pendingEntries.GetValueOrDefault(entry.Id), entry))
                 pendingEntries.Remove(entry.Id);
         }

@@ -31,7 +31,7 @@ public sealed record BackupFile(
     internal static Version CurrentRelease { get; } =
         Version.Parse(typeof(BackupFile).Assembly.GetName().Version!.ToString(fieldCount: 3));
 
-    // Half of the memory, which leaves room for the running node and the restored jobs.
+    // The pages may take half of the available memory, which leaves room for the running node and the restored jobs.
     private static long MaxTotalPageBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
     private static WireType PageWireType => WireTable.ByType[typeof(BackupPage)];

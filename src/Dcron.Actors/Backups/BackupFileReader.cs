@@ -15,7 +15,8 @@ internal sealed class BackupFileReader(long maxTotalPageBytes)
 
     private const int InitialBufferBytes = 64 << 10;
 
-    /// <summary>Counted for every page, so that the number of empty pages is limited too.</summary>
+    /// <summary>This overhead is counted for every page, so that the memory limit also bounds the number of empty
+    /// pages.</summary>
     private const int PageOverheadBytes = 64;
 
     private readonly ArrayBufferWriter<byte> jsonWithoutPages = new();

@@ -6,11 +6,11 @@ namespace Dcron.Actors.Backups;
 /// <summary>Sends the requests of a backup or restore to the scheduler, and retries them during a failover.</summary>
 internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, TimeSpan timeout)
 {
-    // Enough to outlast a failover. All requests here are idempotent.
+    // This many attempts outlast a failover. Retrying is safe, because all backup and restore requests are idempotent.
     private const int MaxAttempts = 6;
 
-    // An older scheduler would not respond, or would restore jobs without their state. A newer one may send job fields
-    // that this node would drop.
+    // Requires every scheduler node to run this node's release. An older scheduler would not respond, or would restore
+    // jobs without their state. A newer one may send job fields that this node would drop.
     public async Task<ClusterView> EnsureSchedulersRunSameReleaseAsync(CancellationToken cancel)
     {
         var cluster = await client.GetClusterStatusAsync(cancel);
@@ -22,7 +22,7 @@ internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, T
         throw new BackupRefusedException($"{mismatch} Finish the upgrade first.");
     }
 
-    // Asks the pause actor, because the scheduler's own copy is empty just after a failover.
+    // Reads the pauses from the pause actor, because the scheduler's own copy of them is empty just after a failover.
     public async Task<ImmutableArray<PauseRule>> ReadPausesAsync(CancellationToken cancel) =>
         (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Pauses), cancel)).Pauses;
 
@@ -32,7 +32,7 @@ internal sealed class BackupRequests(IActorRef scheduler, IDcronClient client, T
     public async Task<T> AskAsync<T>(object message, CancellationToken cancel)
     {
         var answer = await RetryAsync(() => scheduler.Ask<object>(message, timeout, cancel));
-        // A page is refused when one of its jobs is too large for a message.
+        // The scheduler refuses to send a backup page if one of the page's jobs is too large for a message.
         return answer is not T && answer is JobReply.Refused refused
             ? throw new BackupRefusedException(refused.Reason)
             : (T)answer;

@@ -46,7 +46,8 @@ public sealed class ClusterBackups(
         {
             Pauses = pauses,
             Tokens = WithoutSessions(await requests.ReadTokensAsync(cancel)),
-            // Read twice, because a job may refer to a calendar that was created or deleted meanwhile.
+            // Read the calendars again after the jobs and merge both reads, because a job may refer to a calendar that
+            // was created or deleted in between.
             Calendars = [.. (await ReadCalendarsAsync(cancel)).UnionBy(calendars, calendar => calendar.Name)],
         };
         return BackupFile.Create(at, contents.AddPage(first), [BackupFile.Compress(first), .. pages]);

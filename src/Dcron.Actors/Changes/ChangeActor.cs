@@ -17,7 +17,8 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribeToMember
     private ChangeHistory history = new();
     private long journalBytesSinceSnapshot;
 
-    // Starts in every term, because a term missing from the journal counts as unrecorded changes.
+    // The actor starts in every term, not on demand, because a term that is missing from its journal is treated as a
+    // period whose changes were not recorded.
     public static SchedulerFeature Feature { get; } = new("changes", CreateProps, message => message is ChangeQuestion);
 
     private static Props CreateProps(SchedulerTerm term)

@@ -15,7 +15,7 @@ public interface IChangeStore
 /// <param name="scheduler">The singleton's proxy.</param>
 public sealed class ChangeClient(ActorSystem system, IActorRef scheduler, TimeSpan timeout) : IChangeStore
 {
-    // Short, because later writes queue behind one that was lost in a failover.
+    // This timeout is short, because later writes queue behind a write that was lost in a failover.
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(3);
 
     private readonly Cluster cluster = Cluster.Get(system);

@@ -11,7 +11,8 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
 {
     public const int MaxQueuedBytes = 16 * 1024 * 1024;
 
-    /// <summary>How long a request waits for its write. After a timeout, none waits until a write succeeds.</summary>
+    /// <summary>How long a request waits for its update to be written. After one such wait times out, requests stop
+    /// waiting until a write succeeds.</summary>
     public static readonly TimeSpan MaxWriteWait = TimeSpan.FromSeconds(2);
 
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
@@ -134,7 +135,8 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
                     stored.SetResult();
                 }
 
-                // The gap follows all queued updates, so every batch carries it until the queue is empty.
+                // The discarded updates are newer than all queued ones, so every batch reports the gap in the history
+                // until the queue is empty.
                 if (batch.HasGap && queue.Count == 0)
                     hasDiscardedUpdates = false;
                 isStoreFailing = false;
@@ -151,7 +153,8 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
                 return null;
             var oldest = queue.Take(MaxUpdatesPerBatch);
             var taken = MessageBudget.TakeWhileFits(oldest, queued => queued.Bytes, MessageSize.TargetBatchBytes);
-            // Undo updates are never merged, because one undo's claim could overwrite another's result.
+            // Undo updates are never merged, because the update that starts one undo could overwrite the result of
+            // another.
             var groups = taken
                 .Select(queued => queued.Update)
                 .Index()

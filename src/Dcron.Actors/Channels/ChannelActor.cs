@@ -39,8 +39,8 @@ internal sealed class ChannelActor(
         return props.WithBackoffSupervisor();
     }
 
-    // Nodes of release 0.2.0 cannot read an update. A scheduler node of that release does not start on a store that has
-    // channels.
+    // Nodes of release 0.2.0 cannot read an update, so they get none. Once channels are stored, every scheduler node is
+    // a recipient, because a scheduler node of that release does not start on such a store.
     private List<ChannelNode> Recipients =>
         [.. listChannelNodes().Where(n => n.SupportsChannelUpdates || (hasPersistedChannels && n.IsScheduler))];
 
@@ -90,7 +90,8 @@ internal sealed class ChannelActor(
         return true;
     }
 
-    // An invalid request must not upgrade the store, because that rules out a rollback.
+    // Upgrades the storage format before the first channel is saved. An invalid request must not cause the upgrade,
+    // because an upgrade rules out a rollback.
     private void EnsureStoreFormatThenHandle(ChannelCommand command, IActorRef asker)
     {
         if (

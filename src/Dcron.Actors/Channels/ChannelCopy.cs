@@ -9,8 +9,8 @@ public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, Immutab
 /// store. Thread-safe.</summary>
 public sealed class ChannelCopy(ChannelFiles files, TimeProvider clock)
 {
-    // The active scheduler resends its update well within this period. Receiving only older updates for longer means
-    // that the store was restored.
+    // How long updates older than the current one are rejected. The active scheduler resends its update well within
+    // this period, so receiving only older updates for longer means that the store was restored.
     private static readonly TimeSpan OutdatedUpdateRejectionPeriod = TimeSpan.FromSeconds(30);
 
     private readonly Lock gate = new();

@@ -8,8 +8,8 @@ namespace Dcron.Actors.Channels;
 /// stored state.</summary>
 internal sealed class ChannelGate(long term, Props alertActorProps, ChannelCopy channelCopy) : UntypedActor
 {
-    // Reached only while the journal is unavailable. Dropping messages is safe, because the alert actor evaluates every
-    // job when it starts.
+    // The buffer fills up only while the journal is unavailable. Dropping messages is safe, because the alert actor
+    // evaluates every job when it starts.
     private const int MaxBufferedMessages = 10_000;
 
     private readonly Queue<(object Message, IActorRef Sender)> bufferedMessages = new();
@@ -24,7 +24,8 @@ internal sealed class ChannelGate(long term, Props alertActorProps, ChannelCopy 
                 var inner = alerts.CreateProps(term);
                 return Props.Create(() => new ChannelGate(term.Number, inner, copy));
             },
-            // Accept job events until the first update, because it is unknown whether a channel needs them.
+            // Accept job events until the first channel update arrives, because until then it is unknown whether a
+            // channel needs them.
             AcceptsMessage = message =>
                 (copy.LastAppliedUpdate.Value is null && message is JobsToEvaluate)
                 || alerts.AcceptsMessage?.Invoke(message) == true,

@@ -38,7 +38,8 @@ internal sealed class ClusterRequests(IActorRef scheduler, IPeers peers, TimeSpa
                 var answer = await history.Ask<object>(message, timeout / 2, cancel);
                 if (answer is T expected)
                     return expected;
-                // Every other node would return the same error.
+                // The range has too many due times. Do not try the other nodes, because they would return the same
+                // error.
                 if (answer is HistoryFailed { TooMuch: true } tooMuch)
                     throw new TooManyDueTimesException(tooMuch.Reason);
                 var reason = answer is HistoryFailed failed

@@ -33,7 +33,7 @@ public sealed class DcronClient(
     private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RecordPollInterval = TimeSpan.FromMilliseconds(50);
 
-    // Short, so that lists stay available during a failover.
+    // This timeout is short, so that lists stay available during a failover.
     private static readonly TimeSpan SchedulerLookupTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ClusterRequests requests = new(scheduler, peers, timeout);
@@ -54,8 +54,9 @@ public sealed class DcronClient(
         return SendChangeAsync<JobReply>(message, cancel);
     }
 
-    // Before 0.4.0, a scheduler skips the missed due times only if the job's policy says so. This is needed only during
-    // a rolling upgrade.
+    // Resumes a job without its missed due times on a scheduler older than 0.4.0, which skips them only if the job's
+    // misfire policy says so. The policy is therefore changed temporarily. This is needed only during a rolling
+    // upgrade.
     private async Task<JobReply> ResumeInStepsAsync(JobCommand.Resume resume, CancellationToken cancel)
     {
         var plain = resume with { SkipsMissed = false };
@@ -91,7 +92,8 @@ public sealed class DcronClient(
         return null;
     }
 
-    // The scheduler checks this too, except in release 0.2.0, which would drop unknown fields and accept the rest.
+    // Returns why a feature cannot be saved until all nodes are upgraded, or null. The scheduler makes the same check,
+    // except in release 0.2.0, which would drop the unknown fields and save the rest.
     private string? WhyFeatureNeedsUpgrade(string kind, string name, string? feature) =>
         feature is not null && FindNodesBlockingFormat3() is { Count: > 0 } blockingNodes
             ? FormatGate.ExplainSaveRefusal(kind, name, feature, blockingNodes)
@@ -207,7 +209,8 @@ public sealed class DcronClient(
             .Select(open => open.Id)
             .Where(id => id == (execution ?? id))
             .ToImmutableArray();
-        // This lookup waits for a record that has not reached the history yet.
+        // Look up the latest execution before deleting, because FindExecutionAsync waits for a record that has not
+        // reached the history yet.
         var latest = execution
             ?? found.Closed.MaxBy(closed => closed.Attempts.Max(attempt => attempt.Result?.FinishedAt))?.Id;
         var isKnown =
@@ -222,8 +225,8 @@ public sealed class DcronClient(
             count += step.Executions;
         } while (step.Next is not null);
 
-        // Delete from the history first, or a new alert would copy the output again. An alert can outlive its job and
-        // execution.
+        // Delete the output from the alerts only after the history, or a new alert would copy it again. Do so even for
+        // an unknown job or execution, because an alert can outlive both.
         await SendChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, execution?.ToString() ?? ""), cancel);
         isKnown = isKnown || count > 0 || !running.IsEmpty;
         if (!isKnown && execution is null)
@@ -247,8 +250,8 @@ public sealed class DcronClient(
                     : Task.FromResult(ExecutionFacts.Merge(recorded, open: null, closed: null, withOutput: false)!)
             )
         );
-        // The search matched recorded attempts, but the execution may be unfinished or have another outcome. Drop those
-        // and refill the page.
+        // The search matched recorded attempts, but an execution may be unfinished or have another outcome overall.
+        // Drop such executions and refill the page.
         var matching = shown
             .Where(e => query.Outcomes.IsEmpty || (e.Outcome is { } outcome && query.Outcomes.Contains(outcome)))
             .ToImmutableArray();
@@ -302,7 +305,7 @@ public sealed class DcronClient(
             }
             catch (AskTimeoutException)
             {
-                // The other nodes read the same store, and would take as long.
+                // Do not try the other nodes: they read the same store and would time out too.
                 break;
             }
         }
@@ -432,8 +435,8 @@ public sealed class DcronClient(
     )
     {
         var range = await requests.AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel);
-        // Read the job again, or executions that started or ended since the first read would be missing from both
-        // sources.
+        // Read the job again after the history. Otherwise an execution that started or ended since the job was first
+        // read could be missing from both the job and the history.
         var found = await FindJobWithRunsAsync(job.Definition.Name, cancel);
         if (BindCalendars(found) is { } current)
             job = current with { OpenExecutions = await AddWaitReasonsAsync(current.OpenExecutions, cancel) };
@@ -535,7 +538,8 @@ public sealed class DcronClient(
     {
         var down = new DownNodes(nodes, why);
         await directory.Ask<Departing>(down, NodeTimeout, cancel);
-        // No answer is awaited: downing has to work without a scheduler, and one of an earlier release ignores this.
+        // Notify the scheduler without waiting for a reply: downing must work without a scheduler, and a scheduler of
+        // an earlier release ignores this message.
         scheduler.Tell(down, ActorRefs.NoSender);
     }
 

@@ -134,7 +134,8 @@ public interface IDcronClient
     /// </summary>
     Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel);
 
-    /// <summary>Their running attempts are lost, and their planned attempts move to other nodes.</summary>
+    /// <summary>Downs the given nodes. Their running attempts are lost, and their planned attempts move to other
+    /// nodes.</summary>
     Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel);
 
     /// <summary>Asks a node for its running, queued and armed attempts. Null if it has no executor or does not

@@ -13,8 +13,8 @@ internal sealed class Acknowledgements(int partitionCount)
     /// <summary>The time of the next resend, or null if all partitions have recorded the latest version.</summary>
     public DateTimeOffset? NextResendAt => resendAtByPartition.Count == 0 ? null : resendAtByPartition.Values.Min();
 
-    /// <summary>Includes partitions that already recorded this version, because their revocations may still be
-    /// unconfirmed.</summary>
+    /// <summary>Requests an acknowledgement from every partition, even one that already recorded this version, because
+    /// nodes may not have confirmed its revocations of armed attempts yet.</summary>
     public void RequestFromAllPartitions(long latest)
     {
         latestVersion = latest;

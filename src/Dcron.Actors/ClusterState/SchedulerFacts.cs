@@ -2,7 +2,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>Feature to scheduler: send <see cref="SchedulerFacts"/> now, and after each change.</summary>
+/// <summary>A <see cref="SchedulerFeature"/> sends this to the scheduler to receive <see cref="SchedulerFacts"/> now
+/// and after each change.</summary>
 internal sealed record SubscribeToFacts;
 
 /// <summary>The scheduler state that can change during a term.</summary>

@@ -2,10 +2,9 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.ClusterState;
 
-/// <summary>
-/// Feature to scheduler: the feature's part of the scheduler status, valid until it sends the next. The scheduler
-/// caches it, so that a recovering or stuck feature cannot delay the status.
-/// </summary>
-/// <param name="AddToStatus">It runs in the scheduler, so it must capture only immutable values.</param>
+/// <summary>A <see cref="SchedulerFeature"/> sends this to the scheduler to supply its part of the scheduler status,
+/// which is valid until it sends the next part. The scheduler caches the part, so that a recovering or stuck feature
+/// cannot delay the status.</summary>
+/// <param name="AddToStatus">Runs in the scheduler, so it must capture only immutable values.</param>
 internal sealed record StatusPart(string FeatureName, Func<SchedulerShown, SchedulerShown> AddToStatus)
     : INoSerializationVerificationNeeded;

@@ -26,7 +26,7 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
     /// <summary>The scheduler has recorded all outbox entries up to and including this one.</summary>
     public long LastAcknowledgedOutboxEntry { get; private set; }
 
-    /// <summary>Whether this node has received its pauses and duplicates from the scheduler.</summary>
+    /// <summary>Whether the scheduler has sent this node its pauses and its list of duplicate lines.</summary>
     public bool HasSynced { get; private set; }
 
     public ImmutableArray<string> Problems { get; private set; } = [];
@@ -90,8 +90,8 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
         };
     }
 
-    /// <summary>Inspects each message before the planner's round. Returns false if the planner must ignore
-    /// it.</summary>
+    /// <summary>Inspects each message before the planner processes it. Returns false if the planner must ignore the
+    /// message.</summary>
     public bool FilterMessage(object message)
     {
         if (message is CrontabOrders orders)

@@ -17,7 +17,8 @@ internal sealed class LocalPlanner
     private readonly string bootId;
     private readonly string savedBootId;
 
-    // Lines that the scheduler does not know yet. Its orders must not clear their inherited pauses.
+    // Lines that the scheduler does not know yet. The scheduler's orders must not clear the pauses that these lines
+    // inherited in a rename.
     private readonly HashSet<JobId> undeclaredJobs = [];
     private ImmutableArray<DeclaredLine> onceLines;
 
@@ -39,8 +40,8 @@ internal sealed class LocalPlanner
         var own = settings with
         {
             ArmAhead = TimeSpan.Zero,
-            // The local executor always starts eventually. An @reboot line waits for it, even if the boot is slow or
-            // the clock is set meanwhile.
+            // The local executor always starts eventually, so wait for it indefinitely. An @reboot line then still runs
+            // if the boot is slow or the clock is changed meanwhile.
             NoEligibleNodeGrace = TimeSpan.FromDays(100 * 365),
             UnconfirmedAttemptGrace = TimeSpan.Zero,
             ConcurrencyLimits = SlotLimits.None,
@@ -62,7 +63,8 @@ internal sealed class LocalPlanner
             ];
     }
 
-    /// <summary>The time of the last round. It never moves backwards with the clock, except on a clock reset.</summary>
+    /// <summary>The time of the last <see cref="RunRound"/>. It does not follow the clock backwards, except on a clock
+    /// reset.</summary>
     public DateTimeOffset Now { get; private set; }
 
     public bool IsClockSetBack { get; private set; }
@@ -175,7 +177,8 @@ internal sealed class LocalPlanner
         return new LocalRound(round, TakeResults(round), hasChanged);
     }
 
-    // The local partition treats these lines as ordinary jobs. The flag only stops the scheduler from planning them.
+    // Sets IsLocal, which stops the scheduler from planning a per-node line. The local partition gets the line without
+    // the flag, so that it plans it as an ordinary job.
     private static JobDefinition WithIsLocal(JobDefinition job, bool isLocal) =>
         job with
         {
@@ -260,7 +263,8 @@ internal sealed class LocalPlanner
             round.ApplyRuleToJob(id, decision => LocalJobs.SyncPause(decision, pauses.GetValueOrDefault(id)));
         DeclaredLine WithPause(DeclaredLine line) => line with { Pause = pauses.GetValueOrDefault(line.Job.Name) };
         onceLines = [.. onceLines.Select(line => undeclaredJobs.Contains(line.Job.Name) ? line : WithPause(line))];
-        // The scheduler resends these orders, so they can wait until the executor is ready.
+        // Apply kill orders immediately, but ignore requests to run until the executor is ready. The scheduler resends
+        // them.
         foreach (var wanted in orders.Executions)
             if (wanted.KillReason is not null || partition.Nodes.EligibleNodes.Count > 0)
                 round.ApplyRuleToJob(wanted.Id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
@@ -268,8 +272,8 @@ internal sealed class LocalPlanner
             DuplicateLines = orders.Duplicates;
     }
 
-    // An earlier process that is not among the executor's predecessors ran before a reboot. Which attempts it started
-    // is unknown, whatever the clock shows.
+    // An earlier process that is not among the executor's predecessors ran before a reboot. It is unknown which
+    // attempts that process started, regardless of their due times.
     private void HandleNodeReady(PartitionRound round, NodeReady ready)
     {
         foreach (var id in inDoubtAttempts.Except(ready.LedgerEntries.Select(entry => entry.Id)))
@@ -295,7 +299,8 @@ internal sealed class LocalPlanner
 
     private LocalResults TakeResults(PartitionRound round)
     {
-        // The scheduler's mirror job derives records for never-started attempts from these runs.
+        // Take only the skips from the history outbox. For attempts that never started, the scheduler's mirror job
+        // derives the records from the runs below.
         var skips = ImmutableArray.CreateBuilder<SkipRecord>();
         while (partition.HistoryOutbox.Count > 0)
             foreach (var send in partition.HistoryOutbox.TakeBatchesToSend(Now))
@@ -312,7 +317,8 @@ internal sealed class LocalPlanner
         return new LocalResults([.. runs], skips.ToImmutable(), []);
     }
 
-    // The mirror detects duplicate results by timestamp, so each result of a job needs a distinct one.
+    // The scheduler's mirror job detects duplicate results by timestamp, so each result of a job needs a distinct
+    // timestamp.
     private DateTimeOffset GetUniqueTimestamp(JobEvent.ExecutionEnded end) =>
         lastResultTimeByJob[end.Job] = Instants.Later(
             end.At,
@@ -320,6 +326,7 @@ internal sealed class LocalPlanner
         );
 }
 
-/// <param name="Round">Complete it only once the results and the state are on disk, because completing sends its
-/// orders.</param>
+/// <summary>The outcome of one planning pass of the <see cref="LocalPlanner"/>.</summary>
+/// <param name="Round">Must be completed only after the results and the state are on disk, because completing it sends
+/// its orders to the executor.</param>
 internal sealed record LocalRound(PartitionRound Round, LocalResults Results, bool HasStateChanged);

@@ -7,12 +7,12 @@ using Dcron.Actors.Settings;
 namespace Dcron.Actors.Crontabs;
 
 /// <summary>Runs the <see cref="LocalPlanner"/> in the node's local actor system, where it acts as the local executor's
-/// scheduler, history and lease source. Nothing starts or is acknowledged before its round is on disk. After a failure,
-/// it restarts from the saved state.</summary>
+/// scheduler, history and lease source. Nothing starts or is acknowledged before the planning pass that decided it is
+/// on disk. After a failure, the actor restarts from the saved state.</summary>
 internal sealed class LocalPlannerActor : UntypedActor
 {
-    /// <summary>How long a node without saved state waits for its pauses and duplicates. Lines that are due meanwhile
-    /// start late.</summary>
+    /// <summary>How long a node without saved state waits for the scheduler to send its pauses and its list of
+    /// duplicate lines. Lines that are due meanwhile start late.</summary>
     private static readonly TimeSpan FirstSyncTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan SyncProblemThreshold = TimeSpan.FromMinutes(1);

@@ -41,8 +41,9 @@ internal sealed class LocalStore : IDisposable
             warn(
                 $"Cannot read {file}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}"
             );
-        // The fallback copy is gone, as in a new container. On a read-only disk, the last process could not even rename
-        // the outdated file.
+        // Mark the state as outdated if a newer fallback copy may have been lost, as in a new container. That is the
+        // case if the file was renamed as outdated, or if the disk is read-only, so that the last process could not
+        // rename it.
         if (state is not null && (file == OutdatedStateFile || (file == StateFile && !lockFile.CanWrite)))
             state = state with { Boot = LocalState.OutdatedBootId };
     }

@@ -24,13 +24,15 @@ internal sealed class AttemptStarter(
     DateTimeOffset createdAt
 )
 {
-    /// <summary>Keeps heartbeats and revocations in the mailbox from being starved.</summary>
+    /// <summary>Limits the starts per pass, so that heartbeats and revocations in the mailbox are not
+    /// starved.</summary>
     private const int MaxStartsPerRound = 10_000;
 
-    /// <summary>Limits the immediate results that wait to be recorded while more attempts are due.</summary>
+    /// <summary>Limits how many results of attempts that finished immediately can wait to be recorded while more
+    /// attempts are due.</summary>
     private const int MaxImmediateResults = 100_000;
 
-    // Reused across rounds to avoid allocations.
+    // These lists are reused to avoid allocations.
     private readonly List<DueStart> dueBatch = [];
     private readonly List<(WorkEnded Ended, DateTimeOffset StartedAt)> immediateResults = [];
 
@@ -41,8 +43,8 @@ internal sealed class AttemptStarter(
     /// clock was set back since.</summary>
     public DateTimeOffset LatestStartTime { get; private set; } = createdAt;
 
-    // Also gates overlap decisions: a node that may not start attempts must not stop others. Free slots are not
-    // considered.
+    // Whether attempts may start now, regardless of free slots. Overlap decisions depend on this too, because a node
+    // that may not start an attempt must not stop a running one to make way for it.
     public bool CanStartAttempts => !drain.IsDraining && lease.IsValid && startLedger.MayStartAttempts;
 
     /// <summary>Whether the attempts that were missed during a clock gap have yet to be skipped.</summary>

@@ -23,8 +23,8 @@ internal sealed class CapacityMonitor(
             return;
         if (files is { } measured)
         {
-            // New attempts have not opened their files yet, so the subtraction may underestimate the node's own open
-            // files. Use the idle count as a minimum.
+            // New attempts have not opened their files yet, so subtracting the attempts' share below may underestimate
+            // the node's own open files. Use the count from when the node was idle as a minimum.
             if (ledger.SlotsInUse == 0)
                 openFilesWhenIdle = measured.OpenCount;
             var commandSlots = ledger.SlotsInUse - ledger.RequestSlotsInUse;
@@ -33,7 +33,8 @@ internal sealed class CapacityMonitor(
         }
 
         ledger.Capacity = ComputeCapacity(files);
-        // Do not warn if only request slots are reduced: hundreds remain, and a waiting request reports the limit.
+        // Do not warn if only the slots for HTTP requests are reduced: hundreds of them remain, and a waiting request
+        // reports the limit itself.
         if (hasWarnedOfFileLimit || ledger.Capacity.OpenFileLimit is not { } limit)
             return;
         hasWarnedOfFileLimit = true;

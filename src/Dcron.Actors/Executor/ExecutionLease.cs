@@ -42,7 +42,8 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         var known = confirmationsByNode.GetValueOrDefault(by);
         if (stamp > clock.Milliseconds || (known is not null && stamp <= known.Stamp))
             return;
-        // Subtract the read's age from the request time, which gives a safe lower bound for when the table was read.
+        // The verdict says how long ago the membership table was read. Subtracting that age from the request time gives
+        // a safe lower bound for the time of the read.
         var readAt = verdict.ObservationAge is { } age
             ? stamp - (long)Math.Ceiling(age.TotalMilliseconds)
             : known?.TableReadAt;
@@ -65,7 +66,8 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         return read > spared || spared is null ? read : spared;
     }
 
-    // The latest timestamp since which a quorum has confirmed.
+    // Returns the latest request timestamp such that a quorum of scheduler nodes has confirmed that request or a later
+    // one. Null if there is no quorum.
     private long? ComputeValidFromMajority()
     {
         var count = 0;

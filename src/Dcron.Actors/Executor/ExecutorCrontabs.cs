@@ -35,7 +35,8 @@ internal sealed class ExecutorCrontabs(
     {
         if (RelayedCrontabs is not { } relayed)
             return;
-        // Releases that do not await a node's restart do not support crontabs either.
+        // A scheduler whose release does not await a node's restart does not support watched crontabs either, so it
+        // gets no session.
         relayed.Session = hello.AwaitsReturn
             ? new SchedulerSession(hello.Term, hello.To, hello.Session, executor)
             : null;
@@ -67,7 +68,8 @@ internal sealed class ExecutorCrontabs(
         if (crontabs?.ResolveLine(ordered, out why) is { } line)
             return line;
 
-        // A declined attempt is retried, which is pointless for a per-node line that cannot be read.
+        // Give an inactive line's cause as the reason. For a per-node line, do not report the attempt as declined: a
+        // declined attempt is retried, which is pointless if the line cannot be read.
         var inactive = crontabs?.LatestScan?.InactiveLines.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job);
         if (inactive is { Cause: var cause })
             why = peers.IsLocalPlannerOnly
@@ -79,7 +81,8 @@ internal sealed class ExecutorCrontabs(
     public IEnumerable<AttemptView> ListLocalAttempts(JobId? job) =>
         LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(MarkQueuedIfWaiting);
 
-    // The local planner arms nothing ahead, so an armed attempt is waiting in the local executor.
+    // The local planner arms nothing ahead of time, so an armed attempt is already due. It is shown as queued if the
+    // local executor has a queue.
     private AttemptView MarkQueuedIfWaiting(AttemptView local)
     {
         var isWaiting = local.State == AttemptState.Armed && LocalExecutorHeartbeat?.Queued > 0;

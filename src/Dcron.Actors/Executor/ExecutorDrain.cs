@@ -82,8 +82,8 @@ internal sealed class ExecutorDrain(
         CheckProgress();
     }
 
-    // Also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed here would wait
-    // forever.
+    // The drain notice is also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed
+    // on this node would wait forever.
     public void SendDrainNoticeIfNeeded()
     {
         if (IsDraining || !startLedger.MayStartAttempts)
@@ -137,8 +137,8 @@ internal sealed class ExecutorDrain(
         HandOverCommands();
     }
 
-    // Runs before the node leaves the cluster, so that the shims' fence timers start before the scheduler's return
-    // grace.
+    // Detaches the shims before the node leaves the cluster. Their timers for stopping unadopted commands then start
+    // before the scheduler begins its wait for the node to return.
     private void HandOverCommands()
     {
         if (!handsOverCommands)

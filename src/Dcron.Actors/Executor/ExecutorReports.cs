@@ -27,7 +27,8 @@ internal sealed class ExecutorReports(
     private readonly List<Report> pendingReports = [];
     private readonly ReportRetry retry = new();
 
-    /// <summary>A user's command may be waiting for such a reply, so it must not be delayed.</summary>
+    /// <summary>Whether a pending report answers a disarm order. A user's command may be waiting for that report, so it
+    /// must not be delayed.</summary>
     private bool hasPendingOrderReply;
 
     /// <summary>Null if no report is being delayed.</summary>

@@ -4,7 +4,8 @@ namespace Dcron.Actors.Executor;
 /// this node's clock skew from a heartbeat.</summary>
 internal sealed class RoundTrips(IBootClock clock)
 {
-    // The receiver uses the last five heartbeats, one per second, so older samples are irrelevant.
+    // The scheduler node measures the skew from the last five heartbeats, which are sent once a second, so older
+    // samples are irrelevant.
     private const long SampleLifetimeMs = 4_500;
 
     private readonly Dictionary<Address, Queue<(long Asked, long Took)>> samplesByNode = [];

@@ -10,10 +10,12 @@ public static class RunnerSettings
     private const string TrustFolder = "trust",
         NodeCertificateSetting = "dcron.trust.certificate";
 
-    // Protected from jobs. The whole data directory cannot be, because under systemd it is their working directory.
+    // These paths in the data directory are protected from jobs. The directory cannot be protected as a whole, because
+    // under systemd it is the jobs' working directory.
     private static readonly string[] PathsWithPrivateKeys = [TrustFolder, "keys", "store", "node.conf"];
 
-    // Protected from jobs. Closing a second descriptor of a database file would also release SQLite's locks on it.
+    // These files are protected from jobs. One more reason is that closing a second descriptor of a database file would
+    // release SQLite's locks on it.
     private static readonly string[] DatabaseFileNames =
     [
         "journal.db",
@@ -24,7 +26,8 @@ public static class RunnerSettings
         "history.db-shm",
     ];
 
-    // A certificate's file may hold its key, too.
+    // The settings that name private key files. Certificate settings are included, because a certificate file may also
+    // contain its key.
     private static readonly string[] PrivateKeyFileSettings =
     [
         NodeCertificateSetting,
@@ -101,7 +104,8 @@ public static class RunnerSettings
     private static List<string> GetCredentialVariables(Config config)
     {
         List<string> credentials = [];
-        // If all telemetry is disabled, these variables are meant for the jobs.
+        // These variables are the node's own credentials only if it exports telemetry. If all telemetry is disabled,
+        // they are meant for the jobs.
         if (TelemetrySignals.Any(signal => config.GetBoolean($"dcron.telemetry.{signal}", true)))
             credentials.AddRange(["OTEL_EXPORTER_OTLP_*HEADERS", "OTEL_EXPORTER_OTLP_*CLIENT_KEY"]);
         if (ConnectionStringSettings.Any(key => IsPostgreSqlWithoutPassword(config.GetString(key, ""))))

@@ -120,7 +120,7 @@ internal sealed class RunningWork(
                 Usage = usage,
                 OutputFiles = end.OutputFileResults,
             };
-            // A line that is logged live has no other output destination.
+            // A crontab line whose output is logged live has no other output destination, so its output is not copied.
             if (logging is not null)
                 await logging(end);
             onWorkEnded(logging is null ? await copier.CopyAsync(over, policy, stop.KillToken) : over);

@@ -59,7 +59,8 @@ internal sealed class SchedulerConnection(
         bool watchesCrontabs
     )
     {
-        // A repeated hello gets the ledger again, but the scheduler may keep the first answer.
+        // A repeated hello gets the ledger again, but the session keeps its original profile, because the scheduler may
+        // use only the first answer.
         if ((hello.Term, hello.Session) != (session.Term, session.Number))
             session = (hello.Term, hello.Session, profile.Value);
         var parts = ledger.GetEntries().Chunk(MaxLedgerEntriesPerMessage).DefaultIfEmpty([]).ToList();
@@ -116,7 +117,7 @@ internal sealed class SchedulerConnection(
     public void RequestHandshakeIfTagsChanged()
     {
         var tags = profile.Value?.Tags;
-        // Releases that do not await a node's restart do not support reloads either.
+        // A scheduler whose release does not await a node's restart does not support reloaded tags either.
         if (!SchedulerAwaitsNodeRestart)
             WarnOfIgnoredTags(tags);
         else if (!ReferenceEquals(tags, session.Profile?.Tags))

@@ -27,14 +27,16 @@ internal sealed class WorkAdopter(
 
     public bool CanHandOverCommands => settings.IsAdoptionEnabled && connection.SchedulerAwaitsNodeRestart;
 
-    // An older scheduler may already have restarted these attempts elsewhere, and would not terminate them here.
+    // Terminates adopted attempts that must not overlap, if the scheduler has not confirmed their adoption. A scheduler
+    // of an older release may already have restarted them elsewhere, and would not terminate them on this node.
     public void TerminateUnconfirmedAttempts()
     {
         foreach (var id in unconfirmedExclusiveAttempts)
             TerminateAfterLateReturn(id);
     }
 
-    // The first order batch proves that the scheduler has the ledger.
+    // Called for the first order batch, which proves that the scheduler has received the ledger with the adopted
+    // attempts.
     public void ConfirmAdoption()
     {
         unconfirmedExclusiveAttempts.Clear();
@@ -52,7 +54,7 @@ internal sealed class WorkAdopter(
         return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
     }
 
-    // This process reports the attempts that earlier processes started.
+    // Takes over the attempts that earlier processes of this node started, so that this process reports their results.
     public void AdoptPreviousWork()
     {
         var held = (runners.Shims?.TakeAdoptedCommands() ?? []).ToDictionary(command => command.Id);

@@ -13,7 +13,8 @@ namespace Dcron.Actors.Health;
 /// clients and alerts. It persists nothing: its successor detects a continuing stall again.</summary>
 internal sealed class StallMonitor : UntypedActor
 {
-    /// <summary>Stalls must fit in one message with the rest of the scheduler's status.</summary>
+    /// <summary>Limits the number of stalls, which must fit in one message with the rest of the scheduler's
+    /// status.</summary>
     private const int MaxStallsShown = 100;
 
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(2);

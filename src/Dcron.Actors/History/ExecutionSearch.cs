@@ -4,7 +4,8 @@ namespace Dcron.Actors.History;
 /// matching attempt, but the outcome depends on all attempts, so it is checked here.</summary>
 public static class ExecutionSearch
 {
-    // Bounds the work per page, because a success on a retry is a false candidate in a search for failures.
+    // Bounds the work per page, because many candidates may not match. For example, an execution that succeeded on a
+    // retry is a candidate in a search for failures.
     private const int MaxBatchesPerPage = 20;
 
     /// <exception cref="FormatException">The cursor is invalid.</exception>

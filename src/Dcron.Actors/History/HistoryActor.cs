@@ -344,7 +344,7 @@ public sealed class HistoryActor : UntypedActor
             reason => OnCleanupFailed(kind, jobs, reason)
         );
 
-    // Writes continue. If the store is down, the next write reports it.
+    // A failed cleanup does not stop writes. If the store is down, the next write reports that.
     private void OnCleanupFailed(CleanupTask kind, IReadOnlyCollection<JobId> jobs, string reason)
     {
         cleanupFailures.RecordFailure(kind, reason, clock.GetUtcNow(), jobs);

@@ -143,7 +143,7 @@ public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long rec
                 rows++;
         }
 
-        // Both queues have the same order, so the sent entries are at the front.
+        // This queue has the same order as unsentEntries, so the entries that were just batched are at its front.
         while (unsentEntriesWithOutput.TryPeek(out var front) && front.IsDequeued)
             unsentEntriesWithOutput.Dequeue();
 

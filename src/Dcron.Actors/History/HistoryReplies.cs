@@ -17,7 +17,8 @@ internal static class HistoryReplies
         return new ExecutionsListed(new Page<RecordedExecution>(fit, next));
     }
 
-    /// <summary>If not all output fits, keeps that of the latest attempts and counts the rest as truncated.</summary>
+    /// <summary>Builds the response for one execution. If its output does not all fit, the latest attempts keep theirs,
+    /// and the rest counts as truncated.</summary>
     public static ExecutionFound ForExecution(RecordedExecution? execution) =>
         new(execution is null ? null : ShrinkToFit(execution));
 
@@ -54,7 +55,8 @@ internal static class HistoryReplies
         if (FitsInMessage(execution))
             return execution;
 
-        // Every attempt repeats the run request, but views read it only from the first, so drop the rest.
+        // Every attempt repeats the run request, but views read it only from the first attempt, so drop the other
+        // copies.
         var first = execution.Attempts.FirstOrDefault(a => a.Request is not null);
         var attempts = execution
             .Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { Request = null })

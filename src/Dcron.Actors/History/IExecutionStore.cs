@@ -95,8 +95,8 @@ public interface IExecutionStore
     /// or if unknown.</summary>
     string LowSpaceWarning => "";
 
-    /// <summary>Whether results may be in packs, as far as this node has seen. It only decides the order of
-    /// trimming.</summary>
+    /// <summary>Whether results may be stored in compressed packs, as far as this node has seen. This affects only the
+    /// order in which jobs are trimmed.</summary>
     bool HasPacks => false;
 
     /// <summary>Whether trimming this job is expensive enough to postpone. Checked every minute.</summary>

@@ -6,7 +6,7 @@ namespace Dcron.Actors.History;
 /// for.</summary>
 internal static class OutputDeletion
 {
-    // Small, because writes of new results wait for each step.
+    // Steps are small, because writes of new results wait for each step.
     private const int ExecutionsPerStep = 25;
 
     public static async Task<OutputDeleted> DeleteNextPageAsync(

@@ -9,7 +9,8 @@ internal sealed class WriteQueue(long maxBytes)
 {
     private const int MaxRowsPerWrite = 4_000;
 
-    /// <summary>Includes packed results. A longer list would be on the large object heap.</summary>
+    /// <summary>This limit includes packed results. A longer list would be allocated on the large object
+    /// heap.</summary>
     private const int MaxRecordsPerWrite = 10_000;
     private const long MaxWriteBytes = 8L * 1024 * 1024;
 

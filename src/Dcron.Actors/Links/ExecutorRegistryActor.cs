@@ -90,7 +90,8 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         gateways[report.From] = Sender;
         if (report.Version == 0 && registration.Registry.Version > 0 && gatewaysSentFullRegistry.Add(report.From))
             Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToFullChange()));
-        // A node dropped from gossip still confirms leases while the membership table lists it.
+        // Include the nodes in the membership table, because a node that gossip has dropped still confirms leases while
+        // the table lists it.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(IncarnationOf);
         var listed = Facts.Members?.Members.Select(m => m.Process) ?? [];
         registration.SetGateways(SchedulerNodes.Select(IncarnationOf).Concat(listed).Except(withoutHub));

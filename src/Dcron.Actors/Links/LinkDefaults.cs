@@ -2,7 +2,8 @@ namespace Dcron.Actors.Links;
 
 public static class LinkDefaults
 {
-    /// <summary>An executor learns new addresses only from a scheduler node that it still reaches.</summary>
+    /// <summary>This advice is needed because an executor learns new addresses only from a scheduler node that it can
+    /// still reach.</summary>
     public const string AddressChangeAdvice =
         "If every scheduler node has a new address, add one to akka.cluster.seed-nodes and restart this node.";
 

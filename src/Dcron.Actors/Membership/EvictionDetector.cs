@@ -81,7 +81,7 @@ internal sealed class EvictionDetector : UntypedActor
         );
         if (IsMember)
             return;
-        // The node was downed before its welcome arrived, so this process can never become a member.
+        // This node was downed before Akka's Welcome message arrived, so this process can never become a member.
         log.Error(
             "This node is shutting down: {0} considers it down because it was cut off while joining. Restart it to rejoin.",
             by

@@ -33,7 +33,8 @@ internal sealed class GossipReader
         var members = cluster.State.Members;
         if (!members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress))
             return GossipView.None;
-        // Members that were present before this node joined count as long-time observers.
+        // Members that were present before this node joined are assumed to have been members long enough to detect
+        // unreachable nodes.
         var metOthers = firstSeenAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
         foreach (var address in members.Select(m => m.UniqueAddress))
             firstSeenAt.TryAdd(address, address == cluster.SelfUniqueAddress ? now : metOthers);

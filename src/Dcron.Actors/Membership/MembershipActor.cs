@@ -15,12 +15,13 @@ internal sealed class MembershipActor : UntypedActor
 
     public static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(350);
 
-    // Longer than the stores' own timeouts, so that a store learns which server to avoid next.
+    // This is longer than the stores' own timeouts, so that a store notices an unresponsive server itself and avoids it
+    // in the next call.
     private static readonly TimeSpan StoreTimeout = MembershipCoordinator.StoreTimeout;
     private static readonly TimeSpan RetryAndLogInterval = TimeSpan.FromSeconds(10);
 
-    // A refused port is not enough: a live process behind a rejecting firewall still confirms its own executor's lease.
-    // Its heartbeats must also stop for this long.
+    // A node counts as crashed only if its heartbeats have also stopped for this long. A refused port is not enough,
+    // because a live process behind a rejecting firewall still confirms its own executor's lease.
     private static readonly TimeSpan HeartbeatSilenceThreshold = TimeSpan.FromSeconds(1.5);
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
@@ -300,7 +301,7 @@ internal sealed class MembershipActor : UntypedActor
         cluster.JoinSeedNodes([.. step.Addresses.Select(ToAkkaAddress)]);
     }
 
-    // The coordinator repeats this step until gossip shows the new cluster.
+    // Forms the cluster only once, although the coordinator repeats this step until gossip shows the new cluster.
     private void FormCluster(string why)
     {
         if (hasFormedCluster)

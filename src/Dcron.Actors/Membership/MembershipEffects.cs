@@ -23,7 +23,8 @@ internal sealed class MembershipEffects(
         {
             var stored = await StoredTrust.ReadAsync(system);
             var revoked = RevokedNodes.FromTrust(trust.Current, stored);
-            // The process then exits as a revoked node, which its service manager does not restart.
+            // Apply this node's own revocation to its credentials, so that the process exits as a revoked node, which
+            // its service manager does not restart.
             if (revoked.IncludesSelf)
                 trust.ReplaceCredentials(
                     trust.Current with
@@ -46,7 +47,8 @@ internal sealed class MembershipEffects(
         }
     }
 
-    /// <summary>Must finish before the shutdown begins: only this process knows of the rollback.</summary>
+    /// <summary>Records a store rollback on disk. This must finish before the shutdown begins, because only this
+    /// process knows of the rollback.</summary>
     public void RecordRollback()
     {
         if (rollbackFile is not { } file)

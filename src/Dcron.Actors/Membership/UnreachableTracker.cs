@@ -44,8 +44,8 @@ internal sealed class UnreachableTracker(
             return [];
 
         var counted = reachability.GetPairsUnreachableFor(stableAfter, now);
-        // The report from the other end of a broken link arrives later. Count it too, or the node that was never cut
-        // off would be considered lost.
+        // The two ends of a broken link report each other at different times. Count the later report too, or the node
+        // that was never cut off would be considered lost.
         var reversed = counted.Select(c => new UnreachablePair(c.Subject, c.Observer));
         counted = [.. counted.Union(reversed.Where(reachability.UnreachablePairs.Contains))];
         if (now - schedulerMissingSince >= stableAfter)

@@ -12,8 +12,9 @@ namespace Dcron.Actors.Nodes;
 /// scheduler and the next one.</summary>
 internal sealed class CrashDetector : UntypedActor
 {
-    // Error margins of a clock offset, in order: drift since the measurement plus rounding to milliseconds, an unknown
-    // round-trip time, and no measurement at all.
+    // The safety margins for an estimated stop time. The first covers clock drift since the measurement and rounding to
+    // milliseconds. The second applies if the round-trip time is unknown, and the third if the clock offset was never
+    // measured.
     private static readonly TimeSpan DriftMargin = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan UnknownLatencyMargin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan UnmeasuredClockMargin = TimeSpan.FromSeconds(1);

@@ -5,11 +5,10 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
-/// <summary>
-/// Tracks the nodes known from gossip and the gateway, and serves the node list. Runs on every node at /user/nodes. On
-/// a scheduler node it also confirms execution leases: it answers an executor's pulses until that member is downed or
-/// removed. All of its state comes from gossip or is resent every second, so a restart loses nothing.
-/// </summary>
+/// <summary>Tracks the nodes known from gossip and the gateway, and serves the node list. Runs on every node at
+/// /user/nodes. On a scheduler node it also confirms execution leases: it answers an executor's lease requests until
+/// that member is downed or removed. All of its state comes from gossip or is resent every second, so a restart loses
+/// nothing.</summary>
 /// <param name="membership">The membership actor. Null if this node has none.</param>
 public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership = null) : UntypedActor
 {
@@ -169,7 +168,8 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
 
     private void OnLinkedNodes(LinkedNodes update)
     {
-        // The gateway reports terms, so the subscription to all job updates is unnecessary.
+        // Once the gateway reports the term, this actor no longer needs its subscription to all job updates to learn
+        // the term.
         if (linkedNodes.Term == 0 && update.Term > 0)
             DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
         linkedNodes = update;
@@ -238,8 +238,8 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
 
     private void HandleDownNodes(DownNodes asked)
     {
-        // Downing through gossip alone would leave the nodes in the membership table, which lets them keep starting
-        // work.
+        // Forward the request to a node that can write the membership table. Downing through gossip alone would leave
+        // the nodes in the table, which lets them keep starting work.
         if (membership is null && FindMembershipTableWriter(asked.Nodes) is { } keeper)
         {
             Context

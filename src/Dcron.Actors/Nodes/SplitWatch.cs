@@ -121,7 +121,8 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         }
     }
 
-    // Other nodes cannot read the membership table, but can tell from the roles whether the scheduler nodes use it.
+    // Whether the membership table decides instead of this resolver. Non-scheduler nodes cannot read the table, but can
+    // tell from the scheduler nodes' roles whether they use it.
     private bool DefersToMembershipTable(Member self, List<Member> members)
     {
         if (self.HasRole(NodeRoles.Scheduler))

@@ -64,8 +64,8 @@ internal static class Survivors
         {
             var there = remaining.Select(c => c.Subject).ToImmutableHashSet();
             var suspects = remaining.Where(c => there.Contains(c.Observer)).Select(c => c.Observer).ToHashSet();
-            // No observer is itself unreachable. If all members monitor each other, a majority of a side must agree
-            // that a member is unreachable.
+            // If no observer is itself unreachable and all members monitor each other, look for faulty observers: at
+            // least half of a side must agree that a member is unreachable.
             if (suspects.Count == 0 && members.Count <= watchers + 1)
             {
                 var observers = members.Where(m =>
@@ -117,7 +117,8 @@ internal static class Survivors
             .Id;
     }
 
-    // The other side may count a joining or leaving member differently, so it only ever counts against this side.
+    // Whether a side has a majority of the scheduler nodes. A joining or leaving member counts only if it is on the
+    // other side, because the two sides may see its status differently.
     private static bool HasMajority(IReadOnlyList<Voter> members, ImmutableHashSet<UniqueAddress> part)
     {
         var schedulers = members.Where(m => m.IsScheduler).ToList();

@@ -60,7 +60,7 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
                 }
                 catch (Exception e)
                 {
-                    // An unhandled exception would end the process.
+                    // Log the exception, because an unhandled one would end the process.
                     log.Publish(new Error(e, Id, typeof(DedicatedThreads), $"A task of the dispatcher {Id} failed."));
                 }
             }

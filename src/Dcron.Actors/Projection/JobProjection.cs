@@ -8,7 +8,7 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
 {
     private static readonly TimeSpan LocalChangesTimeout = TimeSpan.FromSeconds(2);
 
-    // Rate limit for jobs whose updates the scheduler defers until a reader asks for them.
+    // Limits how fast readers can trigger refreshes of the jobs whose updates the scheduler sends only on request.
     private const double MaxJobRefreshesPerSecond = 4000;
 
     private volatile PublishedModel latestPublished = new(JobReadModel.Empty, 0);
@@ -117,7 +117,8 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
     {
         public TaskCompletionSource ReplacedSignal { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        // Also true if the model is stale: without a scheduler, the change cannot arrive.
+        // Whether a reader can stop waiting for this change. Also true if the model is stale, because without a
+        // scheduler the change cannot arrive.
         public bool IncludesChange(long change) =>
             ReadModel.IsComplete && (LastChangeNumber >= change || ReadModel.StaleSince is not null);
     }

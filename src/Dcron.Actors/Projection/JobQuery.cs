@@ -18,14 +18,15 @@ public sealed record JobQuery(
     /// <summary>All jobs by name.</summary>
     public static readonly JobQuery All = new(null, null, null, null, null, JobSort.Name, Descending: false);
 
-    /// <summary>For conditions that depend on the nodes or the time.</summary>
+    /// <summary>An additional filter, for conditions that depend on the nodes or the current time.</summary>
     public Func<JobView, bool>? ExtraFilter { get; init; }
 
     /// <summary>Jobs listed before all others in any sort order. Only for paging by offset.</summary>
     public IReadOnlySet<JobId>? PinnedJobs { get; init; }
 }
 
-/// <summary>Sort key for job lists. Ties sort by name. Jobs without the time come last in either direction.</summary>
+/// <summary>Sort key for job lists. Ties sort by name. When sorting by a time, jobs that have no such time come last in
+/// either direction.</summary>
 public enum JobSort
 {
     Name = 0,

@@ -111,7 +111,7 @@ public sealed class JobReadModel
         int limit
     )
     {
-        // The history has no record of an execution that no node has received yet.
+        // Leave out executions that no node has received yet, because the history has no record of them.
         var open = (job is { } one ? GetOpenExecutions(one) : OpenExecutions)
             .Where(o => o.Attempts.Any(a => a.State != AttemptState.Unplaced))
             .Select(o => o.Id);
@@ -124,7 +124,7 @@ public sealed class JobReadModel
         return [.. inRange.OrderByDescending(id => id.Due).Take(limit)];
     }
 
-    /// <summary>Includes those of deleted jobs.</summary>
+    /// <summary>The open executions of all jobs, including deleted jobs.</summary>
     public IEnumerable<ExecutionView> OpenExecutions =>
         Jobs.SelectMany(job => job.OpenExecutions).Concat(OpenExecutionsOfDeletedJobs);
 
@@ -158,7 +158,8 @@ public sealed class JobReadModel
         Position? cursor = after is { } place
             ? new Position(place.SortKey, InSortDirection(GetCursorPosition(place.Job)))
             : null;
-        // A bounded heap of the first matches, with the last on top. Most jobs need one comparison.
+        // A bounded heap keeps the first matches in sort order, with the last of them on top. Most other jobs are
+        // rejected by one comparison with the top.
         var first = new PriorityQueue<JobView, Position>();
         var wanted = (int)Math.Min((long)offset + limit, rows.Count);
         var total = 0;

@@ -1,7 +1,7 @@
 namespace Dcron.Actors.Protocol;
 
-/// <summary>Client to scheduler: a command with its caller. It is a wrapper rather than a field, so that an older
-/// scheduler drops it instead of running the command without authorization checks.</summary>
+/// <summary>Client to scheduler: a command with its caller. The caller is in a wrapper rather than a field, so that an
+/// older scheduler drops the message instead of running the command without authorization checks.</summary>
 public sealed record OnBehalf(Caller Caller, JobCommand Command);
 
 /// <summary>API node to the token actor. Answered by <see cref="TokensUpdate"/>.</summary>

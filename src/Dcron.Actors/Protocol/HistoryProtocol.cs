@@ -17,7 +17,8 @@ public sealed record SearchExecutions(ExecutionQuery Query, string? Cursor, int 
 /// <param name="Job">Null for all jobs.</param>
 public sealed record ReadChart(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, JobId? Job)
 {
-    /// <summary>Limited by the size of a message, and of a statement in every store.</summary>
+    /// <summary>This limit keeps the list within the size of a message, and of a query statement in every
+    /// store.</summary>
     public const int MaxExcludedExecutions = 5_000;
 
     /// <summary>Executions to exclude, because their history records may be incomplete.</summary>

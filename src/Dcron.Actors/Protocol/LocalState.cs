@@ -16,6 +16,7 @@ internal sealed record LocalState(
     /// <summary>Replaces <see cref="Boot"/> when lines may have run since this state was saved.</summary>
     public const string OutdatedBootId = "outdated";
 
-    /// <summary>The <c>once</c> lines and their pauses. A line stays paused when it maps to a new job.</summary>
+    /// <summary>The <c>once</c> lines with their pauses, so that a paused line stays paused when an edit gives it a new
+    /// job name.</summary>
     public ImmutableArray<DeclaredLine> OnceLines { get; init; } = [];
 }

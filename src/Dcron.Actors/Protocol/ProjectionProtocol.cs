@@ -37,7 +37,7 @@ public sealed record JobsUpdate(
     /// <summary>The highest <see cref="FollowJobs.Mark"/> whose changes have all been sent.</summary>
     public long Mark { get; init; }
 
-    /// <summary>Schedulers of version 0.1.0 also list other partitions' jobs as <see cref="Gone"/>, which matters
-    /// during a rolling upgrade.</summary>
+    /// <summary>Whether the job belongs to the sending partition. The check is needed during a rolling upgrade, because
+    /// schedulers of version 0.1.0 also list other partitions' jobs as <see cref="Gone"/>.</summary>
     internal bool IsJobInPartition(JobId job) => job.GetPartition(Partitions) == Partition;
 }

@@ -71,7 +71,7 @@ public sealed record ClusterCreated(int Partitions, DateTimeOffset At);
 /// <param name="At">When that term began.</param>
 public sealed record SchedulerSnapshot(int Partitions, long Term, string Node, DateTimeOffset At)
 {
-    /// <summary>Older terms are dropped.</summary>
+    /// <summary>The number of terms that are kept. Older terms are dropped.</summary>
     public const int MaxTerms = 20;
 
     /// <summary>The most recent terms, including this one, oldest first.</summary>

@@ -9,7 +9,7 @@ public sealed class SchedulerUnavailableException(string message, Exception? inn
     /// <summary>True if the command was certainly not sent.</summary>
     public bool WasNeverSent { get; init; }
 
-    /// <summary>For requests such as a manual run without an idempotency key.</summary>
+    /// <summary>Sends a request that is not safe to retry, such as a manual run without an idempotency key.</summary>
     /// <param name="risk">Says what may have happened, and what to check.</param>
     public static async Task<T> SendNonIdempotentAsync<T>(Func<Task<T>> request, string risk)
     {

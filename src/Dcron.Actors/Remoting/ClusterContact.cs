@@ -12,6 +12,7 @@ public sealed record ClusterContact(
     Func<ImmutableArray<string>>? DiscoverSeeds = null
 )
 {
-    /// <summary>Triggers discovery, so call it whenever the other nodes are unreachable, and only then.</summary>
+    /// <summary>Returns the configured and discovered seeds. Each call triggers a discovery, so call it whenever the
+    /// other nodes are unreachable, and only then.</summary>
     public ImmutableArray<string> FindSeeds() => DiscoverSeeds is null ? Seeds : [.. Seeds.Union(DiscoverSeeds())];
 }

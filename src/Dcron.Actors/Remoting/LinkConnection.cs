@@ -3,9 +3,9 @@ using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>The connection between a linked executor and one gateway. A frame has a header of body length, lane and
-/// manifest, four bytes each, followed by the body. A frame without a manifest is a heartbeat. Any thread may
-/// send.</summary>
+/// <summary>The connection between a linked executor and one gateway. A frame has a header with the body length, the
+/// <see cref="Lane"/> and the manifest, four bytes each, followed by the body. A frame without a manifest is a
+/// heartbeat. Any thread may send.</summary>
 internal sealed class LinkConnection : IDisposable
 {
     private const int HeaderBytes = 12;
@@ -42,7 +42,8 @@ internal sealed class LinkConnection : IDisposable
     /// <summary>Seconds between the executor's lease renewal requests.</summary>
     public int PulseIntervalSeconds { get; set; } = 1;
 
-    /// <summary>Seconds since data last arrived, minus the expected gap between pulses.</summary>
+    /// <summary>Seconds since data last arrived, minus the expected gap between the executor's lease
+    /// requests.</summary>
     public int SilentSeconds => secondsSinceReceive - (PulseIntervalSeconds - 1);
 
     public void Send(object message, Lane lane = Lane.Hub)

@@ -42,7 +42,8 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
             Content.Join join when CheckRoles(join.Roles) is { } why => why,
             _ when IsPeerScheduler => null,
 
-            // The reply would reach a third node with this node's authority.
+            // Reject a sender on another node, because the reply would go to that third node with this node's
+            // authority.
             _ when delivery.Sender is { } sender && !IsPeerActor(sender) => "its sender is an actor on another node",
             Content.Message message => CheckMessage(message, members),
             Content.Join join => RefuseIfImpersonating(join.Process == process),

@@ -23,7 +23,8 @@ internal sealed class RemotingConnection(
 
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Akka neither accepts nor closes a connection that completes after its own timeout.</summary>
+    /// <summary>Limits the wait for Akka to take over the connection. Akka neither accepts nor closes a connection that
+    /// is established after its own timeout.</summary>
     private static readonly TimeSpan ListenerTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Channel<ReadOnlyMemory<byte>> sendQueue = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(

@@ -150,7 +150,8 @@ internal sealed class SocketTransport : Transport
             peer = new PeerSocket(socket, trust);
             if (peer.Tls is { } tls)
                 await tls.AuthenticateAsServerAsync(timeout.Token);
-            // Without TLS, the connection stays pending until the peer sends its first bytes.
+            // A completed TLS handshake authenticates the peer, so the connection is no longer pending. Without TLS, it
+            // stays pending until the peer sends its first bytes.
             if (peer.Tls is not null)
                 Interlocked.CompareExchange(ref pendingHandshakes[place], null, socket);
             var opening = new byte[sizeof(uint)];

@@ -83,7 +83,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
 
     private bool ValidatePeerCertificate(object _, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
-        // A copy, since SslStream disposes of its own.
+        // Copy the certificate, because SslStream disposes of the instance that it passes in.
         peerCertificate = shown is null ? null : X509CertificateLoader.LoadCertificate(shown.GetRawCertData());
         (var identity, rejectionReason) = trust.VerifyPeerCertificate(peerCertificate, chain?.ChainPolicy.ExtraStore);
         if (identity is null)

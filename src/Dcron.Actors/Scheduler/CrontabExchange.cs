@@ -31,7 +31,7 @@ internal static class CrontabExchange
         if (BuildHistoryRecords(admitted, answers) is not { IsEmpty: false } records)
             return orders with { IsRecorded = true };
 
-        // A pause must reach the node even if the history is down.
+        // Do not throw if the history is down, because the orders may contain a pause that must still reach the node.
         Task recorded = history.Ask<SchedulerRecorded>(new RecordFromScheduler(report.Number, records, []), Timeout);
         await recorded.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return orders with { IsRecorded = recorded.IsCompletedSuccessfully };
@@ -86,7 +86,7 @@ internal static class CrontabExchange
             Cause = NodeProblems.TruncateAndSanitize(line.Cause),
         };
 
-    // Replace the node's local revision numbers, which cannot be looked up in the cluster.
+    // The records get the cluster's revision numbers, because the node's local ones cannot be looked up in the cluster.
     private static ImmutableArray<AttemptRecord> BuildHistoryRecords(
         CrontabReport report,
         CrontabsAnswered[] answers

@@ -180,7 +180,8 @@ internal sealed class ExecutorLink : UntypedActor
         };
         for (var i = 0; i < partitions.Count; i++)
             partitions[i].Tell(ready with { LedgerEntries = [.. parts[i]] });
-        // A local planner is both parent and partition, and would read this message as an empty ledger.
+        // Do not notify a local planner twice. It is both the parent and the partition, and would read the parent's
+        // copy of the message as an empty ledger.
         if (term != LocalPlannerTerm)
             Context.Parent.Tell(ready);
         if (isLinkedExecutor && !isExecutorReachable)
@@ -333,7 +334,8 @@ internal sealed class ExecutorLink : UntypedActor
         HandleReachabilityChanged(gateway is not null);
     }
 
-    // The link sends these messages itself, so that no partition gets the ledger after them.
+    // The link, not the scheduler, tells the partitions that the node is gone. This ensures that no partition receives
+    // the node's ledger after that message.
     private void CloseLink(NodeGone? gone)
     {
         TellPartitions(new NodeUnavailable(node.Incarnation, IsRemoved: true));

@@ -34,7 +34,8 @@ internal sealed class ExecutorLinks(
             hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt
         );
 
-    // One lease period into the term, executors that left before it can no longer start anything.
+    // By this time, the execution leases of all executors that left before this term have expired, so those executors
+    // cannot start anything.
     private DateTimeOffset OldLeasesExpireAt => state.RecentTerms[^1].At + settings.LeaseDuration;
 
     // Each member with role executor has a link, from when it is up until it is removed.
@@ -94,7 +95,8 @@ internal sealed class ExecutorLinks(
             readyLinkedExecutors.Add(process);
     }
 
-    // A restarted partition has missed earlier messages.
+    // Brings the partition up to date on the executors, because a partition that has restarted has missed the earlier
+    // messages about them.
     public void OnPartitionUp(PartitionUp up)
     {
         if (settings.AcceptsLinkedExecutors && registry is { } linkedOnes)

@@ -12,7 +12,7 @@ internal sealed class FeatureRouter(
     private readonly Dictionary<string, IActorRef> actorsByFeature = [];
     private readonly Dictionary<string, StatusPart> statusByFeature = [];
 
-    // By path, so that a restarted actor replaces its predecessor.
+    // Subscribers are keyed by actor path, so that a restarted actor replaces its predecessor.
     private readonly Dictionary<ActorPath, IActorRef> subscribers = [];
 
     public void Start()

@@ -2,7 +2,8 @@ namespace Dcron.Actors.Scheduler;
 
 // Job dependency messages between the scheduler and its partitions. They stay on the node and have no serializer.
 
-/// <summary>Scheduler to partitions: each job's dependents. A partition starts no round before it has these.</summary>
+/// <summary>Scheduler to partitions: each job's dependents. A partition does no scheduling until it has received this
+/// message.</summary>
 /// <param name="ChangedParents">The parents whose dependents have changed. Null if any may have.</param>
 internal sealed record DependentsKnown(
     ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents,

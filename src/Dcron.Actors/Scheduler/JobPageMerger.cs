@@ -14,7 +14,8 @@ internal static class JobPageMerger
         return new JobsListed([.. all.Take(query.Limit)], more && all.Count > 0);
     }
 
-    // A partition may stop before the limit, so the merged page must end at that partition's last name.
+    // A partition's page may end before the limit although more jobs follow. The merged page must then end at that
+    // page's last name, or the next page would skip jobs.
     private static JobsListed MergeDeleted(IReadOnlyList<JobsListed> parts, int limit)
     {
         var through = parts.Where(p => p.More).Select(p => (JobId?)p.Deleted[^1].Name).Min();

@@ -46,12 +46,13 @@ internal sealed record NodeLeaving(Incarnation Process);
 /// attempts until now.</param>
 internal sealed record NodeGone(Incarnation Process, DateTimeOffset? StoppedNoLaterThan = null)
 {
-    /// <summary>For a node that may still start its armed attempts whenever they are due. Only that node can report
-    /// what it ran.</summary>
+    /// <summary>Creates the message for a departed node that may still start its armed attempts when they are due. Only
+    /// that node can report what it ran.</summary>
     public static NodeGone CreateUnfenced(Incarnation on) => new(on, DateTimeOffset.MaxValue);
 }
 
-/// <summary>To partitions: these executors are members; any other that an open attempt names is gone.</summary>
+/// <summary>To partitions: the executors that are in the cluster. If an open attempt is assigned to any other executor,
+/// that executor is gone.</summary>
 internal sealed record NodesKnown(ImmutableHashSet<Incarnation> Members)
 {
     /// <summary>Determines whose attempts may be reassigned to another node. If null, all may.</summary>

@@ -42,7 +42,8 @@ internal sealed class PauseActor(
     protected override void OnTermEntered()
     {
         SaveStateSnapshot(rules);
-        // The initial pause is persisted before the partitions receive any rules. The scheduler gets the answer.
+        // If the term begins with a pause, persist it before the partitions receive any rules. The reply goes to the
+        // scheduler, which requested the pause.
         if (Facts.InitialPause is not { } asked)
             SendRulesToAllPartitions();
         else if (rules.Find(PauseRule.AllJobsRuleId) is { Until: null } existing)
@@ -127,7 +128,8 @@ internal sealed class PauseActor(
             AnswerWhenApplied(asker, change, rule);
         });
 
-    // Wait even without a change: this may retry a request whose revocations are unconfirmed.
+    // Wait for the partitions even if nothing changed: the request may be a retry of one whose revocations are still
+    // unconfirmed.
     private void AnswerWhenApplied(IActorRef asker, JobChange change, PauseRule? rule)
     {
         SendRulesToAllPartitions();

@@ -121,7 +121,7 @@ internal static class ResponseSizeLimiter
     private static JobFound TruncateExecutionDetails(JobFound found)
     {
         var bare = found with { Job = found.Job is { } job ? WithoutExecutions(job) : null, Left = [], Closed = [] };
-        // The length prefix of the job grows with its executions.
+        // Reserve extra bytes for the job's Protobuf length prefix, which grows when executions are added.
         var room = MessageSize.MaxBytes - MessageSize.OfMessage(bare) - sizeof(int);
         var view = bare.Job;
         if (view is not null)

@@ -17,7 +17,8 @@ internal sealed class RollbackRecovery(DcronSettings settings, ILoggingAdapter l
         var known = terms.Select(term => term.Rollback).OfType<StoreRollback>().MaxBy(rollback => rollback.At);
         if ((rollbackNotice = settings.RollbackFile?.Read()) is not { } notice)
             return known;
-        // If another node has scheduled since, the cluster is in use again, and a late failover must not pause it.
+        // Apply the requested pause only if no other node has been the active scheduler since the rollback. Otherwise
+        // the cluster is in use again, and a later failover to this node must not pause it.
         if (notice.Paused && terms.All(term => term.At <= notice.At || term.Node == settings.NodeName))
         {
             var reason = $"the store was restored at {Instants.Format(notice.At)}";

@@ -128,7 +128,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void BeginTerm()
     {
-        // A process that has seen an earlier term shows that this is a failover, not a cluster start.
+        // Ask which term this process has seen. An earlier term means that this is a failover and not a cluster start.
         NodeDirectoryActor.Tell(new AskTerm());
         var now = clock.Now();
         if (state.PartitionCount == 0)
@@ -502,7 +502,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void OnNodeReady(NodeReady ready)
     {
-        // An executor that reconnects in this term reports this term, which proves no earlier one.
+        // An executor that reconnects reports the current term as its previous one. That is no evidence of an earlier
+        // term, so ignore it.
         if (ready.PreviousTerm < state.Term)
             clusterStartDetector.RecordEarlierTerm(ready.PreviousTerm);
         executors.RecordExecutorReady(ready.Node.Incarnation);
@@ -554,8 +555,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         {
             Terms = state.RecentTerms,
             Members = executors.MembershipTable,
-            // Not null, which means a release without stall detection. Empty is correct until the monitor's first
-            // report: no stall can be old enough yet.
+            // Use an empty list, because null would mean a release without stall detection. Empty is correct until the
+            // monitor's first report, because no stall can be old enough before then.
             Stalls = [],
             Journals = [journal, .. journalsByPartition.Values],
         };

@@ -4,7 +4,8 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Enforces the active scheduler's concurrency limits. Those of standbys are ignored.</summary>
+/// <summary>Enforces the concurrency limits that are configured on the active scheduler's node. The limits configured
+/// on standby nodes are ignored.</summary>
 internal sealed class SlotAllocator(
     SlotLimits limits,
     SchedulerState state,

@@ -10,7 +10,8 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
 
     private readonly Dictionary<string, Stop> stopsByNodeName = new();
 
-    /// <summary>The last result and its validity period. Cached because every scheduling round needs it.</summary>
+    /// <summary>The last computed list of stopped nodes, and the period in which it is valid. It is cached because the
+    /// partition needs it for every batch of scheduling decisions.</summary>
     private (ImmutableArray<StoppedNode> Nodes, DateTimeOffset From, DateTimeOffset Through)? cachedStoppedNodes;
 
     public void MarkStopping(NodeInfo node, DateTimeOffset now)

@@ -27,7 +27,7 @@ public sealed record RollbackFile(string Path)
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
-            // Handled like a file without a time.
+            // An unreadable file gets the default notice below, as does a file without a timestamp.
         }
 
         return new RollbackNotice(new DateTimeOffset(File.GetLastWriteTimeUtc(Path)), CatchUp: false, Paused: true);

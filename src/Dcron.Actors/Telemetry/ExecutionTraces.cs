@@ -48,7 +48,7 @@ public sealed class ExecutionTraces(string clusterName, double samplingRatio)
     {
         var parentId = span.Id == execution.RootSpanId ? default : execution.RootSpanId;
         var parent = new ActivityContext(execution.TraceId, parentId, ActivityTraceFlags.Recorded);
-        // Otherwise the root span would become a child of the request that woke this thread.
+        // Clear the current activity, or the root span would become a child of the request that woke this thread.
         Activity.Current = null;
         // Start and end may come from different clocks, so the start may be later than the end.
         var start = span.StartTime < span.EndTime ? span.StartTime : span.EndTime;
@@ -85,15 +85,16 @@ public sealed class ExecutionTraces(string clusterName, double samplingRatio)
         (BinaryPrimitives.ReadInt64BigEndian(hash.AsSpan(SpanIdBytes)) & ((1L << SamplingHashBits) - 1))
         >= (long)((1 - samplingRatio) * (1L << SamplingHashBits));
 
-    // .NET can set a trace ID but not a span ID. Ours must be predictable, because other spans refer to them as parents
-    // in advance.
+    // .NET has an API to set a trace ID but none to set a span ID. Dcron's span IDs must be predictable, because other
+    // spans name them as parents in advance.
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_spanId")]
     private static extern ref string? GetSpanIdField(Activity activity);
 }
 
 internal sealed record SampledExecution(ExecutionId Id, ActivityTraceId TraceId, ActivitySpanId RootSpanId);
 
-/// <summary>Deliberately omits the command, URL, output and reason, which may contain secrets.</summary>
+/// <summary>The data of one span. It deliberately omits the command, URL, output and reason, which may contain
+/// secrets.</summary>
 internal readonly record struct TraceSpan(string Name, DateTimeOffset StartTime, DateTimeOffset EndTime)
 {
     /// <summary>Null for a random ID.</summary>

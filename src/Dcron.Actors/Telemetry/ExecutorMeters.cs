@@ -130,7 +130,7 @@ internal sealed class ExecutorMeters : IDisposable
             failedAttempts.Add(1, job);
     }
 
-    /// <summary>Call periodically.</summary>
+    /// <summary>Sets the values that the gauges report. Call it periodically.</summary>
     public void UpdateGauges(int armed, int running, long term) => gauges = new GaugeValues(armed, running, term);
 
     public void Dispose() => meter.Dispose();

@@ -1,6 +1,7 @@
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>Collects the spans of a partition's round, and emits them once its events are durable.</summary>
+/// <summary>Collects the spans for one batch of a partition's events, and emits them once those events are
+/// durable.</summary>
 internal sealed class RoundSpans(ExecutionTraces traces)
 {
     private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> pendingEvents = [];

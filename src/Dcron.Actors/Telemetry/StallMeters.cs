@@ -8,8 +8,8 @@ internal sealed class StallMeters : IDisposable
     // A resolved stall stays at 0, because exporters may repeat a removed series' last value.
     private volatile ImmutableDictionary<(string Node, string Cause), int> stallFlagByNodeAndCause;
 
-    /// <param name="ownNode">Its series exist from the start, so that a healthy cluster differs from one that is not
-    /// monitored.</param>
+    /// <param name="ownNode">This node's name. Its series are published as 0 from the start, so that a healthy cluster
+    /// can be distinguished from an unmonitored one.</param>
     public StallMeters(string ownNode)
     {
         stallFlagByNodeAndCause = StallCauses.All.ToImmutableDictionary(cause => (ownNode, cause), _ => 0);

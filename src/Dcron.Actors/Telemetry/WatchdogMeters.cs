@@ -37,7 +37,7 @@ internal sealed class WatchdogMeters : IDisposable
 
     public void CountAlarm() => alarms.Add(1);
 
-    /// <summary>Call whenever the values change.</summary>
+    /// <summary>Sets the values that the gauges report. Call it whenever they change.</summary>
     public void UpdateGauges(TimeSpan silence, int silentParts) => gauges = new GaugeValues(silence, silentParts);
 
     public void Dispose() => meter.Dispose();

@@ -120,7 +120,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         }
         catch (CryptographicException)
         {
-            // Handled like any other untrusted certificate.
+            // An unreadable certificate gets the same warning below as an untrusted one.
         }
 
         Log.Warning("Node {0} reported a certificate that is invalid or not its own.", report.Node);

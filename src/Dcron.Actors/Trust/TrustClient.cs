@@ -14,7 +14,8 @@ public interface ITrustClient
 
 public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings settings) : ITrustClient
 {
-    /// <summary>Also the time that a new trust actor needs to learn of every node after a failover.</summary>
+    /// <summary>How often a node reports to the trust actor. After a failover, the new trust actor needs this long to
+    /// learn of every node.</summary>
     public static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(3);
 
     public string NodeName => settings.NodeName;

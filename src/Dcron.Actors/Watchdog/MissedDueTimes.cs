@@ -5,7 +5,7 @@ namespace Dcron.Actors.Watchdog;
 /// <summary>Computes the due times that passed while a scheduler was unresponsive.</summary>
 internal static class MissedDueTimes
 {
-    /// <summary>Counting stops here, because an alarm needs no exact count.</summary>
+    /// <summary>The most missed due times that are counted per job. An alarm needs no exact count.</summary>
     private const int MaxPerJob = 1000;
 
     /// <summary>Counts each job's due times from its last expected one through <paramref name="now"/>. Jobs without any

@@ -8,10 +8,11 @@ namespace Dcron.Actors.Watchdog;
 /// passed. It only observes: the cluster decides which node schedules.</summary>
 internal sealed class WatchdogActor : UntypedActor
 {
-    /// <summary>Heartbeats are sent every second, so this means that more than two are missing.</summary>
+    /// <summary>Heartbeats are sent every second, so this timeout expires when more than two are missing.</summary>
     public static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Longer, because at startup the node may still be joining and the scheduler recovering.</summary>
+    /// <summary>The timeout for the first heartbeat is longer, because at startup the node may still be joining and the
+    /// scheduler may still be recovering.</summary>
     public static readonly TimeSpan FirstHeartbeatTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);

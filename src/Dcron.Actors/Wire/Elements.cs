@@ -5,8 +5,8 @@ using static Dcron.Actors.Wire.Values;
 namespace Dcron.Actors.Wire;
 
 // Mapperly treats the elements of a repeated field as nullable, and uses a method for them only if its signature
-// matches. Without these it would generate a second mapping that ignores the manual one. WireMapperSpec fails if that
-// happens.
+// matches. Without the methods below, it would generate a second mapping that ignores the handwritten one.
+// WireMapperSpec fails if that happens.
 #nullable disable warnings
 internal static partial class WireMapper
 {

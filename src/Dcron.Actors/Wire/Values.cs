@@ -100,7 +100,7 @@ internal static class Values
         return array;
     }
 
-    // Nullable because Mapperly treats protoc's types as nullable and needs an exact signature.
+    // The type arguments are nullable because Mapperly treats protoc's types as nullable and needs an exact signature.
     public static ImmutableSortedDictionary<string, string> ToCoreItems(this MapField<string?, string?> map) =>
         map.Count == 0
             ? ImmutableSortedDictionary<string, string>.Empty

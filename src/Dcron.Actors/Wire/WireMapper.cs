@@ -36,7 +36,8 @@ internal static partial class WireMapper
         return new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix);
     }
 
-    // Mapperly needs this for nullable members, where it ignores a method that accepts null.
+    // Mapperly needs a method with a non-nullable parameter to map nullable members, because it ignores methods that
+    // accept null there.
     private static ExecutionId ToCoreNonNull(Proto.ExecutionId id) => id.ToCore();
 
     public static Proto.AttemptId ToProto(this AttemptId id) => id.ToProto(default);

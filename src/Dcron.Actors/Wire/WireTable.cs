@@ -25,8 +25,8 @@ internal static class WireTable
 
     public static readonly FrozenDictionary<string, WireType> ByManifest = Rows.ToFrozenDictionary(row => row.Manifest);
 
-    // A method, because with analyzers the compiler binds a field initializer again for each row, which takes over a
-    // minute.
+    // The rows are built in a method, not in a field initializer. With analyzers enabled, the compiler binds an
+    // initializer again for each row, which takes over a minute.
     private static ImmutableArray<WireType> ListRows() =>
         [
             // The journal and its snapshots.

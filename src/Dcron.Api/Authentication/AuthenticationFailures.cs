@@ -2,7 +2,8 @@ using System.Net.Sockets;
 
 namespace Dcron.Api.Authentication;
 
-/// <summary>Counts failed authentications per IP address. Per name, anyone could lock out any user.</summary>
+/// <summary>Counts failed authentications per IP address. If they were counted per user name, anyone could lock out any
+/// user.</summary>
 public sealed class AuthenticationFailures(TimeProvider clock)
 {
     public const int MaxFailures = 10;

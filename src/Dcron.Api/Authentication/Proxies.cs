@@ -9,7 +9,8 @@ internal sealed class Proxies(AccessSettings settings) : IStartupFilter
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
         app =>
         {
-            // Without any known proxy, the middleware would trust every client.
+            // Add the middleware only if proxies are configured, because without a known proxy it would trust every
+            // client.
             if (!settings.TrustedProxies.IsEmpty)
                 app.UseForwardedHeaders(CreateForwardedHeadersOptions());
             next(app);
@@ -22,7 +23,7 @@ internal sealed class Proxies(AccessSettings settings) : IStartupFilter
             ForwardedHeaders = ForwardedHeaders.XForwardedFor | ForwardedHeaders.XForwardedProto,
             ForwardLimit = null,
         };
-        // The defaults trust loopback, from which any job could connect.
+        // Clear the defaults, because they trust loopback, from which any job on this node could connect.
         options.KnownProxies.Clear();
         options.KnownIPNetworks.Clear();
         foreach (var network in settings.TrustedProxies)

@@ -15,7 +15,7 @@ internal static class ResponseSchemas
 
     public static JsonObject Generate()
     {
-        // The exporter cannot describe what a custom converter writes.
+        // Remove the custom converters, because the schema exporter cannot describe what they write.
         var json = new JsonSerializerOptions(ApiJson.WriteOptions);
         json.Converters.Clear();
         var exporter = new JsonSchemaExporterOptions
@@ -44,7 +44,8 @@ internal static class ResponseSchemas
     {
         var member = context.PropertyInfo;
         var declared = member?.FindAttribute<SchemaAttribute>();
-        // An optional member is omitted, not written as null. The "Next" schema already allows null.
+        // A member that is omitted when empty is never written as null, so its schema is not nullable. The "Next"
+        // schema is left as it is, because it already allows null.
         var nullable =
             member is { IsGetNullable: true }
             && member.FindAttribute<OmitEmptyAttribute>() is null or { WrittenWithMember: not null }

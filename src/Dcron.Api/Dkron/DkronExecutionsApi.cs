@@ -13,7 +13,8 @@ internal static class DkronExecutionsApi
 
     private const int MaxParallelReads = 8;
 
-    /// <summary>Per execution in <c>/busy</c>. As in Dkron, the most recent output is kept.</summary>
+    /// <summary>The most output that <c>/busy</c> returns per execution. As in Dkron, the most recent output is
+    /// kept.</summary>
     private const int MaxRunningOutputBytes = 4096;
 
     private const int MaxStatsDays = 366;
@@ -155,7 +156,8 @@ internal static class DkronExecutionsApi
             MaxHistoryPagesToSearch
         );
 
-    // History lists omit output. Truncate each as it is read: together they may not fit in memory.
+    // Reads each execution's output, which history lists omit. Each output is truncated as soon as it is read, because
+    // all of them together may not fit in memory.
     private static async Task<List<DkronExecution>> LoadOutputAsync(
         List<ExecutionView> firings,
         int? limit,

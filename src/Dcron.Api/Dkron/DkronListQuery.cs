@@ -31,7 +31,8 @@ internal static class DkronListQuery
         return (GetPage(matching, query), matching.Count);
     }
 
-    /// <summary>If true, the caller only needs to convert the jobs on the requested page.</summary>
+    /// <summary>Whether the query asks for all jobs in ascending name order. If so, the caller only needs to convert
+    /// the jobs on the requested page.</summary>
     public static bool IsUnfilteredInNameOrder(IQueryCollection query) =>
         GetText(query, "_sort") is "" or "id" or "name"
         && GetText(query, "_order") != "DESC"

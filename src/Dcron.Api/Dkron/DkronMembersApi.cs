@@ -75,7 +75,7 @@ internal static class DkronMembersApi
     )
     {
         var nodes = await client.ListNodesAsync(http.RequestAborted);
-        // Dkron has no safety check here, and responds before it leaves.
+        // As in Dkron, skip the safety checks, and send the response before the node leaves the cluster.
         var note = new OperatorNote("asked for through the Dkron API", "");
         http.Response.OnCompleted(() =>
             service.LeaveAsync(settings.NodeName, note, force: true, CancellationToken.None)

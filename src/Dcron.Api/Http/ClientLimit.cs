@@ -15,7 +15,8 @@ internal static class ClientLimit
         return services;
     }
 
-    /// <summary>Applies the same limit and counters with a different error message.</summary>
+    /// <summary>Adds the client limit to a pipeline that needs its own wording of the error message. The limit and its
+    /// counters are shared with the main pipeline.</summary>
     public static IApplicationBuilder UseClientLimit(this IApplicationBuilder app, Func<string, string> reword)
     {
         var refusal = CreateTooManyRequestsProblem(app.ApplicationServices.GetRequiredService<ApiSettings>());

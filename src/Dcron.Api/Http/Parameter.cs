@@ -22,7 +22,7 @@ public sealed record Parameter(string Name, string Location, string Description,
         example: null
     );
 
-    // Keyed by the preceding path segment.
+    // The path parameters, keyed by the path segment that precedes them, such as "jobs" in /jobs/{name}.
     private static readonly Dictionary<string, Parameter> InPaths = new()
     {
         ["jobs"] = InPath("name", $"The job's name: {JobId.NamingRule}.", "backup"),

@@ -66,7 +66,8 @@ internal sealed record Preconditions(
     {
         if (IfMatchTags is null && IfNoneMatchTags is null)
             return await client.SendAsync(command(null), cancel);
-        // The scheduler can evaluate these two cases itself, even when a request is retried after a lost response.
+        // For If-Match with one ETag and for If-None-Match: *, the job need not be read first. The scheduler evaluates
+        // them itself, even when a request is retried after a lost response.
         if (IfNoneMatchTags is null && IfMatchTags is [var one] && JobETag.TryParse(one, out var version))
             return await client.SendAsync(command(version), cancel);
         if (IfMatchTags is null && IfNoneMatchTags is [var any] && any.Equals(EntityTagHeaderValue.Any))

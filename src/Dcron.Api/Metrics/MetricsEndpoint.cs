@@ -8,7 +8,7 @@ namespace Dcron.Api.Metrics;
 /// <summary>Serves Dcron, .NET runtime and web server metrics to Prometheus at <c>/metrics</c>.</summary>
 public static class MetricsEndpoint
 {
-    // Meters are subscribed to by name, because the executor has its own meter.
+    // The exported meters are selected by name and not by instance, because the executor creates its own meter.
     private static readonly string[] MeterNames =
     [
         "Dcron.*",

@@ -92,7 +92,8 @@ internal static class HistoryApi
         if (state == "open" && !wanted.Outcomes.IsEmpty)
             query.AddError("outcome", "applies only to finished executions and cannot be combined with state=open");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        // Lists of only finished executions get their own scope: other cursors are invalid there.
+        // A list of only finished executions has its own cursor scope, because the cursors of lists with unfinished
+        // executions are not valid for it.
         var list = state == "ended" || !wanted.Outcomes.IsEmpty ? "ended " + CursorScope : CursorScope;
         var position = query.GetCursorPosition(list);
         if (query.ValidationError is { } refusal)

@@ -103,7 +103,8 @@ internal static class MembershipApi
         return JsonReply.Create(response, StatusCodes.Status202Accepted);
     }
 
-    /// <param name="fields">Either <c>node</c>, which is then required, or empty.</param>
+    /// <param name="fields">The body fields besides the operator note. Pass <c>node</c> to require a node name, or
+    /// nothing.</param>
     private static async Task<(string? Node, OperatorNote Note, bool Force)> ReadOperationRequestAsync(
         HttpContext http,
         params string[] fields

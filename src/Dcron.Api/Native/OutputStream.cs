@@ -60,7 +60,8 @@ internal sealed class OutputStream(
             {
                 return await next.WaitAsync(HeartbeatInterval, clock, cancellationToken);
             }
-            // The next part may arrive just as the timeout expires.
+            // Treat only the heartbeat timeout as a keep-alive. Check for a fault, not for completion, because the next
+            // part may arrive just as the timeout expires.
             catch (TimeoutException) when (!next.IsFaulted)
             {
                 if (events)

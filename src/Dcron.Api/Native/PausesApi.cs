@@ -91,7 +91,7 @@ internal static class PausesApi
         return new ApiProblem(ProblemKind.PauseNotFound, detail);
     }
 
-    // Idempotent, like resuming a job.
+    // Resuming is idempotent: as with a single job, it succeeds even if nothing is paused.
     private static async Task<IResult> ResumeAllAsync(HttpContext http, IDcronClient client)
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)

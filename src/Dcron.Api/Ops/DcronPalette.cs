@@ -126,7 +126,8 @@ public static class DcronPalette
         var table = answer.Entries.IsEmpty
             ? ["no due times yet"]
             : OpsTable.Format(["DUE", "OUTCOME", "NODE", "WHY"], rows);
-        // Earlier releases stored reasons with control characters, which a terminal would interpret.
+        // Sanitize each line: earlier releases stored reasons with control characters, which a terminal would
+        // interpret.
         return answer
             .CurrentBlockers.Select(reason => "now: " + reason)
             .Concat(table)

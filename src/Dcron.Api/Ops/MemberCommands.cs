@@ -65,7 +65,7 @@ internal static class MemberCommands
         return [$"joining {address}; run 'cluster status' to check progress"];
     }
 
-    // Unlike the HTTP API, this succeeds for an unknown node. Scripts may rely on that.
+    // Unlike the HTTP API, this command succeeds for an unknown node. Scripts may rely on that.
     private static async Task<IEnumerable<string>> UndrainAsync(
         IDcronClient client,
         string node,

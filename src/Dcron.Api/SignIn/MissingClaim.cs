@@ -27,7 +27,7 @@ internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFai
         }
         catch (Exception e) when (e is FormatException or JsonException)
         {
-            // An opaque token that happens to have two dots.
+            // The token is not a JWT, but an opaque token that happens to contain two dots.
             return false;
         }
     }

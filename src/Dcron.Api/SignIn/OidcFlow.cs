@@ -72,7 +72,7 @@ public sealed class OidcFlow(
         options.ProtocolValidator.NonceLifetime = SignInTimeout;
         options.GetClaimsFromUserInfoEndpoint = true;
         options.DisableTelemetry = true;
-        // Otherwise any anonymous request would make this node call the provider.
+        // Disable pushed authorization requests, or any anonymous request would make this node call the provider.
         options.PushedAuthorizationBehavior = PushedAuthorizationBehavior.Disable;
         options.DataProtectionProvider = new ClusterProtector(() => sessions.SharedKey);
         options.Scope.Clear();

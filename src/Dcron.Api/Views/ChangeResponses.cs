@@ -56,7 +56,7 @@ internal static class ChangeResponses
             ]
         );
 
-    // A step that would be rejected appears in both the steps and the remarks, so exclude it.
+    // A step that would be rejected is listed in both Steps and SkippedJobs. It changes nothing, so exclude it.
     private static string[] GetChangedResourceNames(Proposal proposal)
     {
         var unchanged = proposal.SkippedJobs.Where(remark => !remark.IsPartial).Select(remark => remark.Thing);

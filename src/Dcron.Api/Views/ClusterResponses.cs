@@ -30,8 +30,8 @@ internal static class ClusterResponses
             Problems = node.Problems.IsEmpty ? null : node.Problems,
         };
 
-    /// <param name="attempts">More recent than the node's own counts. Null if the node has no executor or does not
-    /// respond.</param>
+    /// <param name="attempts">The node's current attempts. Their counts replace the older ones in
+    /// <paramref name="node"/>. Null if the node has no executor or does not respond.</param>
     public static NodeWithAttemptsResponse ToResponse(this NodeView node, NodeAttempts? attempts) =>
         attempts is null
             ? new(node.ToResponse(), attempts: null)

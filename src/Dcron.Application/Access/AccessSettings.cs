@@ -8,7 +8,7 @@ public sealed record AccessSettings(bool IsAuthenticationRequired)
 
     public bool AllowsAnonymousMetrics { get; init; }
 
-    /// <summary>Client addresses that these proxies forward are accepted.</summary>
+    /// <summary>The reverse proxies whose forwarded client addresses are trusted.</summary>
     public ImmutableArray<IPNetwork> TrustedProxies { get; init; } = [];
 
     public Restrictions Restrictions { get; init; } = Restrictions.None;

@@ -68,8 +68,8 @@ internal sealed class ChangeGuard(
     public async Task<bool> IsJobOrTrashVisibleAsync(JobId job, CancellationToken cancel) =>
         await client.FindJobAsync(job, cancel) is not null || await client.FindDeletedJobAsync(job, cancel) is not null;
 
-    // The partition enforces the same rule, but its reply hides the job, so the audit log could not recognize it as a
-    // denial.
+    // Rejects and audits a command for a job outside the caller's labels. The partition enforces the same rule, but its
+    // reply hides that the job exists, so the audit log could not recognize it as a denial.
     public async Task<JobReply?> RefuseOutsideLabelsAsync(
         JobCommand signed,
         JobView? present,

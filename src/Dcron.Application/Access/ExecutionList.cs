@@ -48,8 +48,8 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
                 : position[HistoryCursorPrefix.Length..];
         var page = await client.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
 
-        // An execution that awaits a retry is also in the history. It was already listed as open, unless it is newer
-        // than the read model.
+        // An execution that awaits a retry is also in the history. Skip it if the read model has it, because it was
+        // then already listed among the open executions.
         found.AddRange(page.Items.Where(e => !all.IsExecutionOpen(e.Id) && (open || e.Outcome is not null)));
         return new Page<ExecutionView>([.. found], page.Next is null ? null : HistoryCursorPrefix + page.Next);
     }

@@ -100,8 +100,9 @@ public sealed class GuardedClient(
             return true;
         }
 
-        // The history has no labels, so ask the partition first. Also check the trash, because the Dkron API deletes
-        // the history right after the job.
+        // Whether the job is within the caller's labels. The history has no labels, so the job's partition decides, by
+        // accepting or rejecting the counter reset. Also check the trash, because the Dkron API deletes the history
+        // right after the job.
         async Task<bool> IsOwnAsync(Caller by) =>
             await unguarded.SendAsync(Guard.WithCaller(new JobCommand.ResetCounters(job), by), cancel)
                 is JobReply.Accepted
@@ -236,7 +237,8 @@ public sealed class GuardedClient(
             ),
         };
 
-    // The scheduler never rejects a pause or a drain.
+    // A dry run of a pause or a drain always reports success. It does not simulate the scheduler's limit on the total
+    // size of label pauses.
     private static Task<PauseAnswer> SimulatePause(SchedulerSimulation _) =>
         Task.FromResult(new PauseAnswer(JobChange.Updated, null, []));
 
@@ -539,8 +541,8 @@ public sealed class GuardedClient(
         }
     }
 
-    // The read model avoids a scheduler request, but may not have a new job yet. A deleted job's output can be followed
-    // to its end.
+    // Checks the read model first to avoid a scheduler request, but the read model may not have a new job yet. A
+    // deleted job stays visible, so that its output can be followed to the end.
     private async Task<bool> IsStillVisibleAsync(JobView job, CancellationToken cancel)
     {
         var name = job.Definition.Name;

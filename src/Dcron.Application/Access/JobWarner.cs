@@ -42,7 +42,8 @@ public sealed class JobWarner(
             .. GetHealthWarnings(jobs.Current.Find(job.Name)),
         ];
 
-        // Only the stored job's upstream jobs count, so a preview cannot probe for hidden jobs.
+        // A job that is hidden from the caller counts as existing only if the stored job already depends on it.
+        // Otherwise a caller could use previews to discover hidden jobs.
         bool Exists(JobId name) =>
             parents.Any(parent => parent?.Definition.Name == name) || (IsStoredParent(name) && IsHidden(name));
 

@@ -3,9 +3,9 @@ using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Stores the hashes of valid API tokens in a file. They only authorize reading why the node runs without its
-/// store. Only a cluster's sole scheduler node may store them, because no token can be revoked while that node is
-/// down.</summary>
+/// <summary>Stores the hashes of valid API tokens in a file. While the node runs without its store, these tokens only
+/// allow a caller to read the cause. Only a cluster's sole scheduler node may store them, because no token can be
+/// revoked while that node is down.</summary>
 public sealed class OfflineTokens(string dataDir, TimeProvider clock)
 {
     private readonly Lock fileLock = new();

@@ -20,7 +20,8 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
         }
         catch (SchedulerUnavailableException e) when (e.InnerException is null)
         {
-            // Not a timeout: the job is too large for a reply, but it must remain editable.
+            // Without an inner exception, this is not a timeout: the job is too large for a reply. Continue, because
+            // such a job must remain editable.
             isReadable = false;
         }
 

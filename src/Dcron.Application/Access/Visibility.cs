@@ -18,8 +18,8 @@ public static class Visibility
     public static bool IncludesOpenExecution(this JobReadModel seen, ExecutionId id) =>
         seen.Find(id.Job) is { } job && job.IncludesOpenExecution(id);
 
-    /// <summary>Whether an open execution belongs to this job. Also false for the job's own finished runs that were due
-    /// before it was created.</summary>
+    /// <summary>Whether an open execution belongs to this job and not to an earlier job with the same name. It returns
+    /// false for this job's own run if that run has finished and was due before the job was created.</summary>
     public static bool IncludesOpenExecution(this JobView job, ExecutionId id) =>
         id.Due > job.CreatedAt || job.OpenExecutions.Any(open => open.Id == id);
 
@@ -96,7 +96,7 @@ public static class Visibility
     private static bool ExecutionBelongsToJob(JobView job, ExecutionView run) =>
         run.BelongsToJobCreatedAt(job.CreatedAt);
 
-    // Due times are whole seconds.
+    // Compare in whole seconds, because due times have no fractional part.
     private static bool JobExistedAt(JobView job, DateTimeOffset due) =>
         due.ToUnixTimeSeconds() >= job.CreatedAt.ToUnixTimeSeconds();
 }

@@ -4,7 +4,8 @@ using MimeKit;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>The <c>dcron.alerts</c> settings. Not records, whose ToString would print secrets.</summary>
+/// <summary>The <c>dcron.alerts</c> settings. The settings types are classes, because a record's ToString would print
+/// secrets.</summary>
 public sealed class AlertSettings
 {
     public const string ConfigSection = "dcron.alerts";

@@ -52,9 +52,10 @@ internal static class AuditDetails
             TokenAnswer { Refusal: { } why, Fault: TokenFault.Denied } => entry.WithOutcome(AuditOutcome.Denied, why),
             TokenAnswer { Refusal: { } why } => Failed(entry, why),
             TokenAnswer { Tokens: var tokens } => Done(entry, JoinParts([.. tokens.Select(DescribeToken)])),
-            // The node did not respond.
+            // For a node action, false means that the node did not respond, so the entry's outcome stays unchanged.
             false when entry.Action.StartsWith("node.", StringComparison.Ordinal) => entry,
-            // The history of a missing job is still deleted, unless the caller is label-restricted.
+            // For a history deletion, false means that the job was not found. That is a failure only for a
+            // label-restricted caller: for other callers, the history is still deleted.
             false when caller is { IsLimitedToLabels: true } => Failed(entry, NotFoundDetail),
             _ => entry.WithDoneOutcome(),
         };

@@ -14,8 +14,8 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
     private readonly List<IcalLine> lines = [];
     private DateTimeZone? zone;
 
-    /// <summary>Events with the same UID form a series, which is expanded as a whole. Hex-encoded, so that the library
-    /// cannot confuse two UIDs.</summary>
+    /// <summary>The event's UID, hex-encoded so that the iCalendar library cannot confuse two UIDs. Events with the
+    /// same UID form a series, which is expanded as a whole.</summary>
     public string Uid =>
         Convert.ToHexString(
             Encoding.UTF8.GetBytes(FindProperty("UID")?.Value is { Length: > 0 } uid ? uid : $"line-{startLineNumber}")

@@ -4,8 +4,9 @@ namespace Dcron.Application.Changes;
 /// instead of about four. The next batch is read while the previous one is written.</summary>
 internal sealed class BulkRunner
 {
-    // A small document has weight 1. Two batches fit in the 1,000 messages that are buffered during a failover. At most
-    // 64 large documents are in flight.
+    // Batches are filled by weight, which grows with a document's size from 1 to MaxDocumentWeight. Two batches of
+    // small documents fit in the 1,000 messages that are buffered during a failover. At most 64 large documents are in
+    // flight.
     private const int BatchWeight = 384,
         BytesPerWeightUnit = 512,
         MaxDocumentWeight = 12;

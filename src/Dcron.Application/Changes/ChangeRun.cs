@@ -4,7 +4,7 @@ namespace Dcron.Application.Changes;
 /// not block the others.</summary>
 public sealed class ChangeRun
 {
-    // Enough for the partitions to write whole batches.
+    // This many concurrent steps are enough for the partitions to write whole batches.
     private const int MaxInFlight = 256;
 
     private readonly Func<int, string> getStepName;
@@ -74,7 +74,7 @@ public sealed class ChangeRun
 
     public ChangeProgress GetProgress()
     {
-        // Read this first, so that a final report includes every result.
+        // Read the completion flag before the results, so that a report that is marked as final includes every result.
         var isOver = Completion.IsCompleted;
         return new ChangeProgress("", StepCount)
         {

@@ -53,7 +53,8 @@ public sealed class ChangeService(
     )
     {
         var executor = CreateExecutor(proposal, client.DryRun(await jobs.GetWithLocalChangesAsync(cancel)));
-        // A dry run does not save the reverted jobs, so their calendars would wrongly appear to be still in use.
+        // In an undo that also reverts jobs, assume that deleting a calendar succeeds. A dry run does not save the
+        // reverted jobs, so the calendar would wrongly appear to be still in use.
         var freesCalendars = proposal.IsUndo && proposal.Steps.Any(step => step is ChangeStep.Job);
         var run = new ChangeRun(proposal.Steps, step =>
             freesCalendars && step is ChangeStep.Calendar { After: null }
@@ -104,7 +105,8 @@ public sealed class ChangeService(
         ChangeUpdate Report(ChangeProgress progress) =>
             new(header) { Doing = (progress with { LeftOut = proposal.SkippedJobs }).ToTruncated() };
 
-        // Built locally, because the change has succeeded even if the change log is unavailable.
+        // The summary is built here instead of read from the change log, because the change has succeeded even if that
+        // log is unavailable.
         ChangeSummary Summarize(ChangeProgress progress) =>
             new(header)
             {

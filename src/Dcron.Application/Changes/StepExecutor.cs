@@ -137,7 +137,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         where T : ChangeStep.Hold
     {
         var now = clock.GetUtcNow();
-        // Either pause may have expired in the meantime.
+        // The pause before or after the change may have expired since then. Treat an expired pause as no pause.
         if (isUndo)
             step = step with
             {

@@ -120,7 +120,8 @@ public sealed class UndoService(
 
     private RunningChange StartUndo(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
     {
-        // The change's author can read the stored errors, which may name jobs outside their labels.
+        // The change's author can read the undo's stored errors. Withhold their text if it could name jobs outside the
+        // author's labels.
         var seesMoreThanAuthor = !change.Header.Caller.CanAccessAllWith(Caller.Labels);
         var executor = new StepExecutor(client.WithRecorder(null), clock, isUndo: true);
         var run = new ChangeRun(
@@ -165,7 +166,7 @@ public sealed class UndoService(
                 return result;
             if (reversal.ConflictMessage is { } why)
                 return result with { RejectionReason = why, IsPartial = reversal.Step is not null };
-            // Not awaited: the final report is queued after this update, and is awaited.
+            // This update need not be awaited, because the final progress report is queued after it and is awaited.
             var update = new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] };
             _ = changeLog.AddAsync(update);
             return result;

@@ -8,7 +8,8 @@ internal sealed record DkronAfter(DateTimeOffset DueAt, TimeSpan GracePeriod)
 {
     public const string Prefix = "@after ";
 
-    /// <summary>The grace period also applies after an outage.</summary>
+    /// <summary>The misfire policy that applies the grace period to a due time that was missed during an
+    /// outage.</summary>
     public MisfirePolicy Misfire =>
         new(
             CatchUp.Latest,

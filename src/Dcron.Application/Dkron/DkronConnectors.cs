@@ -143,7 +143,8 @@ internal static class DkronConnectors
             .Where(line => line.Length > 0)
             .Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries))
             .ToList();
-        // Reject here: a later error would reveal to viewers the value of a header with no colon.
+        // Reject a header without a colon here. Later validation would quote it in an error, which would reveal its
+        // value to viewers.
         if (headers.Exists(parts => parts[0].Contains(' ')))
             throw new FormatException("headers must each be a name, a colon and a value");
         if (headers.RemoveAll(parts => ConnectorRules.IsReservedGrpcHeader(parts[0])) > 0)

@@ -44,7 +44,8 @@ public sealed record DkronExecution(
         if (output is not null && !success && attempt.Reason.Length > 0)
             output = AppendFailureReason(output, attempt.Reason);
         var started = MakeUniqueStartTime(attempt.Id, attempt.ActualOrPlannedStart);
-        // Clamp to the start time, whose sub-millisecond digits are synthetic.
+        // The finish time must not precede the start time, which has extra sub-millisecond digits to make the id
+        // unique.
         var finished =
             running ? null
             : attempt.Result?.FinishedAt < started ? started

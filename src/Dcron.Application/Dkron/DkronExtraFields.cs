@@ -19,7 +19,8 @@ internal sealed class DkronExtraFields
         this.storedFields = storedFields;
     }
 
-    /// <summary>Only the stored fields are meaningful. The counters hold runs from outside Dcron.</summary>
+    /// <summary>The stored fields as a Dkron job, whose other properties have no meaning. Its counters count only runs
+    /// from outside Dcron.</summary>
     public DkronJob Job { get; }
 
     public static DkronExtraFields FromDefinition(JobDefinition definition)
@@ -36,7 +37,7 @@ internal sealed class DkronExtraFields
         }
         catch (GoJsonException)
         {
-            // The native API accepts any text in this field.
+            // Ignore invalid JSON: the native API lets a client store any text under this key.
             return Empty;
         }
     }

@@ -15,7 +15,8 @@ internal static partial class DkronHttp
     /// <summary>The status codes that Dcron accepts by default. Dkron needs them listed.</summary>
     private const string DefaultSuccessCodes = "200,201,202,203,204,205,206";
 
-    // Often copied from a browser or curl. The node sets these itself, so a job's values could only be wrong.
+    // These headers are often copied into a job from a browser or curl. The node sets them itself, so a job's values
+    // could only be wrong.
     private static readonly FrozenSet<string> ReservedHeaders = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "Connection",

@@ -110,7 +110,7 @@ internal static partial class DkronShell
             : 0;
         for (var i = 0; i < power; i++)
             number *= 1024;
-        // No process could run with less than 1 MiB.
+        // Raise a smaller limit to 1 MiB, because no process could run with less.
         return number <= 0 ? null : (long)Math.Clamp(number, MinMemoryBytes, MaxMemoryBytes);
     }
 

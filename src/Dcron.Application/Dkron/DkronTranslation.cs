@@ -121,7 +121,8 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             : OverlapPolicy.Skip;
     }
 
-    // The grace period of @after is set and removed with that schedule. A policy from another interface is kept.
+    // An @after schedule sets the misfire policy from its grace period, and removing that schedule resets the policy. A
+    // policy that was set through another interface is kept when the schedule is removed.
     private static MisfirePolicy GetMisfirePolicy(DkronJob sent, DkronJob? shown, MisfirePolicy stored)
     {
         if (HasSameSchedule(sent, shown))

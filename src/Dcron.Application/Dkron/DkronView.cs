@@ -4,7 +4,8 @@ namespace Dcron.Application.Dkron;
 /// where that still applies.</summary>
 internal static class DkronView
 {
-    /// <summary>Marks a watched job, so that a copy or backup of it is never saved as an ordinary job.</summary>
+    /// <summary>Marks a job from a watched crontab, so that a copy or backup of it is never saved as an ordinary
+    /// job.</summary>
     public const string CrontabMetadataKey = "watched-crontab";
 
     public static DkronJob FromJob(JobView view, DateTimeOffset now)
@@ -15,7 +16,7 @@ internal static class DkronView
         return ApplyExtraFields(FromDefinition(definition), extra, definition) with
         {
             Disabled = view.Pause is { Rule: null },
-            // Keeps the order in which the client listed them.
+            // Keep the dependent jobs in the order in which the client listed them.
             DependentJobs = [.. (extra.Job.DependentJobs ?? []).Union(view.Dependents.Select(f => f.Value))],
             Status = GetStatus(view) ?? extra.Job.Status,
             SuccessCount = tally.Succeeded + extra.Job.SuccessCount,
@@ -114,8 +115,8 @@ internal static class DkronView
         return null;
     }
 
-    // Dkron shows starts_at while it is in the future, and still shows a disabled job's next time. A quarantined job's
-    // schedule may throw.
+    // As in Dkron, the next run time is starts_at while that is in the future, and a disabled job has one too. A
+    // quarantined job's schedule is not evaluated, because it may throw.
     private static DateTimeOffset? GetNextRunTime(JobView view, DateTimeOffset now)
     {
         if (view.Definition.StartsAt > now)

@@ -9,7 +9,7 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
 {
     private const int MaxParallelLookups = 32;
 
-    // An update arrives before the read model reflects it.
+    // An update arrives before the read model reflects it. This is the longest expected delay.
     private static readonly TimeSpan MaxReadModelLag = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<JobId, (VisibleJob? Seen, long At)> recentlyChanged = [];

@@ -24,7 +24,8 @@ public sealed class HealthReader(
     public Task<HealthReport> ReadAsync(Caller caller, CancellationToken cancel) =>
         ReadAsync(caller, ReportTimeout, isProbe: false, cancel);
 
-    /// <summary>Runs only the cheap checks. The job findings cover only jobs that are not running.</summary>
+    /// <summary>Runs only the cheap checks. The only job problems that it reports are those that keep a job from
+    /// running.</summary>
     public Task<HealthReport> ProbeAsync(CancellationToken cancel) =>
         ReadAsync(Caller.Anonymous, ProbeTimeout, isProbe: true, cancel);
 

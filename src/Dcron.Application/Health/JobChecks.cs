@@ -19,7 +19,8 @@ internal static class JobChecks
     )
     {
         var failing = JobsHealth.Evaluate(jobs, blockers).FailingJobs.Select(job => job.Finding);
-        // A missing upstream job does not block a job that is paused, or that runs after any one of several jobs.
+        // Report a missing upstream job as advice if it does not block the job. That is the case if the job is paused,
+        // or if it runs after any one of several upstream jobs.
         var lost =
             from job in jobs
             let missing = MissingParentRules.FindMissingParents(job.Definition, exists)

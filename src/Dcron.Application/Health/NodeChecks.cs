@@ -101,8 +101,8 @@ internal static class NodeChecks
             return CreateWarning("clocks", "clock-skew", wrong, _ => string.Join("; ", offsets), synchronize);
         }
 
-        // Only executors report their time, once they have found the scheduler's node. A single node cannot have clock
-        // skew.
+        // Warn about unmeasured clocks only for executors, because only they report their time, once they have found
+        // the scheduler's node. A single node cannot have clock skew.
         const string remedy =
             "A new node is measured within seconds. If this persists, check that the node is reachable.";
         var unknown = nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null);

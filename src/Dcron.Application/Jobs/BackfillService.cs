@@ -44,7 +44,8 @@ public sealed class BackfillService(GuardedClient client)
         }
     }
 
-    /// <summary>Runs all missing due times of a period, or none.</summary>
+    /// <summary>Starts a backfill of all missing due times in a period. If one backfill cannot hold all of them, it
+    /// starts none.</summary>
     public async Task<BackfillPlan> PlanAndStartAsync(
         JobId job,
         DateTimeOffset from,

@@ -279,7 +279,8 @@ public sealed class JobsApply(
         if (owner is { } mine)
         {
             var present = await RetryWhileUnavailableAsync(() => client.FindJobAsync(definition.Name, cancel), cancel);
-            // The scheduler rejects a watched job itself, and names its file and line.
+            // Skip the owner check for a job from a watched crontab. The scheduler rejects that job itself, with an
+            // error that names its file and line.
             if (present is { Definition.Crontab: null } && !mine.IsSetOn(present.Definition))
             {
                 var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs)

@@ -22,7 +22,8 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         var server = DkronServer.At(address)
             ?? throw new DkronRefusal("Enter a valid server URL, such as http://old:8080");
         var change = new Change("dkron.read", $"dkron/{server.JobsUrl.Authority}", server.JobsUrl.AbsoluteUri);
-        // The node itself sends the request, and no executor's allow-list applies to it.
+        // Label-restricted callers may not do this, because the node itself sends the request and no executor's
+        // allow-list applies to it.
         if (access.RequirePermission(Right.Edit, change) is { IsLimitedToLabels: true } caller)
             throw access.RecordDenial(
                 change,
@@ -62,7 +63,8 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     public async Task<List<(string Name, bool Saved)>> RestoreAsync(List<DkronJob> backup, CancellationToken cancel)
     {
         var names = backup.Select(job => job.Name).ToHashSet();
-        // Watched jobs are rejected individually when saved, and must not block the rest.
+        // Do not validate jobs from watched crontabs here. They are rejected individually when saved, and must not
+        // block the rest.
         foreach (var job in backup.Where(job => job.Metadata?.ContainsKey(DkronView.CrontabMetadataKey) != true))
         {
             await jobs.TranslateAsync(job, cancel);

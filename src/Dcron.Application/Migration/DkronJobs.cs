@@ -74,8 +74,9 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
             ? [$"schedule: the late run was not started: {refused.Reason}"]
             : [];
 
-        // A due time that passed while the job was disabled may have run in Dkron. Revision 1 means that a partly
-        // failed creation is being retried.
+        // Whether this request is the one that set the schedule. Merely enabling a job does not count, because a due
+        // time that passed while it was disabled may have run in Dkron. Revision 1 means that a partly failed creation
+        // is being retried.
         bool IsSavedLate(DkronAfter schedule) =>
             before is null
             || ToDkronJob(before).Schedule != sent.Schedule
@@ -176,7 +177,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try
         {
-            // A lookup may take seconds while a run that just finished is on its way to the history.
+            // Apply the timeout to the lookup too. It may take seconds while a run that has just finished is on its way
+            // to the history.
             while (
                 !timeout.IsCancellationRequested
                 && (await client.FindExecutionAsync(run, either.Token))?.Outcome is null
@@ -215,7 +217,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     private async Task<JobView?> FindForUpdateAsync(string name, string action, CancellationToken cancel) =>
         JobId.TryParse(name, out var job) ? await client.FindToChangeAsync(job, action, cancel) : null;
 
-    // Otherwise the parent's stored dependent_jobs would still list this job.
+    // Removes a job that was deleted, or given another parent, from its former parent's stored dependent_jobs.
     private async Task RemoveFromParentAsync(JobView child, CancellationToken cancel)
     {
         if (!JobId.TryParse(DkronSchedule.GetParentJobName(child.Definition.Schedule), out var parent))
@@ -235,7 +237,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     /// definition.</summary>
     private async Task UpdateAsync(JobId name, Func<JobDefinition, JobDefinition> change, CancellationToken cancel)
     {
-        // A watched job is read-only, and needs none of these edits.
+        // Skip a job from a watched crontab: it is read-only, and never needs these updates.
         while (
             await client.FindJobAsync(name, cancel) is { Definition.Crontab: null } view
             && change(view.Definition) is var changed
@@ -296,7 +298,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         answer switch
         {
             JobReply.Accepted accepted => accepted.Unreached,
-            // A dependency cycle.
+            // A refused save, such as one that would create a dependency cycle, is reported as a validation error.
             JobReply.Refused refused when command is JobCommand.Put => throw new DkronRefusal(
                 $"Job validation failed: {refused.Reason}."
             ),

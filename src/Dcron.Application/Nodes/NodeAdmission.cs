@@ -139,8 +139,8 @@ public sealed class NodeAdmission(
         }
         catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)
         {
-            // The revoked node may have been the active scheduler. The revocation still holds, and the node is downed
-            // like any unreachable node.
+            // The scheduler may be unavailable because it ran on the revoked node. The revocation still holds, and the
+            // node is later downed like any unreachable node.
         }
 
         return behind;

@@ -40,8 +40,8 @@ public sealed class NodeService(
             new Change("node.join", "cluster", $"through {address}"),
             () =>
             {
-                // Cluster.Join gives up after a second and returns to the configured seeds. As a seed, the address is
-                // tried until a node answers.
+                // Cluster.Join would give up after a second and return to the configured seed nodes. Passing the
+                // address as a seed node makes Akka retry it until a node answers.
                 var seed = cluster.SelfAddress.WithHost(address[..colon]).WithPort(port);
                 cluster.JoinSeedNodes([seed, .. cluster.Settings.SeedNodes.Except([seed, cluster.SelfAddress])]);
                 return Task.FromResult(true);
@@ -137,7 +137,8 @@ public sealed class NodeService(
     public async Task<DrainAnswer> UndrainAsync(string name, CancellationToken cancel)
     {
         var answer = await client.UndrainNodeAsync(name, cancel);
-        // A drained node may be absent. Only a name that is neither drained nor a member is refused.
+        // A drained node may have left the cluster, so check membership only if the node was not drained. The lookup
+        // throws for an unknown name.
         if (answer.Drain is null)
             _ = (await client.ListNodesAsync(cancel)).GetNodeByName(name, jobs);
         return answer;

@@ -50,7 +50,8 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
         return startNotificationTasks[id] = Task.Run(() => notifier.NotifyStartedAsync(id, cancel), cancel);
     }
 
-    // Send the start first: it may be missing if the execution began under another scheduler.
+    // Sends the start notification before the result, because it may not have been sent if the execution began under
+    // another scheduler.
     private void NotifyEnd(OwedEnd end, IActorRef partition)
     {
         var start = NotifyStart(end.Id);

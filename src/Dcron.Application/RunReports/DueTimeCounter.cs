@@ -14,7 +14,8 @@ internal sealed class DueTimeCounter(
 {
     public const int MaxParallelRequests = 8;
 
-    // Relative costs of a summarized record, a record read per job, a per-job query and a summary query.
+    // The relative costs of one record in a summary query, one record in a per-job query, a per-job query itself and a
+    // summary query itself.
     private const int SummarizedRecordCost = 1,
         RecordReadCost = 20,
         JobQueryCost = 2_000,
@@ -23,7 +24,7 @@ internal sealed class DueTimeCounter(
     // Keeps each request well within the client's timeout.
     private const int RecordsPerRequest = 1_200_000;
 
-    // Memory limits.
+    // These two limits bound the memory that counting uses.
     private const int MaxEntriesPerJob = 300_000;
     private const int MaxNotableDueTimes = 500_000;
 
@@ -52,7 +53,7 @@ internal sealed class DueTimeCounter(
             cost += JobQueryCost + ((long)RecordReadCost * job.EstimatedRecordCount);
         }
 
-        // A summary also covers the jobs that were not requested.
+        // A summary query also reads the jobs that were not requested, so its cost depends on the records of all jobs.
         if (cost > SummaryQueryCost && asked < all.Count)
             records = all.Jobs.Sum(job => (long)bulk.GetScheduledJob(job).EstimatedRecordCount);
         var summaryCost = SummaryQueryCost + (SummarizedRecordCost * records);
@@ -113,7 +114,8 @@ internal sealed class DueTimeCounter(
                     count += series.Count;
             }
 
-            // Widen the step when records are sparse. Older ones, read last, are often trimmed.
+            // Query a longer period next if this one had few records. The loop goes back in time, and older records
+            // have often been trimmed.
             if (count < RecordsPerRequest / 4)
                 seconds *= 4;
             through = after;

@@ -75,13 +75,14 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
         }
         catch (SchedulerUnavailableException)
         {
-            // A report without authors is better than no report.
+            // The audit log is unavailable, so report the edits without their authors instead of failing.
             return [];
         }
     }
 
-    // A gap between retained revisions means that only descriptive fields changed, so the next retained one is used.
-    // Returns null if the revision may have been discarded as too old.
+    // Returns the job's document at a revision, or null if that revision may have been discarded as too old. If a
+    // revision is missing between retained ones, only descriptive fields changed, so the next retained revision is
+    // used.
     private static JsonObject? FindDocumentAtRevision(
         long revision,
         JobView job,

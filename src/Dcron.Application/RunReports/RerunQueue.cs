@@ -13,8 +13,8 @@ public sealed record QueuedRerun(
     Func<CancellationToken, Task<string?>> StartAsync
 )
 {
-    /// <summary>The subject of a label-restricted caller, who gets only a share of the queue. Null for other
-    /// callers.</summary>
+    /// <summary>The identity of the caller, if that caller is restricted to labels and so gets only a share of the
+    /// queue. Null for other callers.</summary>
     public string? Owner { get; init; }
 }
 
@@ -83,7 +83,8 @@ public sealed class RerunQueue(
         }
         catch
         {
-            // The caller gets an error, so remove the queued reruns, which would run unnoticed.
+            // The caller gets an error and will not learn of the reruns that this request queued, so remove them from
+            // the queue.
             lock (gate)
                 results.FindAll(result => result.IsQueued).ForEach(result => queuedByDueTime.Remove(result.DueTime));
             throw;

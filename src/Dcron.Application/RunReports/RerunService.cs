@@ -5,7 +5,8 @@ namespace Dcron.Application.RunReports;
 /// <param name="Execution">Null if the rerun was rejected.</param>
 public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? RejectionReason)
 {
-    /// <summary>Whether it waits in <see cref="RerunQueue"/>, so that the execution does not exist yet.</summary>
+    /// <summary>Whether the rerun is waiting in <see cref="RerunQueue"/>, in which case its execution does not exist
+    /// yet.</summary>
     public bool IsQueued { get; init; }
 }
 
@@ -54,7 +55,8 @@ public sealed class RerunService(
         var now = clock.GetUtcNow();
         foreach (var id in asked)
         {
-            // The ID of an earlier rerun also identifies its due time.
+            // The ID may be that of an earlier rerun. If it has no state of its own, fall back to the scheduled
+            // execution of the same due time.
             var due =
                 id.Due > now
                     ? null
@@ -70,8 +72,9 @@ public sealed class RerunService(
         foreach (var due in wanted)
             given.Add(await GetEarlierOverridesAsync(job, due, cancel));
 
-        // A backfill runs due times in order, but it starts a separate dependency chain without the other upstream
-        // jobs, and it carries no inputs.
+        // Rerun several due times as one backfill, which runs them in order. A backfill starts a separate dependency
+        // chain without the other upstream jobs and carries no inputs, so use it only for a job without dependencies or
+        // overrides.
         if (
             wanted.Count > 1
             && job is { Dependents.IsEmpty: true, Definition.Schedule: not AfterSchedule }
@@ -154,8 +157,9 @@ public sealed class RerunService(
             _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,
         };
 
-    // If a finished run has this suffix and the failure remains, that rerun never started its command. Hash again to
-    // get a new id.
+    // Derives the rerun's ID suffix from the failures that it repairs. If a finished run already has that suffix
+    // although the failure remains, that rerun never started its command, so the suffix is hashed again to get a new
+    // ID.
     private static string CreateSuffix(JobView job, List<DueFate> failures)
     {
         var suffix = string.Join(' ', failures.Select(due => due.Entry.Execution ?? due.RerunTarget));

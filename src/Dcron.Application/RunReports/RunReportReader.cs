@@ -15,11 +15,11 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
 
     private readonly WorkflowReader workflowReader = new(client, clock);
 
-    /// <summary>The default suits an interactive request.</summary>
+    /// <summary>The time limit for counting due times. The default suits an interactive request.</summary>
     public TimeSpan CountTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>For an unguarded client: hides values that a viewer may not see, and the output and edits of jobs
-    /// outside the report's filter.</summary>
+    /// <summary>Set this if the client does not check permissions itself. It hides values that a viewer may not see,
+    /// and the output and edits of jobs outside the report's filter.</summary>
     public bool MaskSecrets { get; init; }
 
     /// <summary>If true, causes must not name jobs that the caller cannot see.</summary>
@@ -118,7 +118,8 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         var groups = RootCauses.GroupByCause(notable, chains, due => diagnoses.GetValueOrDefault(due.RerunTarget));
         var group = groups.Find(one => one.RootFailures.Contains(own) || one.DownstreamDueTimes.Contains(own))
             ?? groups.Find(one => one.RootFailures.Any(root => root.IsRerun && upstream.Contains(root.Job)));
-        // This branch is repaired, but the workflow still waits for another.
+        // The failure in this group has been repaired, but another failure still blocks the workflow. Report that
+        // failure's group instead.
         if (group is { RerunTargets.IsEmpty: true, OtherBlockingFailures: [var blocker, ..] })
             group = groups.Find(one => one.RootFailures.Contains(blocker));
         if (group is null)
@@ -171,8 +172,9 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
     }
 
-    // Reads each job's latest failures first. A failure that is not read, or whose output was removed by retention,
-    // gets the diagnosis of the job's next failure with the same recorded reason.
+    // Diagnoses failures from their output. The number of outputs read is limited, so each job's latest failures are
+    // read first. A failure that is not read, or whose output was removed by retention, gets the diagnosis of the job's
+    // next failure with the same recorded reason.
     private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseFailuresAsync(
         List<DueFate> notable,
         JobReadModel jobs,

@@ -123,8 +123,8 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         }
     }
 
-    // The schedule adds due times that have no execution. The history adds those of earlier schedules and of dependent
-    // jobs.
+    // Combines due times from the schedule and from the history. Only the schedule has due times without an execution,
+    // and only the history has those of earlier schedules and of dependent jobs.
     private async Task<IEnumerable<DateTimeOffset>> GetLatestDueTimesAsync(
         JobView job,
         DateTimeOffset through,

@@ -33,7 +33,7 @@ public sealed partial class DkronTemplate
             var variable = VariablePattern().Match(action.Value).Groups["name"];
             if (variables.Contains(variable.Value))
                 continue;
-            // Only a variable's name is quoted, because a body may hold a credential.
+            // The error quotes only the variable's name, because the rest of the template may hold a credential.
             var name = variable.Success ? $" '.{variable.Value}'" : "";
             throw new FormatException(
                 $"unsupported expression{name} at character {action.Index + 1}: "

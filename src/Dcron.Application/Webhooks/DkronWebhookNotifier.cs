@@ -47,7 +47,7 @@ public sealed class DkronWebhookNotifier(
 
         string ValueOf(string name) => GetVariable(name, shown, execution.Outcome == Outcome.Succeeded);
 
-        // The output may have been deleted meanwhile.
+        // Reloads the execution before a retry, so that output that has been deleted in the meantime is not sent.
         async Task RefreshAsync()
         {
             try

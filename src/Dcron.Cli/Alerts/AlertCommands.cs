@@ -125,7 +125,8 @@ internal static class AlertCommands
         };
     }
 
-    // A channel that emails only owners has no recipient without a job.
+    // Warns of email channels that the test skipped. A channel that emails only job owners has no recipient unless the
+    // test names a job.
     private static async Task WarnOfUntestedChannelsAsync(
         Session session,
         IReadOnlyList<Response<DeliveryResponse>> tests,

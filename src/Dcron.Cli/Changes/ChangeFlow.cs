@@ -55,8 +55,8 @@ internal sealed class ChangeFlow
         return true;
     }
 
-    // Lazy, so that only --output name fails on an older server. Empty output would wrongly suggest that nothing
-    // changes.
+    // This is a lazy iterator, so only --output name fails if an older server does not list the names. Printing nothing
+    // instead would wrongly suggest that nothing changes.
     private static IEnumerable<string> GetAffectedNames(ForecastResponse forecast)
     {
         const string unsupported =

@@ -18,7 +18,8 @@ internal static class Aliases
         ["bulk"] = "change",
     };
 
-    // In other commands --from is a URL, a future time, or the start of a range to run.
+    // These commands accept --since as an alias of --from. In other commands, --from is a URL, a future time, or the
+    // start of a range to run.
     private static readonly string[] CommandsWithSinceAlias = ["list", "why", "audit"];
 
     public static void AddTo(Command command)

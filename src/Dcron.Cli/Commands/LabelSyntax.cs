@@ -17,7 +17,8 @@ internal static class LabelSyntax
         if (options.FirstOrDefault(result => result.Option.Name == OptionName) is not { } given)
             return;
 
-        // A repeatable --label sets labels on a new resource, so always warn, whether or not existing jobs match.
+        // A repeatable --label sets labels on a new resource, so the warning is always printed. Any other --label is a
+        // filter, which gets the warning only if it matches no job.
         var isRepeatable = given.Option is Option<string[]>;
         foreach (var text in given.Tokens.Select(token => token.Value))
         {

@@ -6,7 +6,7 @@ namespace Dcron.Cli.Commands;
 /// <summary>Tab completion for names that only the server knows.</summary>
 internal static class Suggestions
 {
-    // Kept short, or the tab key seems unresponsive.
+    // The timeout is short so that the tab key does not seem unresponsive.
     private static readonly TimeSpan CompletionTimeout = TimeSpan.FromSeconds(2);
 
     /// <param name="typed">The prefix typed so far.</param>
@@ -15,7 +15,7 @@ internal static class Suggestions
     public static T WithSuggestions<T>(this T argument, GlobalOptions options, Source source)
         where T : Argument
     {
-        // Otherwise the help prints the suggestions in place of the name.
+        // Without a HelpName, the help would print the suggestions in place of the argument's name.
         argument.HelpName ??= argument.Name;
         argument.CompletionSources.Add(context => FetchSuggestions(context, options, source));
         return argument;

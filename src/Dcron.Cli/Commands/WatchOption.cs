@@ -58,7 +58,8 @@ internal sealed class WatchOption
         }
     }
 
-    // Otherwise the terminal scrolls, and the next frame is drawn below this one.
+    // Cuts a frame to the screen's height. A taller frame would scroll the terminal, and the next frame would be drawn
+    // below it.
     private static string FitToScreen(string text, int height)
     {
         var lines = text.TrimEnd('\n').Split('\n');

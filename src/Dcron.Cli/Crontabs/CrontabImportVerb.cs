@@ -162,7 +162,8 @@ internal sealed class CrontabImportVerb
         var orphans = await importer.FindOrphanedJobsAsync(cancel);
         var orphanNames = orphans.Count > 0 ? ImportReport.FormatNames(orphans) : "none";
         var question = $"Delete the jobs whose lines are gone ({orphanNames})?";
-        // Scripts always need --yes, or they would start failing only when a line is removed.
+        // Without a terminal, --prune requires --yes even if there is nothing to delete. Otherwise a script would work
+        // until a line is first removed, and then start failing.
         if (prunes && (orphans.Count > 0 || !terminal.CanPrompt))
             confirmation.Confirm(parsed, terminal, question, named: false);
 

@@ -34,7 +34,7 @@ internal sealed class CrontabSet(
 
     public IReadOnlyList<CrontabFile> Files => files;
 
-    /// <summary>The sources of the path arguments. Standard input and pipes may have none.</summary>
+    /// <summary>The source of each path argument. Standard input and pipes may have no source.</summary>
     public IReadOnlyList<CrontabSource> Sources => sources;
 
     /// <summary>Directory entries that cron ignores.</summary>

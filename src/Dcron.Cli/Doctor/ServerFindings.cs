@@ -30,7 +30,8 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
         }
     }
 
-    /// <summary>Used by the alert commands, because a broken channel means that alerts are not delivered.</summary>
+    /// <summary>Prints the problems of notification channels. The alert commands call it, because a broken channel
+    /// means that alerts are not delivered.</summary>
     public static async Task WarnOfChannelProblemsAsync(Session session, CancellationToken cancel)
     {
         var findings = await FetchWithEndpointCheckAsync(session, cancel);

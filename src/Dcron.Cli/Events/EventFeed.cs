@@ -61,7 +61,8 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> openStr
                 data = line[6..];
             else if (line.Length == 0)
             {
-                // Only now: an event that is cut off must be requested again.
+                // Record the ID only once the event is complete, so that an event that is cut off is requested again
+                // after reconnecting.
                 lastEventId = id;
                 if (data.Length > 0)
                     return JsonElement.Parse(data);

@@ -22,7 +22,8 @@ internal sealed class ExecutionFollow(Session session, string executionId)
     /// <summary>The number of existing output lines to print, or null for all.</summary>
     public int? TailLineCount { get; init; }
 
-    /// <summary>The server has just accepted the execution, so even the first request is retried.</summary>
+    /// <summary>Whether the server has just accepted the execution. If so, even the first request for it is
+    /// retried.</summary>
     public bool IsKnownToExist { get; init; }
 
     /// <summary>Returns the finished execution. State changes of its attempts are printed on standard error.</summary>

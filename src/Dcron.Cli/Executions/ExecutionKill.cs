@@ -75,7 +75,7 @@ internal static class ExecutionKill
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 var now = session.Terminal.Clock.GetUtcNow();
                 var active = await ListUnfinishedIdsAsync(session, job, execution => IsActive(execution, now), cancel);
-                // A mistyped name must not look like a job with nothing to kill.
+                // If there is nothing to kill, fetch the job, so that a mistyped name is reported as an error.
                 if (active.Count == 0)
                     await session.Api.GetJobAsync(job, cancel);
                 else

@@ -12,7 +12,7 @@ internal static class ExecutionOutput
         var execution = follow
             ? await new ExecutionFollow(session, id) { TailLineCount = tail }.RunAsync(cancel)
             : await session.Api.GetExecutionAsync(id, cancel);
-        // The output was already streamed.
+        // With --follow and human-readable output, ExecutionFollow has already printed the output.
         if (follow && session.IsHumanReadable)
             return;
         var attempts = new List<AttemptResponse>();

@@ -152,7 +152,8 @@ internal sealed class JobCreate
         if (parsed.GetValue(retryDelay) is not null && parsed.GetValue(retries) is null)
             throw UsageErrors.CreateFailure(parsed, "--retry-delay requires --retries");
 
-        // Users mistake --timeout after 'job create' for the job timeout; the job would get none.
+        // Users mistake --timeout (the request timeout) after 'job create' for the job's timeout. Reject it, or the job
+        // would be created without a timeout.
         var own = parsed.Tokens.SkipWhile(token => !ReferenceEquals(token, parsed.CommandResult.IdentifierToken));
         var hasRequestTimeout = own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name);
         if (hasRequestTimeout && parsed.GetValue(timeout) is null)

@@ -48,7 +48,8 @@ internal static class JobHistory
         };
     }
 
-    // Executions that are only armed would push past ones off the list. 'job show' lists them.
+    // The history omits executions that are only armed, because they would push past executions off the list. 'job
+    // show' lists the armed ones.
     private static bool IsPastArmedState(ExecutionResponse execution) =>
         execution.Attempts.Count == 0 || execution.Attempts.Any(attempt => attempt.State != "armed");
 

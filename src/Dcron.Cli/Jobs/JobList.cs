@@ -51,7 +51,7 @@ internal static class JobList
                     return JobRestore.PrintDeletedAsync(session, cancel);
                 }
 
-                // With --watch, the "no jobs match" note would be repeated on every refresh.
+                // Print the "no jobs match" note only without --watch, which would repeat it on every refresh.
                 var notesNoMatch = !parsed.GetValue(watching.Option) && filter with { Sort = null } != new JobFilter();
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, notesNoMatch, cancel), cancel);
             }

@@ -107,8 +107,8 @@ internal static class JobPauses
             : throw Failure.CreateUsageError($"--label '{text}' must have the form NAME=VALUE, such as pool=db.");
     }
 
-    // Reveals a mistyped label, which would otherwise look like a successful pause. The count goes to standard error
-    // because scripts parse standard output.
+    // Prints how many jobs have the label, to reveal a mistyped label that would otherwise look like a successful
+    // pause. The count goes to standard error because scripts parse standard output.
     private static async Task PrintMatchCountAsync(
         Session session,
         string label,
@@ -124,7 +124,7 @@ internal static class JobPauses
         }
         catch (Failure)
         {
-            // The change is stored, so the command has succeeded.
+            // Ignore a failure to count the jobs: the change is already stored, so the command has succeeded.
         }
     }
 

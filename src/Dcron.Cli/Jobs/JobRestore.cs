@@ -92,7 +92,8 @@ internal static class JobRestore
 
         async Task PrintGridAsync()
         {
-            // Scripts treat the rest of the line as the schedule, so the command is shown only on a terminal.
+            // The Command column is shown only on a terminal, because scripts read the Schedule column up to the end of
+            // the line.
             var columns = session.Terminal.OutIsTerminal ? 5 : 4;
             string[] headings = ["Name", "Deleted", "Kept until", "Schedule", "Command"];
             var grid = new Grid(headings[..columns]);

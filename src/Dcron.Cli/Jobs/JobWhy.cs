@@ -112,7 +112,8 @@ internal static class JobWhy
             PrintEntry(terminal, entry);
         }
 
-        // The current state matters only for due times that are unfinished or pending.
+        // Print the job's current state only if a due time is unfinished or pending, because it cannot explain the
+        // others.
         if (entries.Any(entry => entry.Outcome is "Open" or "Pending"))
         {
             terminal.Out.WriteLine();
@@ -139,7 +140,7 @@ internal static class JobWhy
             terminal.PrintNote($"Run 'dcron execution output {id}' to see its output.");
     }
 
-    // The suffix distinguishes a run triggered by a manual upstream run from one that is due in the same second.
+    // The suffix distinguishes a run that a manual upstream run triggered from a scheduled run with the same due time.
     private static string FormatDueTime(AccountingEntryResponse entry) =>
         $"{entry.Due.ToDisplayText()} {entry.Suffix}".TrimEnd();
 

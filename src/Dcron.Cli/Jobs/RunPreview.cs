@@ -5,7 +5,8 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary><c>dcron run --dry-run</c>. It only reads the job, so no server version can start a run.</summary>
+/// <summary><c>dcron run --dry-run</c>. It only reads the job and checks the request locally, so it cannot start a run
+/// on any server version.</summary>
 internal static class RunPreview
 {
     /// <exception cref="Failure">The job does not exist, or the run would be rejected.</exception>

@@ -57,7 +57,7 @@ internal static class LoginCommands
                 }
                 catch (Failure refused) when (refused.HttpStatus == 401)
                 {
-                    // The session has already ended.
+                    // The server no longer accepts the token, so the session has already ended.
                 }
 
                 session.Terminal.PrintNote($"signed out of {name}");

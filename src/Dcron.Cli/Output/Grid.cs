@@ -9,7 +9,8 @@ internal sealed class Grid(params string[] headings)
     // A narrower column would be harder to read than the terminal's own line wrapping.
     private const int MinWrapWidth = 20;
 
-    // Clearer headings for terminals. Redirected output keeps the released ones for scripts.
+    // Clearer column headings for terminals. Redirected output keeps the headings of earlier releases, because scripts
+    // read them.
     private static readonly Dictionary<string, string> TerminalHeadingOverrides = new()
     {
         ["Door"] = "Interface",
@@ -28,8 +29,8 @@ internal sealed class Grid(params string[] headings)
 
     public int RowCount => rows.Count;
 
-    /// <summary>The last column holds stored reasons. A terminal shows them reworded, and scripts get the stored
-    /// text.</summary>
+    /// <summary>Whether the last column holds stored reason texts. They are reworded on a terminal, and printed as
+    /// stored when the output is redirected.</summary>
     public bool IsLastColumnReason { get; init; }
 
     public void Add(params object?[] cells) =>

@@ -29,13 +29,14 @@ internal sealed record Terminal(
     /// <summary>The machine's host name, with its domain if it has one. No DNS query is made.</summary>
     public Func<string> GetHostName { get; init; } = () => Dns.GetHostName();
 
-    /// <summary>In columns and lines. Queried each time, because the window can be resized.</summary>
+    /// <summary>Returns the window size in columns and lines. It is queried each time, because the window can be
+    /// resized.</summary>
     public Func<(int Width, int Height)> GetWindowSize { get; init; } = () => (100, 30);
 
     public static Terminal ForCurrentProcess()
     {
-        // The console's code page lacks most characters. UTF-16 output bypasses it without changing it for later
-        // programs.
+        // The Windows console's code page lacks most characters. Writing UTF-16 avoids the code page without changing
+        // it for later programs.
         if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected && !Console.IsErrorRedirected)
             Console.OutputEncoding = Encoding.Unicode;
         // Console.Out flushes after every write, which is too slow for large redirected output.

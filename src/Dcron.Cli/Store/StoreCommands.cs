@@ -79,7 +79,8 @@ internal static class StoreCommands
     {
         call.RedirectStandardOutput = call.RedirectStandardError = true;
         using var dcrond = StartDcrond(call);
-        // A copy is safe to kill at any point, and must not continue unattended.
+        // Kill dcrond if the command is interrupted. A store copy can be killed safely at any point, and must not
+        // continue unattended.
         await using var interrupted = cancel.Register(() => dcrond.Kill(entireProcessTree: true));
         var errorOutput = dcrond.StandardError.ReadToEndAsync(CancellationToken.None);
         while (await dcrond.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)

@@ -15,7 +15,8 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
     /// <exception cref="ConnectorException"/>
     public byte[] Encode(MessageDescriptor type, JsonElement json, string path)
     {
-        // The library parses a wrapper's unquoted number as a double, which rounds 64-bit integers.
+        // Scalar wrappers are encoded here, because the library parses their unquoted numbers as doubles, which rounds
+        // 64-bit integers.
         if (WellKnown.FindDescriptor(type) is { } known)
             return WellKnown.IsScalarWrapper(known)
                 ? WriteToArray(output => WriteField(output, known.Fields[1], json, path))
@@ -127,7 +128,7 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
 
     private void WriteField(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
-        // Numbers may be quoted.
+        // Protobuf JSON allows quoted numbers, so numbers are parsed from the value's text.
         var text = json.ToString();
         var isText = json.ValueKind == JsonValueKind.String;
         output.WriteTag(field.FieldNumber, ProtobufToJson.GetWireType(field));
@@ -199,7 +200,7 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
     // A proto2 group or an editions delimited field has an end tag instead of a length.
     private static void WriteGroup(CodedOutputStream output, FieldDescriptor field, byte[] content)
     {
-        // The only public way to write bytes without a length.
+        // WriteRawTag is the library's only public method that writes bytes without a length prefix.
         foreach (var one in content)
             output.WriteRawTag(one);
         output.WriteTag(field.FieldNumber, WireType.EndGroup);

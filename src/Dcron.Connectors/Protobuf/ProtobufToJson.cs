@@ -109,7 +109,8 @@ internal sealed class ProtobufToJson(TypeRegistry typeRegistry)
         else
             json[field.JsonName] = value;
 
-        // A map entry may omit a default key or value. Zero bytes decode to the default of every type.
+        // Returns a map entry's key or value. The entry may omit one that has its default value, which is then obtained
+        // by decoding bytes that are all zero.
         JsonNode? GetEntryField(int number)
         {
             var part = field.MessageType.Fields[number];

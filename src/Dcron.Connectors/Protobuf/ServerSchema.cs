@@ -45,7 +45,8 @@ internal sealed class ServerSchema(RawCalls grpcCalls)
     private static ConnectorException CreateNotFoundError(string what, IEnumerable<string> known) =>
         new($"not sent: work.url: {what}; it has {string.Join(", ", known)}");
 
-    // Requests cannot set extensions, and option extensions need descriptor.proto, which the server may omit.
+    // Extensions are removed because requests cannot set them, and because option extensions need descriptor.proto,
+    // which the server may omit.
     private static void RemoveExtensions(IEnumerable<DescriptorProto> messages)
     {
         foreach (var message in messages)
@@ -81,8 +82,8 @@ internal sealed class ServerSchema(RawCalls grpcCalls)
             await SendReflectionRequestAsync(new ServerReflectionRequest { FileByFilename = name });
         if (!receivedFilesByName.TryGetValue(name, out var file))
         {
-            // Servers often omit imports that only define options. Use an empty file: building fails if one of its
-            // types is needed.
+            // Servers often omit imports that only define options, so substitute an empty file. If one of its types is
+            // needed after all, building the descriptors fails.
             missingFiles.Add(name);
             file = new FileDescriptorProto { Name = name };
         }

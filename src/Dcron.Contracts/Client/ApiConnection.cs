@@ -320,7 +320,7 @@ public sealed class ApiConnection : IDisposable
 
     internal Exception TranslateException(DcronApiException error) => exceptionTranslator?.Invoke(error) ?? error;
 
-    // No scheduler or backend is available; the request was not rejected.
+    // Whether the status means that no scheduler or backend is available, rather than that the request was rejected.
     private static bool IsUnavailableStatus(int status) => status is 502 or 503 or 504;
 
     private static JsonElement? ParseJsonOrNull(byte[] bytes)

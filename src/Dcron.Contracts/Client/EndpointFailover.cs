@@ -6,7 +6,8 @@ namespace Dcron.Contracts.Client;
 /// nothing was sent, so no command is executed twice.</summary>
 internal sealed class EndpointFailover : HttpMessageHandler
 {
-    /// <summary>Each request replaces it with the address of the current endpoint.</summary>
+    /// <summary>A dummy base address. It is replaced in each request with the address of the current
+    /// endpoint.</summary>
     public static readonly Uri PlaceholderBaseAddress = new("http://dcron.invalid/");
 
     // A machine that is down does not refuse connections, so only a timeout detects it.

@@ -9,7 +9,7 @@ public sealed class DkronServer
 {
     private const int MaxResponseBytes = 256 * 1024 * 1024;
 
-    // For a reverse proxy: Dkron has no authentication of its own.
+    // Credentials for a reverse proxy in front of Dkron, which has no authentication of its own.
     private readonly string basicAuthCredentials;
 
     private DkronServer(Uri address)

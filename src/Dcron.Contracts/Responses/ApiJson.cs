@@ -20,7 +20,8 @@ public static class ApiJson
         {
             TypeInfoResolver = ResponseContext.Default.WithAddedModifier(OmitEmptyMembers),
             PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-            // Keeps shell commands readable. Safe because responses are never embedded in HTML.
+            // The relaxed encoder keeps shell commands readable. It is safe because responses are never embedded in
+            // HTML.
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
             Converters = { new TimeConverter() },
         };

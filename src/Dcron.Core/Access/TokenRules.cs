@@ -8,7 +8,7 @@ public sealed record TokenDecision(TokenAnswer Answer, TokenEntry? JournalEntry 
 /// <summary>The rules for creating, listing and revoking tokens.</summary>
 public static class TokenRules
 {
-    /// <summary>Limited because all tokens are sent in one message.</summary>
+    /// <summary>The number of tokens is limited because all of them are sent in one message.</summary>
     public const int MaxTokens = 2000;
 
     /// <summary>Keeps one caller from exhausting the cluster's limit. API tokens and sessions count
@@ -110,7 +110,7 @@ public static class TokenRules
         return AddToken(state, session with { Parent = FindParentToken(state, by)?.Id }, [.. oldest], now);
     }
 
-    // Recovers lost access, so it never fails on the token limit or a name conflict.
+    // This is how operators recover lost access, so it never fails because of the token limit or a name conflict.
     private static TokenDecision RegisterLocalAdminToken(TokenState state, TokenCommand.Adopt asked, DateTimeOffset now)
     {
         if (state.Find(asked.Id) is { } known)
@@ -191,7 +191,8 @@ public static class TokenRules
         return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token, .. revoked], forgotten));
     }
 
-    // Never purges a locally created admin token: a copy of its file would reactivate it.
+    // A locally created admin token (one without a Maker) is never purged, because a copy of its token file would then
+    // register it again.
     private static bool CanPurge(AccessToken token, DateTimeOffset now, bool isFull) =>
         token.Maker.Length > 0
         && !token.IsValidAt(now)

@@ -30,8 +30,8 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>Assigned when the alert is added to an <see cref="AlertState"/>. IDs sort chronologically.</summary>
     public string Id { get; init; } = "";
 
-    /// <summary>A watched crontab job's name without its hash, which filters also match. Empty if another job has that
-    /// name.</summary>
+    /// <summary>The name of a watched crontab job without its hash suffix. Filters match this name as well as the full
+    /// one. Empty if another job has this name.</summary>
     public string ShortName { get; init; } = "";
 
     /// <summary>For a recovery, the kinds of alert that were resolved.</summary>

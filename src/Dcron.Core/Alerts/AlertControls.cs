@@ -65,7 +65,8 @@ public static class AlertControls
     {
         var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
         var active = state.Silences.Values.Except(expired).ToList();
-        // Also count the creator's silences, because a token can create tokens with other label scopes.
+        // Silences by the same creator also count towards the caller's share, because a token can create tokens with
+        // other label scopes.
         bool IsOwn(Silence silence) =>
             silence.IsLimitedToLabels(asked.Scope) || silence.Subject == asked.Silence.Subject;
         var own = asked.Scope.IsEmpty ? 0 : active.Count(IsOwn);
@@ -75,7 +76,8 @@ public static class AlertControls
         return (entry, new AlertsShown { Silences = added });
     }
 
-    /// <summary>Pending notifications refer to alerts by ID, so they lose the output too.</summary>
+    /// <summary>Removes output excerpts from alerts. Pending notifications refer to alerts by ID, so they lose the
+    /// output too.</summary>
     public static (AlertEntry Entry, AlertsShown Answer) DecideDeleteOutput(AlertState state, DeleteAlertOutput asked)
     {
         var watch = state.StatesBySubject.GetValueOrDefault(asked.Job);

@@ -48,8 +48,8 @@ public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHo
     /// <summary>If set, the channel receives the email digest on this schedule instead of alerts.</summary>
     public Schedule? DigestSchedule { get; init; }
 
-    /// <summary>True for an ungrouped HTTP channel. Its template identifies the incident by a single subject, so a
-    /// summary message carries only one job's key.</summary>
+    /// <summary>Whether the channel is treated as a pager, which is the case for an HTTP channel without grouping. Its
+    /// template identifies an incident by a single subject, so a summary message carries only one job's key.</summary>
     internal bool IsPager => this is { Type: "http", GroupsAlerts: false };
 
     public bool AcceptsAlert(Alert alert)

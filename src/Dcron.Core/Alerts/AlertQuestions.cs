@@ -105,7 +105,7 @@ public sealed record AlertsShown
             && alert.HasLabels(asked.Labels)
             && SearchableTexts(alert).Any(text => text.Contains(asked.Search, StringComparison.OrdinalIgnoreCase));
 
-        // A skip's cause can name upstream jobs, so label-scoped callers must not search it.
+        // The cause of a skip can name upstream jobs, so it is excluded from searches by label-scoped callers.
         string[] SearchableTexts(Alert alert) =>
             [
                 alert.Subject,

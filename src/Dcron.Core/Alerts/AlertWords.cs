@@ -139,12 +139,13 @@ public static class AlertWords
                 : TimeSpan.FromSeconds((long)length.TotalSeconds)
         );
 
-    /// <summary>Omits fractions of a second, unlike the cause of an SLA breach.</summary>
+    /// <summary>Formats how long the alert was firing. Unlike in the cause of an SLA breach, a duration of a second or
+    /// more is truncated to whole seconds.</summary>
     internal static string FormatRecoveryCause(TimeSpan firing) =>
         $"after {FormatDuration(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
-    /// <summary>The displayed cause of a firing alert. It explains why the alert still fires after the job has
-    /// recovered.</summary>
+    /// <summary>The displayed cause of a firing alert. If the condition has ended but flap damping delays the recovery,
+    /// the text says so.</summary>
     public static string FormatCurrentCause(Alert firing) =>
         firing.ClearedAt is { } at
             ? $"{firing.Cause}; this ended at {Instants.Format(at)}, and alerts.keepFiringFor delays the recovery"
@@ -153,7 +154,8 @@ public static class AlertWords
     private static bool IsMarkedSucceeded(Alert recovery) =>
         StoredReason.IsMarkedSucceeded(Outcome.Succeeded, recovery.Cause);
 
-    // Ignores times and counts, which vary for the same cause, but keeps exit codes.
+    // The key by which alerts with the same cause are grouped. It ignores times and counts, which vary for the same
+    // cause, but keeps exit codes.
     private static string GetGroupingKey(Alert alert)
     {
         var isPlainRecovery = alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMarkedSucceeded(alert);

@@ -18,7 +18,8 @@ public static class DefaultDurationLimit
     // A short job can easily take several times as long on a busy machine.
     private static readonly TimeSpan MinMarginOverLongestRun = TimeSpan.FromMinutes(5);
 
-    /// <summary>Null if the run is within the limit. With too few samples, the schedule sets the limit.</summary>
+    /// <summary>Describes how the run exceeded the limit, or returns null if it did not. If there are too few recorded
+    /// durations, the run exceeds the limit only once three further due times have passed.</summary>
     public static string? GetBreachReason(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
     {
         if (durations is not { Longest: var longest } known || length is not { } ran)

@@ -19,7 +19,7 @@ public static class Dispatch
 
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(5);
 
-    // One wrong Retry-After header must not silence a pager for a day.
+    // Caps the receiver's Retry-After, so that one wrong header cannot silence a pager for a day.
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
 
     /// <summary>The deliveries to attempt now, updated to the sending state.</summary>
@@ -132,7 +132,7 @@ public static class Dispatch
             yield break;
         if (channel.QuietHours?.GetCurrentPeriodEnd(now) is { } morning)
             yield return (morning, "held by quiet hours");
-        // The clock was set back.
+        // A timestamp in the future means that the clock was set back, so the remaining delays are not applied.
         if (next.ChangedAt > now)
             yield break;
         if (queue.Where(d => d.ChangedAt <= now).Max(d => d.RetryAt) is { } asked)

@@ -99,8 +99,8 @@ public static class ExpectationRules
                     .Where(at => at > after && at <= through)
                     .Max(at => (DateTimeOffset?)at);
 
-        // A due time skipped by a cooldown is not required. The run that started the cooldown is, if it belongs to this
-        // day.
+        // A due time that a cooldown skipped need not meet the deadline. The run that started the cooldown must meet it
+        // instead, if that run was due in the day before the deadline.
         DateTimeOffset? AfterCooldown(JobAlertFacts step, DateTimeOffset due)
         {
             var cooldown = step.Definition.Cooldown;
@@ -130,7 +130,8 @@ public static class ExpectationRules
             return null;
         if (job.LastOutcomes.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due))
             return null;
-        // Later results may have pushed the success out of the retained list.
+        // If the list of retained results is full and all of them are for later due times, the success may have been
+        // dropped from it, so the job is not reported as overdue.
         if (job.LastOutcomes.Length == JobState.MaxLastOutcomes && job.LastOutcomes[^1].Execution.Due > due)
             return null;
         var state = job.LastOutcomes.FirstOrDefault(end => end.Execution.Due >= due) is { } ended

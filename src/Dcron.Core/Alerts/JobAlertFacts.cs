@@ -28,7 +28,7 @@ public sealed record JobAlertFacts(
 
     public ImmutableArray<ExecutionId> OpenExecutionIds { get; init; } = [];
 
-    /// <summary>Whether enough executions in a row have failed for an alert.</summary>
+    /// <summary>Whether enough consecutive executions have failed to raise an alert.</summary>
     public bool HasReachedFailureThreshold { get; init; } = true;
 
     /// <summary>Input for the <see cref="DefaultDurationLimit"/>. Null if the job has its own limit, or its runs are
@@ -64,8 +64,8 @@ public sealed record JobAlertFacts(
             ? RunFailure.FromOutcome(end)
             : null;
 
-    /// <summary>True if the node has reported only part of its runs from an outage, so <see cref="LastOutcomes"/> may
-    /// be outdated.</summary>
+    /// <summary>True if the node of a per-node line is still uploading its runs from an outage, so
+    /// <see cref="LastOutcomes"/> may be outdated.</summary>
     public bool HasReportBacklog(DateTimeOffset now) =>
         now - FirstUnreportedDueTime > MaxReportDelay && !LastOutcomes.Any(end => now - end.At <= MaxReportDelay);
 }
@@ -92,7 +92,8 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool HasExec
             _ => null,
         };
 
-    /// <summary>Ignores kills and intended skips, which do not show whether the job works.</summary>
+    /// <summary>Finds the latest result that shows whether the job works. Kills and intended skips do not, so they are
+    /// ignored.</summary>
     public static LastOutcome? FindLatestSuccessOrFailure(ImmutableArray<LastOutcome> last) =>
         last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || FromOutcome(end) is not null);
 

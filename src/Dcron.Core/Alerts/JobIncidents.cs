@@ -39,7 +39,8 @@ public sealed class JobIncidents
     /// <param name="floor">As in <see cref="AlertState.EvaluationWatermark"/>.</param>
     public static AlertEntry Evaluate(JobAlertFacts job, Watch? known, DateTimeOffset floor, DateTimeOffset now)
     {
-        // A per-node line's latest result may be reported long after the watermark has passed it.
+        // Ignore the watermark for a per-node line, because its node may report a result long after the watermark has
+        // passed that result's time.
         if (job.Definition.IsLocal)
             floor = DateTimeOffset.UnixEpoch;
         known ??= new Watch(job.Name.Value, floor, []);
@@ -69,7 +70,8 @@ public sealed class JobIncidents
     private string? GetDurationBreachReason(RunTimes run) =>
         DefaultDurationLimit.GetBreachReason(job.Definition, job.DurationStatistics, run.Duration, now);
 
-    // State recorded while the clock was far ahead would hide every result until that time.
+    // Discards alert state that was recorded while the clock was far ahead, because it would hide every result until
+    // that time.
     private void DiscardFutureState()
     {
         if (job.LastOutcomes.Any(end => ClockResets.IsAhead(end.At, now)))
@@ -106,7 +108,8 @@ public sealed class JobIncidents
             && jobAlertState.FindFiringAlert(AlertKind.Skipped) is { IsOngoing: true } open
         )
         {
-            // If a due time was skipped meanwhile, only a success resolves the alert.
+            // The ongoing problem has ended. If a due time was skipped in the meantime, the alert keeps firing until
+            // the next success.
             var hasMissed =
                 OverlapStreak.Describe(job.LastOutcomes) is not null
                 || RunFailure.FindLatestSuccessOrFailure(job.LastOutcomes)?.Outcome == Outcome.Skipped;

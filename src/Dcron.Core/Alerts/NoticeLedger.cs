@@ -84,7 +84,8 @@ internal sealed class NoticeLedger
         return watch with { Notices = remaining };
     }
 
-    // A silence does not apply while a recovery is queued, because only the new alert can supersede that recovery.
+    // A silence does not apply while a recovery for the same subject is queued, because only the new alert can
+    // supersede that outdated recovery.
     private bool IsSilenced(Alert alert, AlertChannel channel) =>
         state.FindSilence(alert, now) is not null
         && !routedRecoveries.Contains((alert.WatchKey, channel.Name))
@@ -98,7 +99,8 @@ internal sealed class NoticeLedger
         if (known.Count == 0 || !(channel.AcceptsAlert(recovery) || known.Exists(recovery.Was.Contains)))
             return false;
 
-        // A pager would close the job's incident while the job still has another problem.
+        // Do not send the recovery while the job has another firing alert for this channel, or a pager would close the
+        // job's incident.
         return !watch.Open.Any(open =>
             !recovery.Was.Contains(open.Kind) && (channel.AcceptsAlert(open) || known.Contains(open.Kind))
         );

@@ -165,8 +165,8 @@ public sealed class NotificationQueue
                 .Any(other => IsRecovery(other) != IsRecovery(alert) && string.CompareOrdinal(other.Id, alert.Id) > 0);
     }
 
-    /// <summary>True if the receiver is slow or was down, regardless of the rate limit. A pager is given time to catch
-    /// up after an outage.</summary>
+    /// <summary>True if notifications have waited too long because the receiver is slow or was down, regardless of the
+    /// rate limit. False for a pager that was just down, which is given time to catch up.</summary>
     private bool IsReceiverBacklogged(List<Delivery> queue, List<Delivery> deliveries, DateTimeOffset now)
     {
         var limit = now - Dispatch.MaxNewAlertQueueDelay;

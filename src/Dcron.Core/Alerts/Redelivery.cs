@@ -47,7 +47,8 @@ internal static class Redelivery
         IEnumerable<Alert> AlertsOf(Delivery delivery) =>
             delivery.IsTest ? [] : delivery.Alerts.Select(state.Alerts.GetValueOrDefault).OfType<Alert>();
 
-        // A pager identifies a summary by the subject of its first section.
+        // Whether the pager has closed the incident of a summary. It identifies the incident by the summary's first
+        // subject, so a later recovery of that subject closes it.
         bool IsClosed(int turn) =>
             AlertWords.GroupByReason(AlertsOf(deliveries[turn])) is [[var key, ..], ..]
             && sent[key.WatchKey].Any(one => one.Turn > turn && one.Alert.Kind == AlertKind.Recovered);

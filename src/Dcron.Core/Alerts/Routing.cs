@@ -6,7 +6,7 @@ internal readonly record struct AlertRoute(AlertChannel Channel, string Recipien
 /// <summary>Assigns alerts to notifications. Each alert joins the receiver's unsent message where possible.</summary>
 public static class Routing
 {
-    /// <summary>Further alerts in a message are only counted.</summary>
+    /// <summary>Alerts beyond this limit are not listed in the message, only counted.</summary>
     public const int MaxAlertsPerMessage = 1000;
 
     // Keeps a flapping job from crowding other jobs out of a message.
@@ -116,7 +116,8 @@ public static class Routing
         return new AlertEntry { Alerts = isUsed ? [alert.TruncateForStorage()] : [], Deliveries = [.. tests] };
     }
 
-    /// <summary>Several missed digests result in a single late one.</summary>
+    /// <summary>Queues the email digests that are due. If a channel has missed several digests, only one is
+    /// sent.</summary>
     public static AlertEntry EnqueueDueDigests(AlertState state, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = state.CreateIdGenerator(now);

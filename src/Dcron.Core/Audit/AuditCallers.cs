@@ -14,7 +14,7 @@ public static class AuditCallers
             door
         );
 
-    /// <param name="creator">As in <see cref="TokenState.FindCreator"/>.</param>
+    /// <param name="creator">As in <see cref="TokenState.FindCreatorName"/>.</param>
     public static AuditEntry WithTokenCreator(this AuditEntry entry, string? creator)
     {
         if (creator is null)

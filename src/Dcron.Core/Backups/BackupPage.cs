@@ -39,13 +39,15 @@ public sealed record BackupPage
 
     public ImmutableArray<CalendarDefinition> Calendars { get; init; } = [];
 
-    /// <summary>Their credentials are encrypted, and the keys are not included.</summary>
+    /// <summary>The managed channels. Their credentials are encrypted, and the backup does not include the
+    /// keys.</summary>
     public ImmutableArray<ManagedChannel> Channels { get; init; } = [];
 
     /// <summary>Jobs, including deleted ones, as produced by <see cref="SavedJobs"/>.</summary>
     public ImmutableArray<JobState> Jobs { get; init; } = [];
 
-    /// <summary>The first execution of <see cref="SavedJobs.UnderWay"/> for each job.</summary>
+    /// <summary>The executions that may have started, from <see cref="SavedJobs.GetPossiblyStartedExecutions"/>. Their
+    /// number per job is limited.</summary>
     public ImmutableArray<ExecutionId> UnderWay { get; init; } = [];
 
     /// <summary>The firing alerts of jobs.</summary>

@@ -9,7 +9,7 @@ internal static partial class CauseExtractor
     // Java prints up to 1,024 frames for each exception of a chain.
     private const int MaxLinesToScan = 5000;
 
-    // An error that more ordinary lines follow was probably not fatal.
+    // An error line that is followed by more than this many ordinary lines was probably not fatal.
     private const int MaxOrdinaryLinesAfterError = 60;
     private const RegexOptions CaseSensitiveOptions = RegexOptions.ExplicitCapture;
     private const RegexOptions IgnoreCaseOptions = RegexOptions.IgnoreCase | CaseSensitiveOptions;
@@ -43,7 +43,8 @@ internal static partial class CauseExtractor
             var rank = RankLine(lines, i);
             if (best is null || rank > best.Value.Rank)
                 best = (rank, lines[i]);
-            // tar and rsync continue after an error, and may list thousands of files before they exit.
+            // tar and rsync continue after an error, and may list thousands of files before they exit. If a summary
+            // line mentions "previous errors", search much further back.
             var isSummary = rank is Rank.GenericFailure or Rank.SecondaryError;
             if (isSummary && lines[i].Contains("previous errors", StringComparison.Ordinal))
                 remaining = MaxLinesToScan;

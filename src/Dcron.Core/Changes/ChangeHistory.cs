@@ -104,8 +104,8 @@ public sealed class ChangeHistory
             return;
         if (position >= 0)
             changes.RemoveAt(position);
-        // Arrival order does not depend on the nodes' clocks. Only an update delayed by a failure is positioned by its
-        // timestamp.
+        // Changes are kept in arrival order, which does not depend on the nodes' clocks. Only an update that a failure
+        // has delayed is positioned by its timestamp.
         var previous = changes.FindLastIndex(one => one.LastStepAt <= change.LastStepAt + ClockTolerance);
         if (!change.IsEmpty)
             changes.Insert(previous + 1, change);

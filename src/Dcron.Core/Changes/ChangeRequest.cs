@@ -102,7 +102,7 @@ public sealed record ChangeRequest(string Action)
         }
     }
 
-    // An omitted filter must not select all jobs.
+    // The request must select jobs in exactly one way, so that an omitted filter cannot select all jobs by accident.
     private static ChangeRequest ReadJobSelection(ChangeRequest request, JsonObjectReader document)
     {
         const string example = """["backup"]""";

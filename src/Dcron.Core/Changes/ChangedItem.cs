@@ -119,7 +119,8 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         return new Reversal(Equals(wanted, present) ? null : new ChangeStep.Calendar(name, present, wanted), conflict);
     }
 
-    /// <summary>The step is compared with the current state only when it is executed.</summary>
+    /// <summary>Builds the step that restores the earlier pause or drain. Conflicts with the current state are detected
+    /// only when that step is executed.</summary>
     public Reversal RevertPauseOrDrain()
     {
         if (Steps.Any(step => step.Action == StepAction.Unknown))

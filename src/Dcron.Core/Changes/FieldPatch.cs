@@ -38,7 +38,8 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> ChangedFields)
     private static DocumentChange ReadField(JsonNode? field) =>
         new([.. field![0]!.AsArray().Select(name => (string)name!)], field[1], field[2]);
 
-    // Documents omit empty objects, so without this split, adding the first label would count as changing all labels.
+    // Splits an added or removed object into one change per member. Documents omit empty objects, so adding the first
+    // label would otherwise count as changing all labels.
     private static IEnumerable<DocumentChange> SplitIntoLeafChanges(DocumentChange change) =>
         change
             is { Before: null, After: JsonObject { Count: > 0 } }

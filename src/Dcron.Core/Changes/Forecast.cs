@@ -152,7 +152,8 @@ public sealed class Forecast
         if (!lostNodeCountCache.TryGetValue(key, out var lost))
             lostNodeCountCache[key] = lost = was.EligibleNodes.Except(will.EligibleNodes).Count();
         var gained = will.EligibleNodes.Count - was.EligibleNodes.Count + lost;
-        // Estimate the share of runs that move. Nodes are chosen shortly before the start, with equal probability.
+        // Estimate the share of runs that move to another node. Each run's nodes are chosen shortly before it starts,
+        // and every eligible node is equally likely.
         var turnover = Math.Max((double)lost / was.EligibleNodes.Count, (double)gained / will.EligibleNodes.Count);
         var share = Math.Min(1, UsedNodeCount(was) * turnover);
         if (UsedNodeCount(will) < UsedNodeCount(was))
@@ -166,8 +167,8 @@ public sealed class Forecast
             Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.EligibleNodes.Count);
     }
 
-    // Returns the last due time of <paramref name="one"/> if the next of <paramref name="other"/> is close enough to
-    // count as the same run. Example: at 02:10, a daily job moves from 02:00 to 02:30.
+    // Returns the last past due time of <paramref name="one"/>, if the next due time of <paramref name="other"/> is
+    // close enough to count as the same run. For example, at 02:10 a daily job is moved from 02:00 to 02:30.
     private DateTimeOffset? FindEquivalentPastDueTime(JobDefinition one, JobDefinition other, DateTimeOffset? coming) =>
         coming is { } next
         && DueTimes.LatestRunnable(one, now - Horizon, now, 1) is [var last]

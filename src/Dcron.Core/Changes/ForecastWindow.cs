@@ -71,7 +71,8 @@ internal sealed class ForecastWindow(
 
     private DateTimeOffset[]? GetDependentDueTimes(ForecastEntry job, AfterSchedule schedule)
     {
-        // A draft may contain a dependency cycle, which is rejected only on save.
+        // The empty entry ends the recursion in a dependency cycle. A draft may contain a cycle, which is rejected only
+        // when it is saved.
         if (!dueTimesByDependentJob.TryAdd(job.Job.Name, []) || schedule.On == AfterOn.Failure)
             return dueTimesByDependentJob[job.Job.Name];
         if (examinedDueTimeCount > maxDueTimes || !RuntimeHelpers.TryEnsureSufficientExecutionStack())

@@ -110,13 +110,13 @@ public sealed record Spread(
             ? $"No changes were made: '{late.Subject}' was due since the preview and would run twice this hour. Cancel to get a new proposal."
             : null;
 
-    // A job must finish within the hour, or start in its first half if it is long. Otherwise the peak would only move
-    // to the next hour.
+    // The maximum delay still lets a job finish within the hour, or start in the first half of the hour if the job is
+    // long. Otherwise the peak would only move to the next hour.
     private static int MaxDelayMinutes(int minute, int start, int takes) =>
         Math.Clamp(MinutesPerHour - Math.Min(takes, MinutesPerHour / 2) - start, 0, MinutesPerHour - 1 - minute);
 
-    // Measured from the planned start, so it includes any wait for a slot. Backfills end days after their due time and
-    // are ignored.
+    // Each duration is measured from the planned start, so it includes any wait for a slot. Backfills end days after
+    // their due time and are ignored.
     private static TimeSpan? MedianDuration(JobView job)
     {
         var durations = job
@@ -156,7 +156,8 @@ public sealed record Spread(
         return HasJustBeenDue(job, now) ? "it was just due and would run twice this hour" : null;
     }
 
-    // False for jobs that run every hour, which could otherwise never be moved.
+    // Whether the job was due so recently that moving it would make it run twice this hour. Always false for a job that
+    // runs every hour, which could otherwise never be moved.
     private static bool HasJustBeenDue(JobDefinition job, DateTimeOffset now) =>
         CronMinute.ParseNumber(CronMinute.FromSchedule(job.Schedule)) is { } minute
         && job.NextDue(now.AddMinutes(minute - MinutesPerHour)) is { } due

@@ -36,7 +36,7 @@ public sealed record ChannelEntry(ImmutableArray<ManagedChannel> Saved, Immutabl
         ];
 }
 
-/// <summary>Client to scheduler; answered by a <see cref="ChannelAnswer"/>.</summary>
+/// <summary>A command from a client to the scheduler, answered by a <see cref="ChannelAnswer"/>.</summary>
 public abstract record ChannelCommand
 {
     /// <param name="Channel">The channel, with the revision that the change is based on, or 0 if it is new.</param>
@@ -57,7 +57,8 @@ public sealed record ChannelAnswer(bool Changed, string Refusal)
     public ImmutableArray<string> Unreached { get; init; } = [];
 }
 
-/// <summary>Scheduler to a scheduler or API node; answered by <see cref="ChannelsConfirmed"/>.</summary>
+/// <summary>The active scheduler sends this to the scheduler and API nodes, which answer with
+/// <see cref="ChannelsConfirmed"/>.</summary>
 /// <param name="Recipient">Identifies the receiving process.</param>
 public sealed record ChannelsUpdate(
     long Recipient,

@@ -9,8 +9,8 @@ public sealed record ConnectorWork : WorkSpec
     /// <summary>The prefix of header names in <see cref="Fields"/>.</summary>
     public const string Header = "headers.";
 
-    /// <summary>Connector work is stored and sent as foreign work with this executor prefix, so that older nodes can
-    /// read and preserve it.</summary>
+    /// <summary>Connector work is stored and sent as <see cref="ForeignWork"/> with this executor prefix, so that older
+    /// nodes can read and preserve it.</summary>
     public const string ExecutorPrefix = "dcron-connector:";
 
     private const string FileContentSuffix = ":content";
@@ -35,8 +35,8 @@ public sealed record ConnectorWork : WorkSpec
                 .OrderByDescending(one => one.Revision),
         ];
 
-    // The name includes the revision, so that an older node fails the work as foreign instead of running it without a
-    // field that it does not know.
+    // The name includes the connector revision, so that an older node rejects the work as unsupported instead of
+    // running it without a field that it does not know.
     private string ExecutorName =>
         ExecutorPrefix + Connector + (FieldsFromLaterRevisions is [var newest, ..] ? $"/{newest.Revision}" : "");
 

@@ -23,7 +23,8 @@ internal static partial class CrontabCommand
         return (command.ToString(), null);
     }
 
-    /// <summary>A shell ignores trailing blanks, unless the first one is escaped.</summary>
+    /// <summary>Removes trailing blanks, which a shell ignores. They are kept if the first of them is escaped, or if
+    /// the command has standard input.</summary>
     public static string TrimTrailingBlanks(string command, string? stdin) =>
         stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
 

@@ -19,7 +19,8 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
 
     private int? pendingDirectiveLine;
 
-    // A commented-out job that consumed directives. Set only while comments directly follow it.
+    // The line number of a commented-out job that consumed the directives above it. It is cleared when that block of
+    // comments ends.
     private int? commentedOutJobLine;
 
     public static bool HasDirective(string command) => DirectivePattern().IsMatch(command);
@@ -41,8 +42,8 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         {
             pendingDirectiveLine = line;
             commentedOutJobLine = null;
-            // Imports ignore other spellings for compatibility: reading a name from them would import existing jobs a
-            // second time.
+            // An import accepts only the exact spelling "# dcron:", for compatibility. Reading a job name from another
+            // spelling would import an existing job a second time under that name.
             if (file is null && !ExactDirectivePattern().IsMatch(comment))
                 Warn("the directive is ignored: an import needs the exact spelling '# dcron:'");
             else

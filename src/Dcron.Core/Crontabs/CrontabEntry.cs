@@ -225,7 +225,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
         AnacronPattern().Match(line) is { Success: true } shape
         && !DayOfMonthExtensionPattern().IsMatch(shape.Groups["name"].Value);
 
-    // A line that starts with anything else is treated as prose.
+    // Matches the possible first characters of a schedule. A line that starts with anything else is treated as prose.
     [GeneratedRegex(@"^([0-9*?~@]|[Hh]([/(]|$))", PatternOptions, Timeout.Infinite)]
     private static partial Regex ScheduleStartPattern();
 

@@ -240,7 +240,7 @@ internal static partial class CrontabFormats
         var says = Classify(rest, readsFlags: true);
         var word = CrontabEntry.ConsumeWord(ref rest);
         var hasFlags = CrontabEntry.ConsumeFlags(ref rest) != CrontabFlags.None;
-        // The caller reports a system line that has flags but no command.
+        // A system line that has flags but no command is not a format mismatch. The caller reports it.
         if (hasFlags && rest.Length == 0)
             return null;
         var withoutFlags = hasFlags ? ClassifyTextAfterSchedule($"{word} {rest}") : says;
@@ -284,7 +284,7 @@ internal static partial class CrontabFormats
         && CrontabEntry.ConsumeFlags(ref rest) != CrontabFlags.None
         && rest.Length > 0;
 
-    // The text after a sixth time field still shows whether the line names a user.
+    // Skips an extra sixth time field, so that the text after it can still show whether the line names a user.
     private static string SkipSixthField(string rest)
     {
         var after = rest;

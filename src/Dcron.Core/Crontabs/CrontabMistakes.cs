@@ -60,7 +60,8 @@ internal static partial class CrontabMistakes
         var (dialect, translation) = QuartzCron.TranslateAwsFields(fields) is { } aws
             ? ("an AWS", aws)
             : ("a Quartz", QuartzCron.TranslateQuartzFields(fields));
-        // Weekday 0 cannot be translated: it implies cron's numbering, which Spring also uses.
+        // An expression with weekday 0 has no translation and is handled further below, because 0 implies cron's
+        // weekday numbering, which Spring also uses.
         if (translation?.Text is { } text)
         {
             return translation.YearField == "*" && CronFields.SplitOnWhitespace(text).Length == 5

@@ -84,7 +84,8 @@ public static class CrontabReader
         }
         catch (UnreadableTextException)
         {
-            // Latin-1 keeps every byte, so the invalid ones are reported with their line, unless they are in a comment.
+            // The content is not valid text. Latin-1 preserves every byte, so invalid bytes are later reported with
+            // their line, unless they are in a comment.
             return Encoding.Latin1.GetBytes(FileText.NormalizeLineEndings(Encoding.Latin1.GetString(content)));
         }
     }
@@ -133,7 +134,7 @@ internal sealed class CrontabImportPass(
         }
     }
 
-    // "once" needs no handling: every imported job runs on one node.
+    // An import can ignore the "once" directive, because every imported job runs on one node.
     private CrontabComments CommentReader => field ??= new(file: null, AddNote);
 
     public Crontab Read()

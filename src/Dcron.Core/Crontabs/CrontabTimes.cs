@@ -69,7 +69,7 @@ internal static partial class CrontabTimes
         if (parts.Length > 2 || first.Length != 5)
             return null;
 
-        // Rejoin the two halves of a line that restricts both day fields.
+        // A crontab line that restricts both day fields was imported as two schedules. Join them into one line again.
         var fields = parts.Length == 1 ? first : [.. first[..4], parts[1].Split(' ')[^1]];
         var same =
             fields.All(each => StandardFieldPattern().IsMatch(each))

@@ -108,7 +108,8 @@ internal sealed partial class CrontabVariables
             CheckZone(name, line, notes);
         var isUnset = value.Length == 0 && CrontabLineEnvironment.IsControlVariable(name);
         Environment = isUnset ? Environment.Remove(name) : Environment.SetItem(name, value);
-        // TZ sets the schedule's zone when CRON_TZ is absent, so an equivalent crontab needs both.
+        // TZ sets the schedule's time zone when CRON_TZ is absent. Record that zone as CRON_TZ too, because an
+        // equivalent crontab needs both variables.
         Environment = TimeZone is { } zone
             ? Environment.SetItem(TimeZoneVariable, zone)
             : Environment.Remove(TimeZoneVariable);

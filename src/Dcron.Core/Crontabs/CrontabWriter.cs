@@ -134,7 +134,7 @@ internal sealed class CrontabExportPass(bool isSystemFormat, IReadOnlySet<JobId>
         AddNote(CrontabSeverity.Warning, $"{job.Name}: {message}", job);
     }
 
-    // Cron would run any text after a line break in a comment.
+    // Replaces line breaks, because cron would read the text after one as a new line instead of a comment.
     private static string ToSingleLine(string comment) => string.Join(' ', comment.Split(['\r', '\n']));
 
     private void AddNote(CrontabSeverity severity, string message, JobDefinition job) =>

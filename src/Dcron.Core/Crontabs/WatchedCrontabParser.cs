@@ -188,8 +188,8 @@ internal sealed class WatchedCrontabParser(
             "bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s"
         );
 
-        // Only a hint, because "*/60" runs hourly as intended. Random ranges are skipped, since their value depends on
-        // the job's name.
+        // Schedule warnings are only hints, because a schedule such as "*/60" runs hourly as intended. Schedules with a
+        // random range get no hint, because their value depends on the job's name.
         void Hint(string message)
         {
             if (!entry.Schedule.Contains('~'))
@@ -306,7 +306,8 @@ internal sealed class WatchedCrontabParser(
             known.Add(identity);
         }
 
-        // If an edit both breaks a line and removes a job, that job is probably the broken line.
+        // If an edit both introduces an invalid line and removes a job, the invalid line is probably that job's. Keep
+        // the job and mark it as broken instead of deleting it.
         var broken = brokenLines.Count == 0 ? "" : WatchedEntry.ComputeHash([.. brokenLines]);
         var present = known.Select(line => (line.Account, line.Key)).ToHashSet();
         var kept = previousState.Lines.Where(old =>
@@ -342,8 +343,8 @@ internal sealed class WatchedCrontabParser(
         return false;
     }
 
-    // Hints keep lines that cron has run for years from putting the node in a warning state. A standalone file never
-    // ran under cron, so it gets warnings instead.
+    // Reports a probable mistake as a hint, so that a line that cron has run for years does not put the node in a
+    // warning state. A standalone file never ran under cron, so it gets a warning instead.
     private void AddHint(int line, string message) =>
         (file.IsStandalone ? notes : hints).Add(new CrontabNote(line, CrontabSeverity.Warning, message, ""));
 

@@ -103,7 +103,7 @@ internal static partial class WatchedCrontabTimes
 
         return string.Join(',', items);
 
-        // Cronos reads at most two digits.
+        // Removes leading zeros from a longer number, because the Cronos parser reads at most two digits.
         static string TrimZeroPadding(string text, int? value) => text is ['0', _, _, ..] ? $"{value}" : text;
     }
 

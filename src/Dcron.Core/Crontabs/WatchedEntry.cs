@@ -25,7 +25,8 @@ internal sealed record WatchedEntry(
 
     public string Schedule => string.Join(UnionSchedule.Separator, OrderedEntries.Select(entry => entry.Schedule));
 
-    /// <summary>A hash of everything that the digest covers, except the schedule.</summary>
+    /// <summary>A hash of the same inputs as the line's <see cref="CrontabSource.Digest"/>, except the
+    /// schedule.</summary>
     public string OptionsHash =>
         ComputeHash([
             TimeZone,

@@ -57,10 +57,8 @@ public sealed record WatchedFileState(bool WasValid, string BrokenLines, IReadOn
     public static readonly WatchedFileState None = new(false, "", []);
 }
 
-/// <summary>
-/// A job from the previous read. Schedule, command and program are hashes, which are empty if the line alone determines
-/// the key.
-/// </summary>
+/// <summary>A job from the previous read of the file. Schedule, Command and Program are hashes that help to recognize
+/// the line after an edit. They are empty if the line alone determines the key.</summary>
 /// <param name="IsBroken">Whether the job's line probably contains an error. The job does not run, but is not
 /// deleted.</param>
 public sealed record KnownLine(

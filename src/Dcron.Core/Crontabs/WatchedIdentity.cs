@@ -53,8 +53,8 @@ internal static class WatchedIdentity
         return lines;
     }
 
-    // The owner is part of the key. Otherwise alice's own crontab could join a once line that root wrote for her in
-    // /etc/cron.d/alice.
+    // The key says whether root owns the file. Otherwise a "once" line in alice's own crontab could become the same job
+    // as one that root wrote for her in /etc/cron.d/alice.
     private static string ComputeBaseKeyHash(WatchedEntry entry, WatchedFile file)
     {
         var owner = file.IsOwnedByRoot ? "root" : "user";
@@ -78,7 +78,8 @@ internal static class WatchedIdentity
         };
     }
 
-    // Equal lines are paired in file order.
+    // Gives each line that has no key yet the key of a matching line from the previous read. If several lines match,
+    // they are paired in file order.
     private static void ReuseMatchingKeys(
         KnownLine[] lines,
         List<KnownLine> free,

@@ -14,7 +14,7 @@ public sealed class Exclusions
 {
     public const int MaxPostponementDays = 366;
 
-    // Earlier times are not needed, and later ones could overflow date arithmetic.
+    // The supported range. Times before it are not needed, and times after it could overflow date arithmetic.
     private static readonly DateTimeOffset MinSupportedTime = DateTimeOffset.UnixEpoch;
     private static readonly DateTimeOffset MaxSupportedTime = new(9990, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
@@ -144,7 +144,8 @@ public sealed class Exclusions
         return first;
     }
 
-    // For each part of the day with a constant UTC offset, yields the first due time of day that is not before `least`.
+    // For each part of the day with a constant UTC offset, yields its first due time that is not before `least`. Both
+    // are times of day, in ticks since local midnight.
     private IEnumerable<long> GetFirstDueTimeOfDayPerOffset(DateOnly day, Schedule schedule, long least)
     {
         var midnight = MidnightTicks(day);
@@ -166,7 +167,8 @@ public sealed class Exclusions
         }
     }
 
-    // Moved times use the first pass of a repeated hour. If `after` is in the second pass, that whole hour is over.
+    // When daylight saving repeats an hour, moved due times use its first occurrence. If `after` is in the second
+    // occurrence, that whole hour therefore counts as past.
     private long EarliestTimeOfDayAfter(DateOnly day, DateTimeOffset after)
     {
         var stretch = jobZoneClock.GetPeriodAt(after.UtcTicks);

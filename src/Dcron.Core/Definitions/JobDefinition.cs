@@ -29,8 +29,8 @@ public sealed record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
     public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
 
-    /// <summary>Each node has its own offset within <see cref="Jitter"/>. It has no effect on a job for one node, so
-    /// such a job keeps the fast path.</summary>
+    /// <summary>Whether each node has its own offset within <see cref="Jitter"/>. It has no effect on a job that runs
+    /// on one node, so such a job can still use the scheduler's fast path.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false, MinStorageFormat = 3)]
     public bool JitterPerNode { get; init; }
 
@@ -207,7 +207,8 @@ public sealed record JobDefinition
 
     /// <summary>Whether both definitions launch the same work at the same times, so that an edit need not revoke armed
     /// attempts.</summary>
-    /// <remarks>Inputs reach a launch only through <see cref="WorkToRun"/>.</remarks>
+    /// <remarks>Inputs affect a launch only through the default values in <see cref="WorkToRun"/>, so that property is
+    /// compared.</remarks>
     public bool HasSameLaunches(JobDefinition other) =>
         JobFields.RearmingOnEdit.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
 

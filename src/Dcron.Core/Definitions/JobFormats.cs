@@ -20,7 +20,8 @@ public static class JobFormats
             _ => JobFields.RequiringStorageFormat3.FindFirstSetField(job),
         };
 
-    /// <summary>The same check for a calendar, which stores the schedules of its windows as text.</summary>
+    /// <summary>Names a feature of this calendar that release 0.2.0 cannot read, or returns null. A calendar stores the
+    /// schedules of its windows as text, so their syntax is checked.</summary>
     public static string? FindFeatureRequiringFormat3(CalendarDefinition calendar) =>
         FindSyntaxRequiringFormat3(calendar.Windows.Select(window => window.Start));
 

@@ -70,7 +70,7 @@ public static class JobDocument
     public static void WritePause(Utf8JsonWriter writer, Pause pause)
     {
         writer.WriteStartObject("paused");
-        // Earlier releases stored reasons that an import refuses.
+        // Sanitize the reason if needed, because earlier releases stored reasons that an import would reject.
         var reason = PauseTextRule.Validate(pause.Reason) is null
             ? pause.Reason
             : OperatorNote.Sanitize(pause.Reason, OperatorNote.MaxReasonLength);

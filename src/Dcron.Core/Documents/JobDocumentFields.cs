@@ -83,7 +83,8 @@ internal static class JobDocumentFields
         )
         .Add("crontab", CrontabFormat, j => j.Crontab, WithCrontab)
         .Check(CheckCrontab)
-        // Dependent fields follow those that they need. The rest preserves the released order of problems.
+        // A field is read after the fields that it depends on. The rest of the order keeps problems listed in the same
+        // order as in earlier releases.
         .SetReadOrder(
             first: ["name", "startsAt", "expiresAt", "after", "schedule", "work", "crontab", "inputs"],
             last: ["calendars", "onExcluded", "ignoreBlackouts", "jitter", "jitterPerNode"]
@@ -101,7 +102,7 @@ internal static class JobDocumentFields
         return job;
     }
 
-    // The job arrives with the name from the URL, if there is one.
+    // The job parameter already has the name from the request URL, if there is one.
     private static JobDefinition ReadName(JsonObjectReader document, JobDefinition job)
     {
         if (job.Name == default)
@@ -206,7 +207,7 @@ internal static class JobDocumentFields
             document.AddProblem("expiresAt", "must be later than startsAt; otherwise the job would never run");
     }
 
-    // The delay would silently be cut to maxDelay.
+    // Rejects a delay above maxDelay, which would otherwise be shortened to maxDelay silently.
     private static void CheckRetryDelay(JsonObjectReader document, JobDefinition job)
     {
         if (job.Retry.Delay <= job.Retry.MaxDelay)

@@ -93,7 +93,8 @@ internal static class JobDocumentParts
         .Add("keepFiringFor", DampingFormat, a => a.KeepFiringFor, (a, v) => a with { KeepFiringFor = v })
         .AsObject("""{"afterFailures": 3, "keepFiringFor": "10m"}""");
 
-    /// <summary>Clients cannot set it, but the trash and earlier revisions are read from documents.</summary>
+    /// <summary>Clients cannot set a job's crontab source. It still needs a document format, because the trash and
+    /// earlier revisions are read from documents.</summary>
     public static readonly ValueFormat<CrontabSource> CrontabFormat = new DocumentFields<CrontabSource>(EmptyCrontab)
         .Add("file", Text(new TextRule(4096, "/etc/cron.d/backup")), c => c.File, (c, v) => c with { File = v })
         .AlwaysWrite()

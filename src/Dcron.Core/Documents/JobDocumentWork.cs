@@ -171,8 +171,8 @@ internal static class JobDocumentWork
             work.AddProblem("arguments[0]", "must name a program", "/usr/bin/backup");
     }
 
-    // Remove the CRs of Windows line endings, which a shell treats as part of the last word. Scripts that read Windows
-    // files can leave a trailing one.
+    // Removes the CRs of Windows line endings, which a shell treats as part of the last word. A trailing CR is removed
+    // too, because a script that reads a Windows file can leave one.
     private static string? ReadCommand(JsonObjectReader work, string name)
     {
         var command = work.ReadString(name, CommandRule)?.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\r');
@@ -201,7 +201,8 @@ internal static class JobDocumentWork
 
         ImmutableArray<int>? ReadCodes(JsonObjectReader work, string name)
         {
-            // Unix stops at 255. Windows programs also return system error codes, such as 3010 for "restart required".
+            // Exit codes above Unix's limit of 255 are allowed, because Windows programs also return system error
+            // codes, such as 3010 for "restart required".
             var codes = work.ReadIntegers(name, maxCount: 255, min, max: 65_535, example: 2);
             if (codes?.GroupBy(code => code).FirstOrDefault(group => group.Count() > 1) is { } repeated)
                 work.AddProblem(name, $"lists {repeated.Key} twice; remove one");

@@ -7,7 +7,8 @@ namespace Dcron.Core.Documents;
 /// member.</summary>
 public sealed class JsonObjectReader
 {
-    /// <summary>How a flat request reports invalid Unicode.</summary>
+    /// <summary>The problem that is reported for invalid Unicode in a request opened with
+    /// <see cref="OpenFlatRequest"/>.</summary>
     public static readonly Problem InvalidUnicode = new("", "contains invalid Unicode");
 
     private const int MaxFlatProblems = 20;

@@ -59,7 +59,8 @@ public sealed record ArmedAttempt(
         init => startDeadline = new(value);
     }
 
-    /// <summary>When its wait for another execution or a concurrency limit ended. Null if it did not wait.</summary>
+    /// <summary>When the attempt stopped waiting for another execution or a concurrency limit. Null if it did not
+    /// wait.</summary>
     public DateTimeOffset? TurnAt
     {
         get => waitEndedAt.Value;
@@ -79,7 +80,7 @@ public sealed record ArmedAttempt(
     /// <summary>The options of a manual run. Null for other runs, or if no options were given.</summary>
     public RunRequest? Request { get; init; }
 
-    /// <summary>Where its output goes besides the history.</summary>
+    /// <summary>The destinations that receive a copy of the attempt's output, in addition to the history.</summary>
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
 
     /// <summary>For a watched crontab line, the digest by which the executor finds the command in its own crontab.
@@ -98,13 +99,14 @@ public enum LedgerPhase
     Armed = 1,
     Running = 2,
 
-    /// <summary>Ended; the scheduler or the history has not acknowledged it yet.</summary>
+    /// <summary>The attempt has ended, but the scheduler or the history has not acknowledged its result yet.</summary>
     Finished = 3,
 }
 
 public sealed record LedgerEntry(AttemptId Id, LedgerPhase Phase, DateTimeOffset? StartedAt)
 {
-    /// <summary>Whether an earlier process of the node started the attempt, and this one supervises it.</summary>
+    /// <summary>Whether an earlier process of the node started the attempt, and the current process now supervises
+    /// it.</summary>
     public bool Adopted { get; init; }
 }
 

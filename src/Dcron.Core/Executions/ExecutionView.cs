@@ -17,8 +17,8 @@ public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revisio
     /// <summary>The options of a manual run.</summary>
     public RunRequest Request { get; init; } = RunRequest.None;
 
-    /// <summary>The execution that this one replaces for dependent jobs. Null if there is none, or while this one is
-    /// unfinished.</summary>
+    /// <summary>The execution that this execution replaces from the point of view of dependent jobs. Null if it
+    /// replaces none or is still unfinished.</summary>
     public ExecutionId? InPlaceOf => Request.InPlaceOf is { } place ? Id with { Suffix = place } : null;
 
     /// <summary>Whether the execution belongs to the job created at this time, rather than an earlier job with the same
@@ -43,7 +43,7 @@ public sealed record AttemptView(
     AttemptResult? Result
 )
 {
-    /// <summary>When its node was chosen, or null if unknown.</summary>
+    /// <summary>When the scheduler chose the attempt's node, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt { get; init; }
 
     /// <summary>Why the attempt ended or has not started. May be empty.</summary>

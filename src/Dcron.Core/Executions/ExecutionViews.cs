@@ -79,7 +79,7 @@ public static class ExecutionViews
         return recorded.Attempts.First(a => a.Id.Node == node && a.Id.Number == number);
     }
 
-    // Drop an initial skip if the due time was run later.
+    // If a skipped due time was run later, the record of the skip is left out.
     private static IEnumerable<AttemptRecord> GetRelevantAttempts(RecordedExecution recorded) =>
         recorded.Attempts.All(IsSkipWithoutNode)
             ? recorded.Attempts

@@ -68,16 +68,18 @@ internal sealed class Backlog
         return skipped.Count > 0 ? skipped : null;
     }
 
-    // Time spent behind an overlap policy or a cluster limit is not lateness.
+    // Time spent waiting because of an overlap policy or a cluster-wide concurrency limit does not count as lateness.
     private static bool IsMisfire(LedgerItem item, DateTimeOffset now) =>
         item.Attempt is { StartBy: { } by } attempt && now - by > attempt.ExpectedStartAt - attempt.StartAt;
 
-    // Under the policies skip and latest, a frequent job's deadline is the misfire threshold. Once its backlog
-    // misfires, even attempts within that threshold are skipped.
+    // Under the misfire policies 'skip' and 'latest', a frequent job's start deadline is the misfire threshold. Once
+    // the oldest attempt in such a backlog has misfired, all attempts but the latest are skipped, even those within the
+    // threshold.
     private static bool HasNoCatchUpPolicy(LedgerItem item) =>
         item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
 
-    // Only these attempts keep arriving while a job hangs. The scheduler limits catch-ups, backfills and manual runs.
+    // Only first attempts of scheduled and dependent runs keep arriving while a job hangs. The scheduler already limits
+    // catch-ups, backfills and manual runs.
     private static bool IsAutomaticFirstAttempt(LedgerItem item) =>
         item.Attempt is { Trigger: Trigger.Schedule or Trigger.After, Id.Number: 1 };
 }

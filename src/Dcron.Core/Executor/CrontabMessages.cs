@@ -22,7 +22,7 @@ public sealed record CrontabReport(
     /// <summary>Null if unchanged in this session.</summary>
     public CrontabDeclaration? Declaration { get; init; }
 
-    /// <summary>Whether this report has the last pending results and every unfinished execution.</summary>
+    /// <summary>Whether this report contains all remaining pending results and every unfinished execution.</summary>
     public bool IsComplete { get; init; }
 
     /// <summary>Whether the system clock is far behind <see cref="Clock"/>. No per-node line runs until it catches
@@ -54,8 +54,8 @@ public sealed record CrontabOrders(long Term, Incarnation To, long Number) : Exe
     /// <summary>The results are durable, and the node may drop them.</summary>
     public bool IsRecorded { get; init; }
 
-    /// <summary>All paused per-node lines, and the once lines with a pause of their own. All others are
-    /// resumed.</summary>
+    /// <summary>The pauses of all paused per-node lines, and of the <c>once</c> lines that are paused individually.
+    /// Every line that is not listed is resumed.</summary>
     public ImmutableArray<LinePause> Pauses { get; init; } = [];
 
     /// <summary>Manual runs to start, and executions to kill.</summary>

@@ -19,7 +19,8 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
     /// <summary>The pipes for stdin, stdout and stderr.</summary>
     public const int FileDescriptorsPerCommand = 3;
 
-    /// <summary>A connection, and a name lookup or an output file.</summary>
+    /// <summary>A request needs one descriptor for its connection, and one for a DNS lookup or an output
+    /// file.</summary>
     public const int FileDescriptorsPerRequest = 2;
 
     public static readonly ExecutorCapacity Unlimited = new(int.MaxValue, 0, SingleJobMayUseAllSlots: true);
@@ -69,12 +70,13 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
         }
     }
 
-    /// <summary>Half the reserve is only for jobs that hold no slot yet.</summary>
+    /// <summary>The number of slots that a job must leave free, given the number it already holds. Half of the reserve
+    /// is available only to jobs that hold no slot yet.</summary>
     public int GetSlotsJobMustLeaveFree(int held) =>
         held == 0 ? 0 : Math.Min(MaxReservedSlots, (MaxReservedSlots / 2) + held);
 
-    /// <summary>The additional slots that a host must leave free. A few requests are exempt, so that a burst of
-    /// commands cannot lock a host out.</summary>
+    /// <summary>The additional slots that requests to one host must leave free. The host's first few requests are
+    /// exempt, so that a burst of commands cannot block all requests to it.</summary>
     public int GetSlotsHostMustLeaveFree(int held) => held < MaxReservedSlots / 10 ? 0 : GetSlotsJobMustLeaveFree(held);
 }
 

@@ -124,7 +124,8 @@ public sealed class ExecutorLedger
         return new Report.Disarmed(id, revocation);
     }
 
-    /// <summary>When to call <see cref="StartNextDue"/> again. Null until an attempt is armed or ends.</summary>
+    /// <summary>When to call <see cref="StartNextDue"/> again. Null if nothing can start until an attempt is armed or
+    /// ends.</summary>
     public DateTimeOffset? NextStartAt =>
         Instants.Earliest(EarliestQueuedStartTime, commandSlots.NextStartAt, requestSlots.NextStartAt);
 
@@ -300,8 +301,8 @@ public sealed class ExecutorLedger
         if (item is not { IsAckedByScheduler: true, IsAckedByHistory: true })
             return false;
         Remove(item);
-        // The item is in an old GC generation by now, and would keep the young result alive until that generation is
-        // collected.
+        // Clear the reference: the item is in an old GC generation by now, and would keep the newer result object alive
+        // until that generation is collected.
         item.Result = null;
         return true;
     }

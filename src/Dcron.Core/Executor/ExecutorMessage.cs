@@ -105,7 +105,8 @@ public sealed record PulseRequest(
     /// <summary>A problem with the node's watched crontabs, or null if there is none.</summary>
     public string? CrontabProblem { get; init; }
 
-    /// <summary>Only from a linked executor, after a reload that changed its tags or failed.</summary>
+    /// <summary>The node's current profile. Only a linked executor sends it, after a configuration reload that changed
+    /// its tags or failed.</summary>
     public NodeProfile? Profile { get; init; }
 
     /// <summary>The shortest round-trip time of the last few lease renewals, or null if unknown.</summary>
@@ -149,7 +150,8 @@ public abstract record Order
     /// Lost.</summary>
     public sealed record CutOff(AttemptId Attempt) : Order;
 
-    /// <summary>Requests a <see cref="CrontabReport"/>, because the scheduler's reply to it has changed.</summary>
+    /// <summary>Requests a <see cref="CrontabReport"/>, because the scheduler has new <see cref="CrontabOrders"/> to
+    /// send in reply.</summary>
     public sealed record SyncCrontabs : Order;
 
     /// <summary>Confirms that the scheduler has persisted the result.</summary>

@@ -46,7 +46,8 @@ internal sealed class ExecutorSlots
 
     public int WaitingCount { get; private set; }
 
-    /// <summary>When to call <see cref="GrantNextWaiting"/> again. Null until a slot is released.</summary>
+    /// <summary>When to call <see cref="GrantNextWaiting"/> again. Null if nothing can start until a slot is
+    /// released.</summary>
     public DateTimeOffset? NextStartAt
     {
         get
@@ -162,7 +163,7 @@ internal sealed class ExecutorSlots
         return taken;
     }
 
-    /// <summary>Null if no attempt of the job is waiting for a slot.</summary>
+    /// <summary>Why the job's attempts get no slot. Null if no attempt of the job is waiting for a slot.</summary>
     public string? GetWaitReason(JobId name, string node)
     {
         if (jobShares.GetValueOrDefault(name) is not { Backlog.Count: > 0 } job)

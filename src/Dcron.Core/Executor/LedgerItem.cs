@@ -9,7 +9,7 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
 
     public ArmedAttempt Attempt { get; private set; } = attempt;
 
-    /// <summary>Null if the attempt was disarmed before it started.</summary>
+    /// <summary>The attempt's current phase. Null if the attempt was disarmed before it started.</summary>
     public LedgerPhase? Phase { get; set; } = LedgerPhase.Armed;
 
     public DateTimeOffset? StartedAt
@@ -46,12 +46,12 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
 /// <summary>The state of an armed attempt under its job's overlap policy.</summary>
 internal enum OverlapState
 {
-    /// <summary>It is not due yet, or its policy allows overlap.</summary>
+    /// <summary>The attempt is not due yet, or its policy allows overlap.</summary>
     Undecided,
 
     WaitingForOtherAttempt,
 
-    /// <summary>It starts as soon as the executor has an execution lease and a free slot.</summary>
+    /// <summary>The attempt starts as soon as the executor has an execution lease and a free slot.</summary>
     AllowedToStart,
 
     SkippingOrCancelling,

@@ -147,7 +147,8 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAl
         }
     }
 
-    // Attempts that allow overlap, such as forced runs, always stay undecided.
+    // Attempts that allow overlap, such as forced runs, never leave the state Undecided, so they count as about to
+    // start once they are due.
     private static bool IsAboutToStart(LedgerItem other, DateTimeOffset now) =>
         other.OverlapState == OverlapState.AllowedToStart
         || (

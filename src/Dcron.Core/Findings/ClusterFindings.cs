@@ -4,7 +4,8 @@ namespace Dcron.Core.Findings;
 /// findings.</summary>
 public static class ClusterFindings
 {
-    /// <summary>The author of the pause of all jobs during a restore. It is stored, so never change it.</summary>
+    /// <summary>The author that is recorded when a restore pauses all jobs. The value is persisted, so never change
+    /// it.</summary>
     public const string RestorePauseAuthor = "backup restore";
 
     public static Finding NoExecutor { get; } =

@@ -15,7 +15,8 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
         "work",
     ];
 
-    /// <summary>The most severe first, and causes before their effects.</summary>
+    /// <summary>The findings that are problems. The most severe come first, and causes come before their
+    /// effects.</summary>
     public ImmutableArray<Finding> Problems { get; } =
     [.. Findings.Where(one => one.IsProblem).OrderByDescending(one => one.Severity).ThenBy(GetRootCauseRank)];
 

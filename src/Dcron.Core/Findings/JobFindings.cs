@@ -36,7 +36,8 @@ public static class JobFindings
         if (job.Alerts.IsEmpty)
             return byLastRun;
 
-        // Prefer the root cause: a failure explains a missed deadline, and a hung run later skips.
+        // Prefer the alert for the root cause: a failure explains a missed deadline, and a hung run explains the skips
+        // that follow it.
         var (alert, kind) = job
             .Alerts.Select(alert => (alert, kind: AlertWords.ParseKind(alert.Kind)))
             .MinBy(one => GetAlertPriority(one.kind));
@@ -48,7 +49,8 @@ public static class JobFindings
                 : FromAlert(job, kind, alert.Cause, alert.At);
         }
 
-        // The alert describes the first of consecutive failures, but only the alert has the error text from the output.
+        // Prefer the last run's cause, because the alert describes only the first of consecutive failures. If both
+        // describe the same failure, use the alert's cause, which adds the error text from the output.
         var hasError = alert.Cause.StartsWith(byLastRun.Finding.Cause + ": ", StringComparison.Ordinal);
         return hasError ? byLastRun with { Finding = byLastRun.Finding with { Cause = alert.Cause } } : byLastRun;
     }
@@ -70,7 +72,8 @@ public static class JobFindings
         return [new Finding(first.CheckName, OmittedJobsSummaryCode, first.Severity, cause, "Run 'dcron job list'.")];
     }
 
-    // Needed because an alert lags its result by a second or two, and a 0.2.0 scheduler reports no alerts.
+    // Derives the finding from the job's last run. Alerts are not enough: an alert lags its result by a second or two,
+    // and a 0.2.0 scheduler reports no alerts.
     private static FailingJob? FromLastRun(JobView job)
     {
         if (OverlapStreak.Describe(job.LastOutcomes) is { } streak)
@@ -108,7 +111,8 @@ public static class JobFindings
 
     private static FailingJob FromMissedRun(JobView job, MissReason reason, string cause, DateTimeOffset at)
     {
-        // The line or node is available again, or the job would be blocked. Use the misfire remedy.
+        // The crontab line or node must be available again, because otherwise the job would have been reported as
+        // blocked. Only the missed run is left to fix, so use the remedy for a misfire.
         var remedied = reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason;
         var remedy = remedied.GetRemedy(job.Definition.Name.Value);
         var finding = new Finding("work", reason.ToCode(), Severity.Warning, cause, remedy);

@@ -14,22 +14,24 @@ public interface IOutcomeContext
     /// <summary>No attempt later than this time is armed.</summary>
     DateTimeOffset PlanningHorizon { get; }
 
-    /// <summary>The result may be cached.</summary>
+    /// <summary>The job's first due time after its cursor. The result may come from a cache.</summary>
     DateTimeOffset? GetFirstDueTimeAfterCursor(JobState job);
 
-    /// <summary>Null if no start was reported.</summary>
+    /// <summary>When the attempt started, or null if no start was reported.</summary>
     DateTimeOffset? FindStartTime(AttemptId attempt);
 
-    /// <summary>False if the node has left or is drained. That is a problem of the node, not of its jobs.</summary>
+    /// <summary>False if the node has left or is drained. Such a state is reported as a problem of the node, not of its
+    /// jobs.</summary>
     bool IsNodeActive(string node);
 
-    /// <summary>Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at
-    /// this time.</summary>
+    /// <summary>Whether an attempt that became ready at <paramref name="ready"/> is just waiting its turn: the node's
+    /// queue for slots is making progress and has not yet passed the attempt.</summary>
     bool IsWaitingInMovingSlotQueue(string node, SlotPool pool, DateTimeOffset ready);
 
     bool HasConcurrencyLimit(JobDefinition job);
 
-    /// <summary>How long a due time may wait for an eligible node before it is skipped; zero if there is one.</summary>
+    /// <summary>How long a due time may wait for an eligible node before it is skipped. Zero if an eligible node
+    /// exists.</summary>
     TimeSpan GetMaxWaitForEligibleNode(JobState job);
 
     /// <summary>Why none of the job's nodes can read its crontab line, or null if one can.</summary>
@@ -39,7 +41,7 @@ public interface IOutcomeContext
     /// null.</summary>
     DateTimeOffset? GetClockSuspensionEnd(string node);
 
-    /// <summary>Empty if the reason is unknown.</summary>
+    /// <summary>Why the attempt has not started yet. Empty if the reason is unknown.</summary>
     string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt);
 }
 
@@ -122,7 +124,7 @@ public static class OutcomeCheck
     )
     {
         var placed = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
-        // If a later run has already started, this one cannot just be waiting in a queue.
+        // If a later run has already started, this attempt cannot just be waiting in a queue.
         var isOvertaken =
             attempt.Phase != AttemptPhase.Unplaced
             && (job.StartedThrough > placed || IsLaterRunRunning(job, open, attempt, context));
@@ -135,7 +137,8 @@ public static class OutcomeCheck
         if (ready > cutoff || (!isOvertaken && WaitsForEarlierRun(job, open, attempt, context)))
             return null;
 
-        // A concurrency limit, the job's wait for a node and a busy executor are intentional delays, like an overlap.
+        // Waiting for a concurrency limit, an eligible node or a busy executor is an intentional delay, like waiting
+        // for an overlapping run.
         var isQueued =
             attempt.Phase == AttemptPhase.Unplaced
             || context.IsWaitingInMovingSlotQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
@@ -152,8 +155,8 @@ public static class OutcomeCheck
         return new(reason, $"the run due at {Instants.Format(open.Due)} has not started: {why}") { Since = ready };
     }
 
-    // StartedThrough covers only the job's own due times. This check relies on executors receiving orders in planning
-    // order.
+    // Complements JobState.StartedThrough, which covers only the due times of the job's own schedule. This check relies
+    // on executors receiving orders in the order in which they were planned.
     private static bool IsLaterRunRunning(
         JobState job,
         OpenExecution open,
@@ -180,7 +183,7 @@ public static class OutcomeCheck
     private static bool IsRunning(OpenExecution open, IOutcomeContext context) =>
         open.Attempts.Any(one => context.FindStartTime(one.Id) is not null);
 
-    // Such a wait is not a problem, because the earlier run is checked separately.
+    // Waiting for an earlier run is not a problem in itself, because the earlier run is checked separately.
     private static bool WaitsForEarlierRun(
         JobState job,
         OpenExecution open,

@@ -18,7 +18,8 @@ public sealed class StallDetector(
     /// <summary>Probes are limited because a cluster may have thousands of executors.</summary>
     public const int MaxProbesPerInterval = 64;
 
-    // A probe makes the executor scan all of its attempts. With this many, a stall shows up as overdue work anyway.
+    // A probe makes the executor scan all of its attempts, so executors with more armed attempts than this are not
+    // probed routinely. On such an executor, a stall shows up as overdue work anyway.
     private const int MaxArmedForRoutineProbe = 10_000;
 
     private readonly WorkSample?[] samplesByPartition = new WorkSample?[partitionCount];

@@ -8,7 +8,7 @@ public sealed record StallTimes(TimeSpan StallAfter)
 {
     private const int SamplesPerLateThreshold = 3;
 
-    // Well below the misfire threshold, after which an executor may drop a waiting attempt.
+    // This cap is well below the misfire threshold, after which an executor may drop a waiting attempt.
     private static readonly TimeSpan MaxLateThreshold = TimeSpan.FromSeconds(15);
 
     public TimeSpan LateThreshold => StallAfter / 2 < MaxLateThreshold ? StallAfter / 2 : MaxLateThreshold;

@@ -78,7 +78,7 @@ public sealed class WorkSampler(StallTimes times)
 
     public WorkSample TakeSample(IEnumerable<JobState> jobs, SampleContext context)
     {
-        // A new set, so that the memory of a large backlog is released.
+        // Allocate a new set instead of clearing the old one, so that the memory of a large backlog is released.
         queuedAttempts = [];
         List<WorkItem> items = [];
         foreach (var job in jobs)

@@ -38,7 +38,8 @@ public static class Accounting
         IEnumerable<DateTimeOffset>? scheduled = null
     )
     {
-        // A per-node crontab line runs on its node even if the scheduler cannot see that node.
+        // A per-node crontab line has no candidate nodes: it runs on its own node even if the scheduler cannot see that
+        // node.
         var candidateHistory = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
         var account = new EntryCollector(job.Definition.Name, from, to);
         foreach (var open in job.OpenExecutions.Where(o => o.Trigger != Trigger.Manual))
@@ -49,8 +50,9 @@ public static class Accounting
             .OrderByDescending(e => e.Attempts.Max(a => a.Result.FinishedAt))
             .Select(e => CreateFinishedEntry(e, candidateHistory))
             .ToList();
-        // Only a later rerun overrides a manual success mark. A lost attempt's late result or a node with a fast clock
-        // does not.
+        // If a due time was manually marked as succeeded, only a rerun that was planned later overrides the mark.
+        // Sorting by planning time keeps a lost attempt's late result, or a result from a node with a fast clock, from
+        // overriding it.
         var marked = ended.Where(e => e.IsMarkedSucceeded()).Select(e => e.Due).ToHashSet();
         var ranked = ended
             .OrderBy(e => e.Outcome == DueTimeOutcome.Skipped && !e.IsMarkedSucceeded())
@@ -97,7 +99,8 @@ public static class Accounting
             ? PendingPlacement.GetUnblockedTime(job.Definition, job.LastOutcomes, asked: null, at) ?? at
             : null;
 
-    // A success lists all nodes that succeeded. Any other outcome names only the deciding node.
+    // The entry of a successful execution lists all nodes that succeeded. For any other outcome, it names only the node
+    // whose attempt decided the outcome.
     private static AccountingEntry CreateFinishedEntry(RecordedExecution execution, CandidateHistory candidateHistory)
     {
         var decisive = ExecutionViews.GetDecidingAttempt(execution);
@@ -107,7 +110,7 @@ public static class Accounting
         var reason = decisive.Result.Reason;
         return new(execution.Id.Due, (DueTimeOutcome)outcome, reason, nodes is "" ? null : nodes, execution.Id)
         {
-            // A rerun of a manual run keeps its suffix, because it is not a scheduled run either.
+            // A rerun of a manual run keeps the manual run's suffix, so that it is not counted as a scheduled run.
             Suffix = decisive.Request?.InPlaceOf ?? GetEntrySuffix(execution.Id, decisive.Trigger),
             StartedAt = execution.Attempts.Min(a => a.Result.StartedAt),
             ToStartAt = Lateness.GetExpectedStart(execution),
@@ -174,7 +177,8 @@ public static class Accounting
         CandidateHistory candidateHistory
     )
     {
-        // The node may not have received a pause yet.
+        // This check comes before the pause check, because the node of a per-node line may not have received the pause
+        // yet and may still have run it.
         if (job.Definition.IsLocal && due > job.ScheduleCursor && due <= now)
             return Pending(
                 (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.FormatReason(job.Definition)

@@ -61,7 +61,8 @@ public sealed record BackfillPlan(
                 case DueTimeOutcome.Skipped when StoredReason.IsCooldown(found.Reason):
                     break;
                 case DueTimeOutcome.Skipped when !found.IsMarkedSucceeded():
-                // An execution may have ended without its record being written yet.
+                // A due time without a record is not missing if its execution has ended and the record has not been
+                // written yet.
                 case null when !ended.Contains(due):
                     missing.Add(due);
                     break;

@@ -26,7 +26,8 @@ public sealed record ExecutionQuery
     /// <summary>Text that the output of an attempt must contain, ignoring case.</summary>
     public string? Output { get; init; }
 
-    /// <summary>Separate from <see cref="Matches"/>, because listed executions have no output.</summary>
+    /// <summary>Applies the output filter. It is separate from <see cref="Matches"/>, because executions are listed
+    /// without their output.</summary>
     public bool MatchesOutput(RecordedExecution execution) =>
         Output is null || execution.Attempts.Any(a => a.Output.Contains(Output, StringComparison.OrdinalIgnoreCase));
 

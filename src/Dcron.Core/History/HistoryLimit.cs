@@ -30,7 +30,7 @@ public sealed record HistoryLimit(string SettingName, long Bytes)
         if (sizes.Values.Sum() <= MaxPackBytes)
             return null;
 
-        // Reserve a tenth for keeping each job's last run.
+        // A tenth of the packs' size limit is reserved for keeping each job's last run.
         var kept = 0L;
         foreach (var (due, size) in sizes.OrderByDescending(second => second.Key))
             if ((kept += size) > MaxPackBytes - (MaxPackBytes / 10))

@@ -32,7 +32,7 @@ public static class HistoryShares
 
         var cuts = jobs.Select(job => TrimToShare(job, fits)).ToArray();
 
-        // The limit protects the store, so it also holds when the last runs alone exceed it.
+        // The size limit protects the store, so if the jobs' last runs alone exceed it, evict those too, largest first.
         var excess = cuts.Sum(cut => cut.KeptBytes) - limit;
         var largestFirst = Enumerable
             .Range(0, cuts.Length)

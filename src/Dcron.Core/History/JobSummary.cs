@@ -13,7 +13,8 @@ public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> SuccessfulD
 {
     public static readonly RecordedRange NoOtherRecords = new([], []);
 
-    /// <summary>If true, the summary is empty and the job's history must be read separately.</summary>
+    /// <summary>Whether the job was left out of the summaries. If true, this summary is empty and the job's history
+    /// must be read separately.</summary>
     public bool IsOmitted { get; init; }
 
     public static JobSummary Empty(JobId job) => new(job, [], NoOtherRecords);

@@ -268,7 +268,7 @@ public static class WhyExplainer
         return $"{summary} To resume it, run 'dcron job resume {job.Definition.Name}'.";
     }
 
-    // A rule's ID is a hash of its label.
+    // The rule's ID is a hash of its label, so find the label by hashing each of the job's labels.
     private static string DescribePauseRule(JobDefinition job, string rule)
     {
         if (rule == PauseRule.AllJobsRuleId)

@@ -16,10 +16,11 @@ public enum Right
     Administer = 8,
 }
 
+/// <summary>The conditions under which a caller has a right.</summary>
 /// <param name="MinimumRole">The lowest role that has the right.</param>
-/// <param name="IsClusterWide">Whether the right concerns all jobs, which excludes callers who are limited to
-/// labels.</param>
-/// <param name="Description">The permitted actions, phrased to follow "may".</param>
+/// <param name="IsClusterWide">Whether the right concerns all jobs. If so, callers who are restricted to labels never
+/// have it.</param>
+/// <param name="Description">The permitted actions, phrased to follow the word "may" in a message.</param>
 public sealed record RightRule(Role MinimumRole, bool IsClusterWide, string Description)
 {
     public string RequiredRoleText => MinimumRole.ToName() + (IsClusterWide ? ", not limited to labels" : "");

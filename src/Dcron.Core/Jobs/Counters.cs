@@ -44,7 +44,7 @@ public readonly record struct Durations(TimeSpan? Last, TimeSpan Longest, long S
         if (result.StartedAt is not { } started || result.Outcome == Outcome.Lost)
             return this;
 
-        // The journal keeps milliseconds, and a replay must give the same state.
+        // Truncate to milliseconds, the precision of the journal, so that replaying the journal gives the same state.
         var length = TimeSpan.FromMilliseconds(
             Math.Max(0, result.FinishedAt.ToUnixTimeMilliseconds() - started.ToUnixTimeMilliseconds())
         );

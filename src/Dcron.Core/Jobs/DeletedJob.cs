@@ -16,11 +16,11 @@ public sealed record DeletedJob(
     /// keeps jobs for a week.</summary>
     public TimeSpan? RetentionPeriod { get; init; }
 
-    /// <summary>Null if the job never ran.</summary>
+    /// <summary>The job's run statistics, or null if the job never ran.</summary>
     public TrackRecord? RunStatistics { get; init; }
 
-    /// <summary>Earlier deleted jobs with this name and other labels, latest first. They may be another
-    /// team's.</summary>
+    /// <summary>Earlier deleted jobs with the same name but different labels, latest first. They may belong to another
+    /// team.</summary>
     public ImmutableArray<DeletedJob> Predecessors { get; init; } = [];
 
     /// <summary>When the job is purged. If very many jobs are deleted, the oldest are purged earlier.</summary>

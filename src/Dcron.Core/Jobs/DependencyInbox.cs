@@ -3,11 +3,13 @@ using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A dependent job's persisted state about the results of its upstream jobs.</summary>
+/// <summary>A dependent job's persisted state about the results of its upstream jobs. A join collects the upstream
+/// results for one due time.</summary>
 /// <param name="Joins">The due times that still wait for an upstream result or for the job to run, oldest
 /// first.</param>
 /// <param name="UpstreamOffsets">The last result received from each upstream job.</param>
-/// <param name="Floor">Due times up to this one that have no join are settled, and their joins were dropped.</param>
+/// <param name="Floor">A due time at or before this time that has no join is already settled, and its join was
+/// dropped.</param>
 /// <param name="PlannedThrough">The latest due time for which upstream results triggered the job.</param>
 public sealed record DependencyInbox(
     ImmutableArray<Join> Joins,
@@ -22,7 +24,8 @@ public sealed record DependencyInbox(
     /// <summary>The maximum number of skipped due times that can be reopened. The oldest is evicted first.</summary>
     public const int MaxMissedJoins = 50;
 
-    // Includes the upstream jobs of earlier definitions, so that adding one back does not replay its results.
+    // The limit leaves room for the upstream jobs of earlier definitions, so that adding such a job back does not
+    // replay its results.
     private const int MaxUpstreamOffsets = 5 * AfterSchedule.MaxParentJobs;
 
     public static readonly DependencyInbox None = new([], [], DateTimeOffset.MinValue, DateTimeOffset.MinValue);
@@ -90,7 +93,8 @@ public sealed record DependencyInbox(
     internal DependencyInbox RecordSkipped(Join join, bool runsOnFailure, ImmutableArray<JobId> parents)
     {
         var inbox = this with { Joins = Joins.Remove(join) };
-        // An on-failure job whose upstream jobs all succeeded had nothing to do, so there is nothing to revive.
+        // An on-failure job whose upstream jobs all succeeded had nothing to do, so the due time need not be kept for a
+        // later rerun.
         var hadNothingToDo = runsOnFailure && join.Ends.All(end => end.Outcome == Outcome.Succeeded);
         return hadNothingToDo && join.HasAllResults(parents)
             ? inbox
@@ -216,8 +220,8 @@ public readonly record struct ParentEnd(JobId Parent, Outcome Outcome)
     /// <summary>Why the upstream job was skipped. Null if it was not, or the cause is unknown.</summary>
     public Cause? Cause { get; init; }
 
-    /// <summary>Whether the result was inferred because the upstream job had none to report. A paused job may still
-    /// report a skip later.</summary>
+    /// <summary>Whether the result was inferred because the upstream job had no result to report. A paused upstream job
+    /// may still report a skip later.</summary>
     public bool Silent { get; init; }
 
     /// <summary>Whether the upstream job, or one of its own upstream jobs, ran.</summary>

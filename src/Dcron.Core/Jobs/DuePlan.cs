@@ -60,8 +60,8 @@ public sealed record DuePlan(ImmutableArray<int> CountsPerStep, int OmittedJobCo
                 continue;
             }
 
-            // Jobs with the same schedule and zone differ only by the hashed 'H' fields, which the first due time
-            // reflects.
+            // Jobs with the same schedule and time zone can differ only in their hashed 'H' fields. The key includes
+            // the first due time to tell such jobs apart.
             var key = (job.Schedule, job.ExpiresAt, first);
             jobsBySchedule[key] = (job, jobsBySchedule.TryGetValue(key, out var others) ? others.Count + 1 : 1);
         }

@@ -24,7 +24,8 @@ public static class DueTimes
         DateTimeOffset through
     ) => EnumerateWithExclusionGaps(job, after, through).OfType<DateTimeOffset>();
 
-    /// <summary>One due time during a running or waiting run is a normal overlap. Three mean it is stuck.</summary>
+    /// <summary>Detects a stuck run. One due time passing while a run is running or waiting is a normal overlap, but
+    /// three mean that the run is stuck.</summary>
     public static bool HaveThreeDueTimesPassed(JobDefinition job, DateTimeOffset since, DateTimeOffset now) =>
         RunnableBetween(job, since, now).Skip(2).Any();
 

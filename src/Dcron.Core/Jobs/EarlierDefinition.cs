@@ -36,7 +36,8 @@ public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, Immu
         return kept.ToImmutable();
     }
 
-    // A deployment may set a version label on 100,000 jobs. Such edits keep no earlier definition.
+    // An edit that changes only metadata stores no earlier definition, because one deployment may set a version label
+    // on 100,000 jobs.
     private static bool DiffersOnlyInMetadata(JobDefinition before, JobDefinition after) =>
         before.Equals(after with { Description = before.Description, Labels = before.Labels, Owner = before.Owner });
 }

@@ -7,6 +7,7 @@ namespace Dcron.Core.Jobs;
 /// <param name="Cause">Starts with the file and line, if known, and ends with the remedy.</param>
 public sealed record InactiveLine(JobId Job, string Cause)
 {
-    /// <summary>All lines of a node may be inactive, and their causes must fit one message.</summary>
+    /// <summary>The length is limited because all lines of a node may be inactive at once, and their causes must fit
+    /// into one message.</summary>
     public const int MaxCauseLength = 240;
 }

@@ -7,7 +7,8 @@ namespace Dcron.Core.Jobs;
 /// run: falling back to the default could turn a dry run into a real one.</summary>
 public static class InputInheritance
 {
-    // A job's state holds the inputs of up to 150 pending due times, and must fit into one message.
+    // The length is limited because a job's state holds the inputs of up to 150 pending due times, and must fit into
+    // one message.
     private const int MaxTotalLength = 2000;
     private const int MaxShortValueLength = 100;
 

@@ -12,7 +12,7 @@ public abstract record JobCommand(JobId Job)
     /// disabled.</summary>
     public Caller? Caller { get; init; }
 
-    /// <summary>Create or replace. An identical definition changes nothing.</summary>
+    /// <summary>Creates or replaces the job. An identical definition changes nothing.</summary>
     public sealed record Put(JobDefinition Definition) : JobCommand(Definition.Name)
     {
         /// <summary>The version that the job must have, or null for any. It is ignored if the job already has this
@@ -39,7 +39,7 @@ public abstract record JobCommand(JobId Job)
         public JobVersion? Expected { get; init; }
     }
 
-    /// <summary>Pause, or change the pause. An identical pause changes nothing.</summary>
+    /// <summary>Pauses the job, or changes its existing pause. An identical pause changes nothing.</summary>
     public sealed record Pause(JobId Job, string Reason) : JobCommand(Job)
     {
         /// <summary>The self-reported name of the requester, or empty if none was given.</summary>
@@ -48,8 +48,8 @@ public abstract record JobCommand(JobId Job)
         /// <summary>When the pause expires, or null if it lasts until the job is resumed.</summary>
         public DateTimeOffset? Until { get; init; }
 
-        /// <summary>Refuse if the job's own pause already lasts at least as long. Set by bulk pauses, whose author has
-        /// not seen each job.</summary>
+        /// <summary>If true, the command is refused when the job's own pause already lasts at least as long. Bulk
+        /// pauses set it, because their author has not looked at each job.</summary>
         public bool OnlyExtends { get; init; }
     }
 
@@ -130,7 +130,8 @@ public abstract record JobCommand(JobId Job)
     /// <summary>Resets the success and failure counters after the counted runs were deleted from the history.</summary>
     public sealed record ResetCounters(JobId Job) : JobCommand(Job);
 
-    /// <summary>Schedule the job from the present time again, if a wrong clock has moved it far ahead.</summary>
+    /// <summary>Resets the job's schedule position to the present time, if a wrong clock has moved that position far
+    /// into the future.</summary>
     public sealed record ResetClock(JobId Job) : JobCommand(Job);
 }
 

@@ -168,7 +168,8 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         /// <summary>Why the upstream job was skipped. Null if it was not, or if the first release sent it.</summary>
         public Cause? Cause { get; init; }
 
-        /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
+        /// <summary>As in <see cref="UndeliveredEnd.Again"/>: whether this skip replaces an earlier result for the same
+        /// due time.</summary>
         public bool Again { get; init; }
 
         /// <summary>Whether this result reopens a skipped due time for evaluation.</summary>
@@ -193,10 +194,12 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         /// <summary>The dependent jobs to notify.</summary>
         public ImmutableArray<JobId> Dependents { get; init; } = [];
 
-        /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
+        /// <summary>As in <see cref="UndeliveredEnd.Again"/>: whether this skip replaces an earlier result for the same
+        /// due time.</summary>
         public bool Again { get; init; }
 
-        /// <summary>Such an execution has the outcome Skipped.</summary>
+        /// <summary>Whether the skip is listed as an execution with the outcome Skipped. Intentional skips are not
+        /// listed.</summary>
         public bool IsListedAsExecution => Cause is { Expected: false };
 
         public ExecutionId Execution => new(Job, Due, Suffix);

@@ -29,15 +29,15 @@ public sealed record JobState
     /// <summary>A deleted job is kept only until its open executions have ended.</summary>
     public bool Deleted { get; init; }
 
-    /// <summary>Every due time up to here is settled or has an execution.</summary>
+    /// <summary>Every due time up to and including this time is settled or has an execution.</summary>
     public required DateTimeOffset Cursor { get; init; }
 
     /// <summary>The latest due time of the schedule that is known to have started. The cursor does not go back before
     /// it.</summary>
     public DateTimeOffset StartedThrough { get; init; } = DateTimeOffset.MinValue;
 
-    /// <summary>Due times that ended early and must never be planned again. They are after the cursor because a
-    /// revocation came too late, or were killed before they were due.</summary>
+    /// <summary>Due times whose executions ended early and must never be planned again. Either they lie after the
+    /// cursor because a revocation came too late, or they were killed before they were due.</summary>
     public ImmutableArray<DateTimeOffset> EndedAhead { get; init; } = [];
 
     public ImmutableArray<OpenExecution> Open { get; init; } = [];
@@ -167,8 +167,8 @@ public sealed record JobState
             throw new InvalidOperationException($"{e.GetType().Name} for job '{e.Job}', which does not exist.");
         var next = state.ApplyToExistingJob(e);
         var isDrained = next is { Deleted: true, Open.IsEmpty: true, ParentOutbox.Undelivered.IsEmpty: true };
-        // Keep a deleted job while it has runs that started ahead of the clock, so that a new job with its name knows
-        // of them.
+        // Keep a deleted job while it has started runs whose due times are still in the future, so that a new job with
+        // the same name knows of those runs.
         return isDrained && next.StartedThrough <= e.At ? null : next;
     }
 
@@ -269,8 +269,8 @@ public sealed record JobState
         return next with { Pause = pause };
     }
 
-    // Any resume of the job's own pause resets the failure count, because an operator may have replaced the guard's
-    // pause. Lifting a pause rule does not.
+    // Ending the job's own pause resets the failure count, whoever set the pause, because an operator may have replaced
+    // a pause set by the failure guard. Lifting a pause rule does not reset the count.
     private JobState ApplyResumed()
     {
         var failures = Definition.PauseAfterFailures > 0 && Pause is { Rule: null } ? 0 : ConsecutiveFailures;
@@ -380,8 +380,8 @@ public sealed record JobState
             : next;
     }
 
-    // Alerts, health and deadlines read Last, so they treat a mark like a successful rerun. Counters and Recent are
-    // statistics and do not change.
+    // Alerts, health checks and deadlines read the Last property, so they treat a due time that was marked as succeeded
+    // like a successful rerun. Counters and Recent are statistics and do not change.
     private JobState ApplyMarkedSucceeded(JobEvent.MarkedSucceeded e)
     {
         var due = e.Execution.Due;
@@ -395,7 +395,8 @@ public sealed record JobState
         };
     }
 
-    // Updates all affected fields at once, because each extra copy of the state is paid on every run.
+    // Updates all affected fields in one step, because this happens on every run and each extra step would copy the
+    // state again.
     private JobState RecordOutcome(
         LastOutcome last,
         ImmutableArray<OpenExecution> open,
@@ -410,7 +411,8 @@ public sealed record JobState
             ConsecutiveFailures = FailureStreak.ApplyOutcome(ConsecutiveFailures, last.Outcome),
         };
 
-    // The end is capped at the time of its report, so that a node whose clock is far ahead cannot block the job.
+    // The end time is capped at the time when the result was reported, so that a node whose clock is far ahead cannot
+    // prolong the cooldown and block the job.
     private JobState RecordRunEnd(AttemptResult result, DateTimeOffset at)
     {
         var neverStarted = result is { Outcome: Outcome.Skipped or Outcome.Cancelled, StartedAt: null };

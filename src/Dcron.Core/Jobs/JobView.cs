@@ -5,7 +5,7 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Jobs;
 
 /// <summary>A job as shown to users: its definition and its runtime state.</summary>
-/// <param name="ScheduleCursor">Every due time up to here is settled or has an execution.</param>
+/// <param name="ScheduleCursor">Every due time up to and including this time is settled or has an execution.</param>
 /// <param name="NextDueTimes">The next few due times that will run. Empty if the job is paused or has no more due
 /// times.</param>
 /// <param name="OpenExecutions">Executions that are armed, running or waiting for a retry.</param>
@@ -41,7 +41,7 @@ public sealed record JobView(
     /// <summary>The first few due times that calendars exclude, up to the last of <see cref="NextDueTimes"/>.</summary>
     public ImmutableArray<ExcludedDue> NextExcludedDueTimes { get; init; } = [];
 
-    /// <summary>As in <see cref="JobState.CooldownUntil"/>; it may have passed.</summary>
+    /// <summary>As in <see cref="JobState.CooldownUntil"/>. The time may already be in the past.</summary>
     public DateTimeOffset? CooldownUntil { get; init; }
 
     /// <summary>The dependent jobs, sorted by name.</summary>
@@ -53,7 +53,7 @@ public sealed record JobView(
     /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
     public Backfill? Backfill { get; init; }
 
-    /// <summary>Null unless the job is quarantined and therefore no longer planned.</summary>
+    /// <summary>Why the job is quarantined and therefore no longer planned. Null if it is not quarantined.</summary>
     public string? QuarantineReason { get; init; }
 
     public bool IsRunning
@@ -68,8 +68,8 @@ public sealed record JobView(
         }
     }
 
-    /// <summary>The job's state in one word. A pause takes precedence over running attempts, and those over future
-    /// runs.</summary>
+    /// <summary>The job's state in one word. A pause takes precedence over running attempts, and running attempts take
+    /// precedence over future runs.</summary>
     public string State
     {
         get

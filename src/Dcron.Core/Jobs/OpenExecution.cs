@@ -7,8 +7,9 @@ namespace Dcron.Core.Jobs;
 /// <param name="Revision">The revision of the definition that it was planned with.</param>
 public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<OpenAttempt> Attempts)
 {
-    /// <summary>Whether an edit, pause or deletion moved the cursor back before its due time. Its pending attempts
-    /// never start, and if none has started, it is dropped without a record.</summary>
+    /// <summary>Whether an edit, pause or deletion moved the job's cursor back before this execution's due time. The
+    /// execution's pending attempts then never start, and if no attempt has started, the execution is dropped without a
+    /// record.</summary>
     public bool Withdrawn { get; init; }
 
     /// <summary>Whether the run ignores the overlap policy.</summary>
@@ -81,16 +82,17 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
 
 public enum AttemptPhase
 {
-    /// <summary>Sent, or about to be sent, to its executor.</summary>
+    /// <summary>The attempt was sent, or is about to be sent, to its executor.</summary>
     Armed = 1,
 
     /// <summary>A revocation was sent, and the executor has not replied.</summary>
     Revoking = 2,
 
-    /// <summary>It has no node, because its node was lost before the start or it is waiting for its turn.</summary>
+    /// <summary>The attempt has no node, either because its node was lost before it started or because it is waiting
+    /// for its turn to run.</summary>
     Unplaced = 3,
 
-    /// <summary>Revoked before it started.</summary>
+    /// <summary>The attempt was revoked before it started.</summary>
     Disarmed = 4,
 
     Ended = 5,
@@ -106,7 +108,7 @@ public sealed record OpenAttempt(
     AttemptResult? Result
 )
 {
-    /// <summary>When its node was chosen, or null if unknown.</summary>
+    /// <summary>When the scheduler chose the attempt's node, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt { get; init; }
 
     public bool IsFinished => Phase is AttemptPhase.Disarmed or AttemptPhase.Ended;

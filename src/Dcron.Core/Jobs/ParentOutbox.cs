@@ -40,7 +40,8 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
         {
             Cause = e.Outcome == Outcome.Skipped ? Cause.FromSkip(e.Job, e.Reason) with { Ran = upstreamRan } : null,
             Again = open?.InPlaceOf is not null,
-            // The dependent jobs of a reused name may belong to another team, so mask the values.
+            // If the execution belongs to a deleted job whose name has been reused, the current dependent jobs may
+            // belong to another team, so mask the values.
             Inputs = e.IsOrphan ? InputInheritance.MaskAllValues(inputs) : inputs,
         };
         return Enqueue(result);

@@ -15,8 +15,8 @@ public sealed class ExecutorRegistration(
     LinkTimeouts timeouts
 )
 {
-    /// <summary>A gateway that has been silent for more seconds than this may have executors that no other gateway
-    /// reaches.</summary>
+    /// <summary>After this many seconds without a report, a gateway's view is stale: it may be connected to executors
+    /// that no other gateway reaches.</summary>
     private const int MaxReportAgeSeconds = 2;
 
     private readonly Dictionary<Incarnation, GatewayState> gateways = [];
@@ -57,7 +57,8 @@ public sealed class ExecutorRegistration(
     {
         if (!gateways.TryGetValue(report.From, out var before))
             return;
-        // After a network partition, the executors also need time to reconnect.
+        // The gateway was silent, possibly because of a network partition. Restart the absence timers, because the
+        // executors need time to reconnect too.
         if (elapsedSeconds - before.ReportedAt > MaxReportAgeSeconds)
             absentSince.Clear();
         gateways[report.From] = new GatewayState(report, report.Absent.ToDictionary(a => a.Process), elapsedSeconds);
@@ -119,7 +120,8 @@ public sealed class ExecutorRegistration(
         return new RegistryStep(change, [.. gone]);
     }
 
-    // Rejections also go through the journal, which fences a scheduler whose term has ended.
+    // A rejection is written to the journal just like an admission, so a scheduler whose term has ended cannot reject
+    // anyone: its write fails.
     private List<LinkedNode> ProcessAdmissionRequests(Dictionary<Incarnation, string> bars)
     {
         var added = new List<LinkedNode>();

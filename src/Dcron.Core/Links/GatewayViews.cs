@@ -1,8 +1,8 @@
 namespace Dcron.Core.Links;
 
-/// <summary>Tracks the scheduler nodes that must confirm a linked executor's lease: all that any of its gateways sees.
-/// The view of the latest term still counts after its connection breaks, so that a partitioned remnant of the cluster
-/// can never confirm alone.</summary>
+/// <summary>Tracks the scheduler nodes that must confirm a linked executor's lease, which are all those that any of its
+/// gateways sees. The view from the gateway with the latest term still counts after that connection breaks, so that a
+/// partitioned remnant of the cluster can never confirm a lease alone.</summary>
 public sealed class GatewayViews
 {
     private readonly Dictionary<string, GatewayView> connectedViews = [];

@@ -37,7 +37,8 @@ public enum LinkOffer
 /// none.</param>
 public sealed record LinkCall(LinkedNode Node, long Term, int Port);
 
-/// <summary>Gateway to executor, before any order or lease renewal on that connection.</summary>
+/// <summary>Gateway to executor: the executor is admitted. It is sent before any order or lease renewal on that
+/// connection.</summary>
 public sealed record LinkAdmitted(long Ticket);
 
 /// <summary>Gateway to executor: the last message on the connection.</summary>

@@ -62,7 +62,8 @@ public static class LinkAdmissionRules
             return listed.Name == node.Name ? null : new("it claims the identity of another node", IsFinal: true);
         if (wasAdmitted)
             return new LinkRefused("it was removed from the cluster", IsFinal: true);
-        // This copy of the registry may be stale, so leave the decision to the scheduler.
+        // The executor has a ticket, so it was admitted before. This gateway's copy of the registry may be stale, so
+        // leave the decision to the scheduler.
         if (node.Ticket != 0)
             return null;
         if (isNameInUse(node.Name))

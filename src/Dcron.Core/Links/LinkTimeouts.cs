@@ -12,7 +12,7 @@ public sealed record LinkTimeouts(int UnavailableAfterSeconds, int DownAfterSeco
     /// retransmission.</summary>
     public int CloseAfterSeconds => UnavailableAfterSeconds + 2;
 
-    /// <summary>The period over which executors connect to a new scheduler node, which allows it 2 ms per
-    /// handshake.</summary>
+    /// <summary>The period over which executors spread their connections to a new scheduler node. It gives that node 2
+    /// ms per handshake.</summary>
     public static TimeSpan GetReconnectWindow(int executors) => TimeSpan.FromSeconds(executors / 500);
 }

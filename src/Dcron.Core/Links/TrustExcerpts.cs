@@ -3,8 +3,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Core.Links;
 
-/// <summary>The part of the cluster's trust list that a linked executor needs: everything except other executors that
-/// are not revoked.</summary>
+/// <summary>Extracts the part of the cluster's trust list that a linked executor needs. Other executors are left out,
+/// unless they are revoked.</summary>
 public sealed class TrustExcerpts(ClusterTrust fullTrustList)
 {
     private readonly ImmutableArray<TrustedNode> nodesRelevantToAll =

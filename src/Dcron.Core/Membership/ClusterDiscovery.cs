@@ -15,10 +15,12 @@ internal sealed class ClusterDiscovery(
     /// <summary>A node whose heartbeat has not advanced for this long counts as dead.</summary>
     private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The shorter timeout for when a new process has taken over each node's address.</summary>
+    /// <summary>A shorter timeout, used when new processes have taken over the addresses of all the nodes that this
+    /// node is waiting for.</summary>
     private static readonly TimeSpan ReplacedNodeTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>A cluster without a membership table may be at the seeds, and can be slow to admit a node.</summary>
+    /// <summary>How long to try the seed addresses. A cluster without a membership table may be running there, and can
+    /// be slow to admit a node.</summary>
     private static readonly TimeSpan SeedTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan JoinRetryInterval = TimeSpan.FromSeconds(5);
@@ -48,7 +50,8 @@ internal sealed class ClusterDiscovery(
         if (list is { Members.IsEmpty: false } && list.Name != clusterName)
             return new SearchStep.GiveUp(MemberList.DescribeClusterMismatch(list.Name, clusterName));
         var lately = now - MembershipCoordinator.MaxObservationAge - observation.Duration;
-        // A revoked node of release 0.2.0 does not stop by itself. It can be neither joined nor waited for.
+        // Ignore revoked nodes. A revoked node of release 0.2.0 keeps running, but this node can neither join it nor
+        // wait for it to stop.
         var peers = beats.Heartbeats.Where(b => b.IsInCluster && b.Node.Process != self.Process);
         var members = peers.Where(b => !revoked.Names.Contains(b.Node.Name)).ToList();
         var living = members.FindAll(b => beats.LastAdvancedAt(b.Node.Process) > lately);
@@ -90,7 +93,8 @@ internal sealed class ClusterDiscovery(
             : null;
     }
 
-    // If another process is searching for a cluster from that address, the previous one must have released its port.
+    // If another process is searching for a cluster from this address, the previous process must have released its
+    // port.
     private bool IsAddressReused(string address, Incarnation by, HeartbeatMonitor beats)
     {
         if (address == self.Address)

@@ -80,8 +80,8 @@ internal sealed class DowningPolicy
         if (gone.IsEmpty)
             return null;
         var lost = gone.Select(g => g.Process).ToHashSet();
-        // Unreachable nodes time out one after another. Counting the later ones as reachable would let a minority down
-        // them one by one.
+        // Unreachable nodes time out one after another, so count all of them as lost once one has timed out. Otherwise
+        // a minority could down them one by one.
         if (lost.Any(unreachableSince.ContainsKey))
             lost.UnionWith(gossip.Unreachable);
         var ownSide = list.Members.RemoveAll(m => gossip.Find(m.Process) is null || lost.Contains(m.Process));
@@ -103,8 +103,8 @@ internal sealed class DowningPolicy
             && (refusal.IsCertain || beats.IsStalledFor(process, refusal.At, RefusalStallThreshold))
         );
 
-    // After losing the store, this node may itself have been cut off. Wait for executors to reconnect: they have no
-    // store heartbeat, and waiting for them delays no failover.
+    // If this node recently lost the store, it may itself have been cut off, so wait for executors to reconnect.
+    // Executors have no store heartbeat that would show them alive, and waiting for them delays no failover.
     private bool MayReconnectSoon(Incarnation process, HeartbeatMonitor beats, TimeSpan now) =>
         now - beats.ReadsResumedAt < ReconnectGrace
         && !connectionRefusals.ContainsKey(process)

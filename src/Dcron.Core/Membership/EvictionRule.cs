@@ -1,12 +1,13 @@
 namespace Dcron.Core.Membership;
 
-/// <summary>Decides from one round of answers whether a member without the scheduler role still belongs to the
-/// cluster.</summary>
+/// <summary>Decides whether a member without the scheduler role still belongs to the cluster, based on the scheduler
+/// nodes' answers to one poll.</summary>
 public static class EvictionRule
 {
     /// <param name="schedulers">The scheduler nodes in this node's own cluster state.</param>
-    /// <param name="answers">The scheduler nodes' answers in this round.</param>
-    /// <param name="isQuarantined">A scheduler node has quarantined this node, and none has confirmed it since.</param>
+    /// <param name="answers">The scheduler nodes' answers to this poll.</param>
+    /// <param name="isQuarantined">Whether a scheduler node has quarantined this node, and no scheduler node has
+    /// confirmed its membership since.</param>
     public static EvictionVerdict Decide(
         IReadOnlyList<KnownScheduler> schedulers,
         IReadOnlyList<MembershipAnswer> answers,
@@ -19,8 +20,8 @@ public static class EvictionRule
         var live = schedulers.Where(s => !s.IsDown).ToList();
         if (live.Exists(s => confirming.Contains(s.Address)))
             return EvictionVerdict.Member;
-        // Akka ignores gossip from unknown members, so only an already known node can introduce the new scheduler
-        // nodes.
+        // Only scheduler nodes that this node does not know have confirmed it. Akka ignores gossip from unknown
+        // members, so this node can learn of them only through a scheduler node that it already knows and can reach.
         return live.Exists(s => s.IsReachable) ? EvictionVerdict.Undecided : EvictionVerdict.Stranded;
     }
 }
@@ -39,7 +40,7 @@ public enum EvictionVerdict
     /// <summary>No scheduler node lists this node as a member.</summary>
     Removed,
 
-    /// <summary>Only scheduler nodes that this node can never discover list it as a member. They cannot become Up while
-    /// it stays.</summary>
+    /// <summary>This node is listed as a member only by scheduler nodes that it can never discover. Those nodes cannot
+    /// become Up while it remains a member.</summary>
     Stranded,
 }

@@ -5,10 +5,12 @@ namespace Dcron.Core.Membership;
 /// because nodes answer heartbeats from any sender.</summary>
 internal sealed class GossipSplit(ListedNode self)
 {
-    /// <summary>Gossip would have introduced a new member long before this.</summary>
+    /// <summary>A live member that is missing from gossip for this long indicates a split. Gossip normally introduces a
+    /// new member much sooner.</summary>
     private static readonly TimeSpan MissingFromGossipTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>A last resort. It allows time for the other rules and for a large cluster to converge.</summary>
+    /// <summary>As a last resort, a node that is still joining after this long shuts down. The timeout leaves time for
+    /// the other rules to act and for a large cluster to converge.</summary>
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(30);
 
     private TimeSpan? splitFromOldestMemberSince;
@@ -45,8 +47,8 @@ internal sealed class GossipSplit(ListedNode self)
         var unseen = list
             .Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now))
             .ToImmutableArray();
-        // Only the oldest member's side survives. The other side may know that member too, and would then not shut down
-        // by itself.
+        // Only the side with the oldest member survives a split. The other side may also know the oldest member, and
+        // would then not shut down by itself, so this side must remove it.
         var isSplit = !unseen.IsEmpty && splitFromOldestMemberSince is null && isStable && gossip.Unreachable.IsEmpty;
         membersMissingFromGossipSince = TrackConditionStart(membersMissingFromGossipSince, isSplit, beats, now);
         return now - membersMissingFromGossipSince > MissingFromGossipTimeout ? unseen : [];
@@ -55,7 +57,8 @@ internal sealed class GossipSplit(ListedNode self)
     private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) =>
         now - beats.LastAdvancedAt(node.Process) < MembershipCoordinator.MaxObservationAge;
 
-    // Nothing is observed while the store is unavailable, so that time does not count.
+    // Returns since when the condition has held. The time restarts after a store outage, because nothing was observed
+    // during the outage.
     private static TimeSpan? TrackConditionStart(TimeSpan? since, bool holds, HeartbeatMonitor beats, TimeSpan now)
     {
         if (!holds)

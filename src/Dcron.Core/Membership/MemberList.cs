@@ -61,9 +61,9 @@ public sealed record MemberList(
         return null;
     }
 
-    /// <summary>Whether a former member's armed attempts can move elsewhere, one lease period after a scheduler reads
-    /// this table. That requires that no remaining node could have renewed its lease. Otherwise only the process or its
-    /// successor knows what it started.</summary>
+    /// <summary>Whether a former member's armed attempts can move to another node, one lease period after a scheduler
+    /// reads this table. They can move only if no remaining node could have renewed the member's lease. Otherwise only
+    /// that process or its successor knows which attempts it started.</summary>
     public bool CanReassignWork(Incarnation process)
     {
         if (FindDowningChange(process) is { } change)
@@ -129,7 +129,7 @@ public sealed record ListChange(
             ListChangeKind.Joined => "joined",
             ListChangeKind.Left => "left",
             ListChangeKind.TakenOut => "taken-out",
-            // A kind that a later release added.
+            // A later release may add kinds that this release does not know.
             _ => kind.ToString(),
         };
 

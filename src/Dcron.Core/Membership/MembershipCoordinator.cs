@@ -19,7 +19,7 @@ public sealed class MembershipCoordinator(
     TimeSpan toleratedPause = default
 )
 {
-    /// <summary>An older store read is too stale to act on.</summary>
+    /// <summary>A store read older than this is too stale to act on.</summary>
     public static readonly TimeSpan MaxObservationAge = TimeSpan.FromSeconds(3);
 
     /// <summary>Timeout for a membership table read or write. A slower read must have spanned a pause of this
@@ -57,7 +57,8 @@ public sealed class MembershipCoordinator(
     /// <summary>The latest known membership table, or null if none has been read.</summary>
     public MemberList? Table { get; private set; }
 
-    /// <summary>The node has a certificate, so it reads the revocations before it founds or joins a cluster.</summary>
+    /// <summary>True if the node has a certificate, in which case it reads the revocations before it founds or joins a
+    /// cluster.</summary>
     public bool ChecksRevocations { get; init; }
 
     public bool IsMember => gossip.Find(self.Process) is not null;
@@ -88,8 +89,9 @@ public sealed class MembershipCoordinator(
         // meanwhile.
         if (seen.Duration > StoreTimeout)
             return;
-        // The table may be unchanged for months, so detect a rollback by this node's heartbeat count. Only unlisted
-        // nodes' heartbeats are ever deleted.
+        // The table may stay unchanged for months, so a store rollback is detected by a drop in this node's heartbeat
+        // count. The count cannot drop for another reason, because only the heartbeats of nodes that are not in the
+        // table are ever deleted.
         var isStillListed = Table?.Contains(self.Process) == true && seen.Table?.Number == Table.Number;
         var missing = isStillListed ? lastStoreRead!.OwnHeartbeatCount - seen.OwnHeartbeatCount : 0;
         if (missing > MaxUnflushedHeartbeats)
@@ -185,8 +187,8 @@ public sealed class MembershipCoordinator(
             gossip.Find(executor) is { Status: not SeenStatus.Down }
             && list.FindDowningChange(executor) is null
             && pendingTableWrite?.FindDowningChange(executor) is null;
-        // Being in the table is enough: gossip moves no node to Up while a member is unreachable, which is when this
-        // verdict is needed.
+        // This node must be in the table, but need not be Up. Gossip moves no node to Up while a member is unreachable,
+        // and that is exactly when this verdict is needed.
         var isSure =
             isIn
             && storeRollbackReason is null
@@ -205,7 +207,8 @@ public sealed class MembershipCoordinator(
             return null;
         if (Table.Contains(self.Process))
             return splitDetector.WhyMustStop(Table, gossip, heartbeats, downingPolicy.AllReachable, now);
-        // This applies even before the join completes, because the other nodes already ignore this process.
+        // A downed node must stop even if it has not finished joining, because the other nodes already ignore its
+        // process.
         if (Table.FindDowningChange(self.Process) is { } change)
             return $"node {change.By} removed it from the cluster: {change.Why}";
         if (wasInTable)
@@ -240,7 +243,8 @@ public sealed class MembershipCoordinator(
             && downingPolicy.FindNodesToDown(list, self.Process, heartbeats, lastStoreRead!, now) is { } removal
         )
             return WithDownedNodes(list, removal.Why, removal.Nodes, at);
-        // Not marked Free: those nodes may not know this one, so they may start work without its lease confirmation.
+        // This change does not set ListChange.Free, so the removed nodes' attempts are not reassigned. Those nodes may
+        // not know this node, and so may start work without its lease confirmation.
         var unseen = splitDetector.FindNodesMissingFromGossip(
             list,
             gossip,
@@ -322,8 +326,8 @@ public sealed class MembershipCoordinator(
         return MemberList.CreateInitial(newId(), clusterName, founded with { Free = true });
     }
 
-    // After a release rollback, the first node that is upgraded again finds an abandoned table. No other node would add
-    // it there.
+    // After a rollback to a release without a membership table, the first node that is upgraded again finds an
+    // abandoned table. No other node would add it to that table, so it adds itself.
     private MemberList? ResumeAbandonedTable(MemberList list, TimeSpan now, DateTimeOffset at)
     {
         if (!hasLegacySchedulers || isLeaving || !list.MayBeRunningLegacyRelease)
@@ -340,8 +344,9 @@ public sealed class MembershipCoordinator(
 
     private ImmutableArray<MembershipStep> JoinOrFoundCluster(TimeSpan now, DateTimeOffset at)
     {
-        // Found a cluster only after reading the write back, because this process may have been suspended since it
-        // wrote. A listed node that is not the founder was added while joining, and its join will complete.
+        // Found a cluster only after a store read shows this node's founding change, because this process may have been
+        // suspended since it wrote the change. A node that is in the table but is not the founder was added while
+        // joining, and its join will complete.
         var isListed = Table?.Contains(self.Process) == true;
         if (isListed && Table?.LastFoundingChange is { } founding && founding.IncludesProcess(self.Process))
             return [new MembershipStep.FoundCluster(founding.Why)];

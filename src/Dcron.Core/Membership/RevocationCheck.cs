@@ -4,7 +4,8 @@ namespace Dcron.Core.Membership;
 /// offline cannot learn that from its peers, because they reject its certificate.</summary>
 internal sealed class RevocationCheck
 {
-    /// <summary>The founder of a new store creates the journal's tables. A concurrent reader would try to create them
+    /// <summary>For this long after a cluster is first founded, its store counts as new and the revocations are not
+    /// read. The founder is still creating the journal's tables, and a concurrent reader would try to create them
     /// too.</summary>
     private static readonly TimeSpan NewStoreGrace = TimeSpan.FromSeconds(15);
 

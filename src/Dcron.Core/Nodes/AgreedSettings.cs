@@ -33,11 +33,12 @@ public sealed record Disagreement(
     ImmutableSortedDictionary<string, ImmutableArray<string>> NodesByValue
 )
 {
-    /// <summary>A sentence without its full stop.</summary>
+    /// <summary>The mismatch and its remedy, as a sentence without a final period.</summary>
     public string Description =>
         $"{Setting} is {FormatValues(NodesByValue)}; set the same value on all of these nodes and reload or restart the ones you change";
 
-    /// <summary>Describes the mismatch from one node's point of view. Completes "node n1: ...".</summary>
+    /// <summary>Describes the mismatch from one node's point of view, phrased to follow a prefix such as "node n1:
+    /// ".</summary>
     public string DescribeForNode(string node)
     {
         var own = NodesByValue.First(v => v.Value.Contains(node));

@@ -28,7 +28,8 @@ public sealed record Candidates(
     {
         var names = new List<string>();
         var others = new List<RejectedCandidate>();
-        // Nodes without the crontab line are not listed: they would crowd out those that have it.
+        // For a watched crontab job, nodes without its line are not listed, because they would crowd out the nodes that
+        // have it.
         var holders = target.AllowedNodes?.ToHashSet();
         foreach (var (name, node) in standing)
         {
@@ -85,5 +86,5 @@ public sealed record Candidates(
 }
 
 /// <summary>A node that was not eligible for an execution.</summary>
-/// <param name="Reason">Completes "node n1: ...".</param>
+/// <param name="Reason">Why it was not eligible, phrased to follow a prefix such as "node n1: ".</param>
 public sealed record RejectedCandidate(string Node, string Reason);

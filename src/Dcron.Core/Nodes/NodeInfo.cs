@@ -3,8 +3,8 @@ namespace Dcron.Core.Nodes;
 /// <summary>Identifies one process of a node. A restarted node has a new incarnation.</summary>
 public readonly record struct Incarnation(long Value)
 {
-    /// <summary>Represents a node's local planner in the mirror of a per-node crontab line. No process has this
-    /// value.</summary>
+    /// <summary>Stands for a node's local planner in the scheduler's copy of a per-node crontab line's state. No real
+    /// process has this value.</summary>
     public static readonly Incarnation Local = new(long.MinValue);
 
     public override string ToString() => Value.ToString("x");

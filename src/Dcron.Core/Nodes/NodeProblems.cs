@@ -7,13 +7,14 @@ public static class NodeProblems
 
     public const int MaxNodesWithDetails = 20;
 
-    /// <summary>The key of <c>NameClashes</c>.</summary>
+    /// <summary>The key for problems that <c>NameClashes</c> reports.</summary>
     public const string NameClashKey = "names";
 
-    /// <summary>The key of <see cref="NodeProfile.Exposure"/>.</summary>
+    /// <summary>The key for problems that <see cref="NodeProfile.Exposure"/> reports.</summary>
     public const string SecurityKey = "security";
 
-    // A line break would be removed by sanitizing, and a semicolon can occur within a problem.
+    // The separator is not a line break, which sanitizing would remove, nor a semicolon, which can occur within a
+    // problem's text.
     private const string Separator = " | ";
 
     public static ImmutableSortedDictionary<string, string> None => ImmutableSortedDictionary<string, string>.Empty;
@@ -46,10 +47,10 @@ public static class NodeProblems
         static string More(int count) => $"{count} more in the node's log";
     }
 
-    /// <summary>The problems of <see cref="Join"/>, with the nodes that have each. A file that was deployed to many
-    /// nodes is then listed once.</summary>
-    /// <param name="nodes">A node's problems are null if it has none, and empty if <see cref="LimitProblemDetails"/> has
-    /// removed them.</param>
+    /// <summary>Splits the texts that <see cref="Join"/> produced, and groups the nodes by problem. A faulty file that
+    /// was deployed to many nodes is then listed once.</summary>
+    /// <param name="nodes">A node's problems are null if it has none, and empty if <see cref="LimitProblemDetails"/>
+    /// has removed them.</param>
     public static ILookup<string, string> GroupNodesByProblem(IEnumerable<(string Name, string? Problems)> nodes) =>
         (
             from node in nodes

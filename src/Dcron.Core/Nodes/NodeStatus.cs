@@ -17,7 +17,7 @@ public enum NodeStatus
 
 public static class NodeStatusNames
 {
-    /// <summary>The name in responses, in messages between nodes and on pages.</summary>
+    /// <summary>The status name as it appears in API responses, in messages between nodes and in the web UI.</summary>
     public static string ToWireName(this NodeStatus status) => status.ToString().ToLowerInvariant();
 
     public static NodeStatus Parse(string name) =>

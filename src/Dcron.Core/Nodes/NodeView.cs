@@ -17,7 +17,8 @@ public sealed record NodeView(
     TimeSpan? ClockOffset
 )
 {
-    /// <summary>A larger clock offset causes a warning, because attempts start by the node's own clock.</summary>
+    /// <summary>A clock offset above this value causes a warning, because attempts start by the node's own
+    /// clock.</summary>
     public static readonly TimeSpan MaxClockOffset = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A description of the node's clock or settings problems, or null if none are known.</summary>
@@ -31,10 +32,11 @@ public sealed record NodeView(
         }
     }
 
-    /// <summary>The settings that should match other nodes but do not, or null. Completes "node n1: ...".</summary>
+    /// <summary>Describes the settings that should match other nodes but do not, phrased to follow a prefix such as
+    /// "node n1: ". Null if there are none.</summary>
     public string? Disagreement { get; init; }
 
-    /// <summary>Completes "node n1: ...".</summary>
+    /// <summary>The warning about a clock offset, phrased to follow a prefix such as "node n1: ".</summary>
     public static string FormatClockWarning(TimeSpan offset)
     {
         var milliseconds = offset.Duration().TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture);
@@ -62,7 +64,8 @@ public sealed record NodeView(
     /// <summary>How many of <see cref="Running"/> use a request slot.</summary>
     public int RunningRequests { get; init; }
 
-    /// <summary>As in "3 of 200". Request slots are mentioned only while some are in use.</summary>
+    /// <summary>Formats the slot usage, such as "3 of 200". Request slots are mentioned only while some are in
+    /// use.</summary>
     public string FormatSlotUsage(int running) => FormatSlotUsage(running, MaxRunning, RunningRequests, MaxRequests);
 
     /// <summary>The count of requests may be a second older than the total, so it is capped at the total.</summary>

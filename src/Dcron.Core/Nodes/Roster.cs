@@ -16,8 +16,8 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     public Roster Add(IEnumerable<RosterChange> changes)
     {
         var added = Changes.AddRange(changes);
-        // The compacted state of thousands of nodes exceeds the limit by itself. Avoid compacting it again on every
-        // change.
+        // With thousands of nodes, even the compacted state exceeds MaxChanges. Raise the threshold in that case, so
+        // that the roster is not compacted again on every change.
         if (added.Length <= Math.Max(MaxChanges, CountChangesThrough(KnownSince) * 3 / 2))
             return this with { Changes = added };
         var kept = added.Length - MaxChanges / 2;
@@ -34,7 +34,8 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
             ? null
             : GetLatestStates(Changes.Take(CountChangesThrough(instant)));
 
-    /// <summary>Instants with equal counts have the same result in <see cref="GetStatesAt"/>.</summary>
+    /// <summary>The number of changes up to and including the instant. Instants with equal counts have the same result
+    /// in <see cref="GetStatesAt"/>.</summary>
     public int CountChangesThrough(DateTimeOffset instant)
     {
         var low = 0;

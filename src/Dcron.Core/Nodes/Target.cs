@@ -39,7 +39,8 @@ public sealed record Target(
 /// <summary>How a node is chosen among those that match. The numbers are a wire contract: append only.</summary>
 public enum PlacementPolicy
 {
-    /// <summary>By a hash of the execution ID: stateless, and evenly distributed over many executions.</summary>
+    /// <summary>Chooses by a hash of the execution ID, which needs no state and spreads many executions
+    /// evenly.</summary>
     Random = 0,
 
     /// <summary>The node that follows the job's previous node in name order.</summary>

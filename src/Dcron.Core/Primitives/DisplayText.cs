@@ -3,7 +3,7 @@ namespace Dcron.Core.Primitives;
 /// <summary>Formats text for messages, logs and terminals.</summary>
 public static class DisplayText
 {
-    /// <summary><c>1 job</c>, <c>2 jobs</c>.</summary>
+    /// <summary>Formats a count with its noun, such as <c>1 job</c> or <c>2 jobs</c>.</summary>
     public static string Pluralize(long count, string singular, string? plural = null) =>
         $"{count} {(count == 1 ? singular : plural ?? singular + "s")}";
 

@@ -7,7 +7,8 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
 {
     private const string DueFormat = "yyyyMMdd'T'HHmmss'Z'";
 
-    // Half the size of a DateTimeOffset, which matters because a dozen objects per execution hold this ID.
+    // The due time is stored as ticks, which take half the space of a DateTimeOffset. That matters because a dozen
+    // objects per execution hold this ID.
     private readonly long dueTicks = Due.UtcTicks;
 
     public DateTimeOffset Due

@@ -3,7 +3,7 @@ namespace Dcron.Core.Primitives;
 /// <summary>Parses RFC 3339 timestamps with any offset, and formats them in UTC.</summary>
 public static partial class Instants
 {
-    /// <summary>In whole seconds, as <c>2026-11-24T07:00:00Z</c>.</summary>
+    /// <summary>Formats the instant in whole seconds, such as <c>2026-11-24T07:00:00Z</c>.</summary>
     public static string Format(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 

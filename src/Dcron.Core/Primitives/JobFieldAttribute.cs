@@ -42,9 +42,10 @@ public enum Secrecy
 /// <summary>What an edit of a field does to the attempts that are already armed.</summary>
 public enum OnEdit
 {
-    /// <summary>They launch unchanged.</summary>
+    /// <summary>The armed attempts start unchanged.</summary>
     Keep,
 
-    /// <summary>They are revoked and planned again, because the field decides what launches, when or where.</summary>
+    /// <summary>The armed attempts are revoked and planned again, because the field decides what starts, when or
+    /// where.</summary>
     Rearm,
 }

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Core.Primitives;
 
-/// <summary>The fields of a job and of its parts that have one trait of <see cref="JobFieldAttribute"/>. The attributes
-/// of a type are read once, at its first use.</summary>
+/// <summary>A set of the fields of a job and its parts, selected by a trait of <see cref="JobFieldAttribute"/>, such as
+/// all secret fields. The attributes of a type are read once, when the type is first used.</summary>
 public sealed class JobFields
 {
     public static readonly JobFields All = new(_ => true);

@@ -45,7 +45,8 @@ public enum MissReason
     LimitFull,
     Hung,
 
-    /// <summary>The job's cursor is far ahead of the clock, and due times before it must not run again.</summary>
+    /// <summary>The clock was set back, so the job's cursor is far ahead of it, and the due times before the cursor
+    /// must not run again.</summary>
     ClockSetBack,
 }
 
@@ -63,8 +64,8 @@ public static class MissReasons
                 or MissReason.NotRequired
                 or MissReason.Duplicate;
 
-    /// <summary>Such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so released ones must not
-    /// change.</summary>
+    /// <summary>The reason's code, such as <c>line-inactive</c>. Codes appear in the API and in stored alerts, so
+    /// released ones must not change.</summary>
     public static string ToCode(this MissReason reason) =>
         JsonNamingPolicy.KebabCaseLower.ConvertName(reason.ToString());
 

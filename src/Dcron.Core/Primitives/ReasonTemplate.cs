@@ -53,7 +53,8 @@ internal sealed class ReasonTemplate(string storedText, string displayText)
             if (length < 0)
                 return null;
 
-            // If the separator occurs twice, one of the two is user text, which must not be reworded.
+            // If the literal text after the placeholder occurs twice, one occurrence is part of user text. The match is
+            // then ambiguous and is rejected, because user text must not be reworded.
             var isAmbiguous = isWord
                 ? rest[..length].Contains(' ')
                 : next.Length > 0 && rest[(length + 1)..].Contains(next, StringComparison.Ordinal);

@@ -45,7 +45,7 @@ internal static class SchedulerReasons
             "killed by {signal}: it used up the {seconds} s of dcron.executor.limits.cpu-time",
             "killed by {signal}: exceeded the CPU time limit of {seconds} s (dcron.executor.limits.cpu-time)"
         ),
-        // These end with an operator's note. They are listed so that no later template matches inside the note.
+        // These reasons end with an operator's note. They are listed so that no later template matches inside the note.
         new("killed{note*}", "killed{note}"),
         new("paused by runaway guard: {reason!}", "paused by the runaway guard: {reason}"),
         new("paused{note*}", "paused{note}"),
@@ -151,7 +151,8 @@ internal static class SchedulerReasons
         ),
         new("node {node} was stopped while it ran", "node {node} was shut down while the attempt was running"),
         new("the node stopped before it had ended", "the node was shut down while the attempt was running"),
-        // Also stored for an attempt whose process was never recorded or found.
+        // This reason is also stored for an attempt whose process was never recorded or found, so the display text says
+        // that it may not have started.
         new(
             "the node's process crashed while it ran, and it has ended since, how is not known",
             "the node crashed; the attempt's result is unknown, and it may not have started"

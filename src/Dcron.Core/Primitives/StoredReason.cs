@@ -36,7 +36,7 @@ public static class StoredReason
         (InactivePrefix, MissReason.LineInactive),
     ];
 
-    /// <summary>In order of precedence.</summary>
+    /// <summary>The templates in order of precedence: the first match wins.</summary>
     internal static readonly ReasonTemplate[] Templates = [.. SchedulerReasons.All, .. RunnerReasons.All];
 
     /// <summary>Rewords a reason for display. Do not use it for JSON fields or piped output. Unknown text is returned
@@ -47,7 +47,7 @@ public static class StoredReason
             ? reason
             : Reword(reason, MaxNestingDepth);
 
-    /// <summary>Why a due time was skipped with this text.</summary>
+    /// <summary>Classifies the reason text of a skipped due time.</summary>
     public static MissReason Classify(string reason)
     {
         if (IsUnrecorded(reason))
@@ -76,7 +76,8 @@ public static class StoredReason
 
     public static string FormatInactiveLine(string node, string cause) => $"{InactivePrefix}{node}: {cause}";
 
-    /// <summary>For a <c>once</c> crontab line, which another node may still run.</summary>
+    /// <summary>The reason with which a node declines an attempt of an inactive <c>once</c> crontab line. Another node
+    /// may still run the line.</summary>
     public static string FormatDeclinedAsInactive(string node, string cause) =>
         DeclinedPrefix + FormatInactiveLine(node, cause);
 
@@ -156,7 +157,8 @@ public static class StoredReason
 
     private static bool HasPrefix(string reason, string prefix) => reason.StartsWith(prefix, StringComparison.Ordinal);
 
-    // An alert's cause is a dependency reason without its prefix, so the templates omit the prefix.
+    // The templates for dependency reasons omit the dependency prefix, so that they also match an alert's cause, which
+    // is such a reason without the prefix.
     private static string Reword(string reason, int depth)
     {
         if (depth == 0)

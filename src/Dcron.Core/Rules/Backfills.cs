@@ -79,8 +79,8 @@ public static class Backfills
         && backfill.Running < backfill.MaxParallel
         && IsUnblocked(job, context);
 
-    // Executions armed for later do not block a backfill if the executor enforces overlap, because it queues them
-    // together.
+    // If the executor enforces overlap, executions that are armed for later do not block a backfill, because the
+    // executor puts them in one queue with the backfill's execution.
     private static bool IsUnblocked(JobState job, PlanningContext context)
     {
         if (job.Definition.Overlap == OverlapPolicy.Allow)

@@ -7,14 +7,14 @@ namespace Dcron.Core.Rules;
 /// recorded the change and revoked the attempts that it excludes.</summary>
 public abstract record CalendarCommand(CalendarId Calendar)
 {
-    /// <summary>Create or replace. An identical definition changes nothing.</summary>
+    /// <summary>Creates or replaces the calendar. An identical definition changes nothing.</summary>
     public sealed record Put(CalendarDefinition Definition) : CalendarCommand(Definition.Name);
 
     /// <summary>Replaces the calendar's non-recurring dates and keeps the rest. Creates the calendar if it does not
     /// exist.</summary>
     public sealed record Import(CalendarId Calendar, ImmutableSortedSet<DateOnly> Dates) : CalendarCommand(Calendar);
 
-    /// <summary>Refused while a job uses the calendar.</summary>
+    /// <summary>Deletes the calendar. The command is refused while a job uses it.</summary>
     public sealed record Delete(CalendarId Calendar) : CalendarCommand(Calendar);
 }
 

@@ -7,7 +7,8 @@ namespace Dcron.Core.Rules;
 /// will run again.</summary>
 public static class ClockResets
 {
-    /// <summary>A cursor that is ahead by less recovers before an operator could react.</summary>
+    /// <summary>A cursor that is ahead of the clock by less than this is ignored, because the clock catches up before
+    /// an operator could react.</summary>
     public static readonly TimeSpan AheadTolerance = TimeSpan.FromMinutes(1);
 
     public static bool IsAhead(DateTimeOffset instant, DateTimeOffset now) => instant - now > AheadTolerance;

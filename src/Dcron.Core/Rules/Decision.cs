@@ -74,8 +74,9 @@ public sealed record PlanningContext(
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
     public bool IsAwaitingExecutorReports { get; init; }
 
-    /// <summary>Whether a due time should wait for the remaining executors. Otherwise the first to report would get all
-    /// the work, and a job for all nodes would miss the rest.</summary>
+    /// <summary>Whether a due time should wait for the executors that have not reported yet. Without the wait, the
+    /// first executor to report would get all the work, and a job that targets all nodes would miss the
+    /// others.</summary>
     internal bool ShouldWaitForNodes(Target target, DateTimeOffset due) =>
         IsAwaitingExecutorReports && (target.Nodes != 1 || due > Now.AddSeconds(3));
 

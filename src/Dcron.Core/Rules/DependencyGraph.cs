@@ -51,8 +51,8 @@ public sealed class DependencyGraph
         return reservation;
     }
 
-    /// <summary>Records the job's saved parents, and releases its reservations up to this one. Their saves have either
-    /// completed or been lost.</summary>
+    /// <summary>Records the job's saved parents, and releases its reservations up to and including the given one. The
+    /// saves that made those reservations have either completed or been lost.</summary>
     public void CommitDependencies(JobId job, long reservation, ImmutableArray<JobId> parents) =>
         UpdateEdges(job, edges => new Edges(parents, edges.Reservations.RemoveAll(r => r.Number <= reservation)));
 

@@ -8,15 +8,16 @@ namespace Dcron.Core.Rules;
 /// failure, however late the scheduler learns of that failure.</summary>
 internal static class FailureGuard
 {
-    /// <summary>Call it in the decision that ends the execution, so that the failure and the pause are one journal
-    /// write.</summary>
+    /// <summary>Call this method in the same decision that ends the execution, so that the failure and the pause are
+    /// persisted in one journal write.</summary>
     public static void PauseIfFailureLimitReached(Decision decision, ExecutionId ended, Outcome outcome)
     {
         if (!FailureStreak.IsFailure(outcome))
             return;
         if (decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job)
             return;
-        // Replace a temporary or rule-based pause, or the job would resume and keep failing.
+        // Only an indefinite pause of the job itself is kept. A temporary or rule-based pause is replaced, because the
+        // job would otherwise resume and keep failing.
         if (job.ConsecutiveFailures < limit || job.Pause?.LastsAtLeastUntil(until: null) == true)
             return;
 
@@ -37,7 +38,7 @@ internal static class FailureGuard
         if (waiting is not null && (waiting.Forced || WasEverPlaced(waiting)))
             return null;
 
-        // At or above the limit (manual runs of the paused job), executions run one at a time.
+        // At or above the failure limit, the job is paused and only manual runs remain. They run one at a time.
         var room = Math.Max(1, job.Definition.PauseAfterFailures - job.ConsecutiveFailures);
         OpenExecution? first = null;
         foreach (var open in job.Open)

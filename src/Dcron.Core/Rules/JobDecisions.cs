@@ -63,8 +63,8 @@ public static class JobDecisions
         if (!isLimited && OverlapRules.ChooseNodes(state, context, id, forced: false) is { Count: > 0 } nodes)
             return decision.Emit(Planning.CreatePlannedEvent(state, now, id, Trigger.Schedule, nodes, now));
 
-        // The target node may start slightly later than the scheduler, so the execution waits as if its node had been
-        // lost.
+        // The target node may start slightly later than the scheduler, so the execution is planned without a node and
+        // waits for one.
         PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Schedule, now);
         return decision;
     }

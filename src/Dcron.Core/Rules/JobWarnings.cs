@@ -27,8 +27,8 @@ public static class JobWarnings
             : warnings;
     }
 
-    /// <summary>The warnings of a stored job of a watched crontab. <c>crontab:</c> marks runs that are
-    /// <see cref="Unreported"/>.</summary>
+    /// <summary>The warnings for the stored job of a watched crontab line. A warning has the prefix <c>crontab:</c> if
+    /// the runs are <see cref="Unreported"/>, and <c>target:</c> otherwise.</summary>
     public static ImmutableArray<string> ForWatchedJob(JobView job, NodeAvailability nodes) =>
         nodes.FindProblem(job) is { } problem
             ? [$"{(problem.Reason == MissReason.Unreported ? "crontab" : "target")}: {problem.Cause}"]

@@ -202,8 +202,8 @@ public static class Joins
             return;
         }
 
-        // The parent may be exempt from a blackout that applies to this job. Chains started by a manual run ignore
-        // calendars.
+        // Check this job's own calendars, because the parent may be exempt from a blackout that applies to this job.
+        // Workflows started by a manual run ignore calendars.
         if (join.Suffix.Length == 0 && job.Definition.WhyExcluded(join.Due) is { } excluded)
         {
             SkipJoin(decision, join, excluded, expected: true);

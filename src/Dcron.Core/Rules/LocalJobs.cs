@@ -8,17 +8,19 @@ namespace Dcron.Core.Rules;
 /// <summary>Additional rules for a node that plans its own per-node crontab lines.</summary>
 public static class LocalJobs
 {
-    /// <summary>Like cron, treat a longer jump as a clock correction and do not catch up.</summary>
+    /// <summary>As in cron, a clock jump longer than this is treated as a clock correction, and nothing is caught
+    /// up.</summary>
     private static readonly TimeSpan MaxClockJumpForCatchUp = TimeSpan.FromHours(3);
 
-    /// <summary>Includes due times that are less than a minute late.</summary>
+    /// <summary>Skips all due times up to now, including those that are less than a minute late.</summary>
     public static void SkipOverdueDueTimes(Decision decision, string cause)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
             SkipThroughNow(decision, Misfires.FormatSkipReason(job.Definition.Misfire, cause));
     }
 
-    /// <summary>The saved state may be outdated: an earlier process may have run any past due time.</summary>
+    /// <summary>Skips all due times up to now as unrecorded. The saved state may be outdated, so an earlier process may
+    /// have run any of them.</summary>
     public static void SkipUnrecordedDueTimes(Decision decision)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
@@ -28,7 +30,8 @@ public static class LocalJobs
     private static void SkipThroughNow(Decision decision, string reason) =>
         Planning.SkipDueTimesThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: true);
 
-    /// <summary>For an attempt that was still open in an outdated saved state.</summary>
+    /// <summary>Ends an attempt as lost. It is used for attempts that were still open in an outdated saved
+    /// state.</summary>
     public static void MarkUnrecordedAttemptLost(Decision decision, AttemptId id)
     {
         if (decision.State?.Definition.Crontab is not { Nodes: [var node] })
@@ -37,7 +40,8 @@ public static class LocalJobs
         Results.FinishAttempt(decision, id, lost);
     }
 
-    /// <summary>Also covers a suspended machine. As in cron, a line with fixed times catches up once.</summary>
+    /// <summary>Catches up after the clock jumped forward or the machine was suspended. As in cron, a line with fixed
+    /// times runs once.</summary>
     public static void CatchUpAfterClockJump(Decision decision, TimeSpan jump, string cause)
     {
         if (decision.State is not { Pause: null, Deleted: false, IsRevoking: false } job)
@@ -52,7 +56,8 @@ public static class LocalJobs
         Planning.TryPlanDueTime(decision, due, Trigger.CatchUp);
     }
 
-    /// <summary>Applies the pause of the job's mirror, or resumes the job if the mirror is not paused.</summary>
+    /// <summary>Applies the pause of the job's mirror (its copy on the scheduler), or resumes the job if the mirror is
+    /// not paused.</summary>
     public static void SyncPause(Decision decision, Pause? pause)
     {
         if (decision.State is not { Deleted: false } job)
@@ -63,7 +68,8 @@ public static class LocalJobs
             Pauses.Pause(decision, new JobCommand.Pause(job.Name, pause.Reason) { By = pause.By, Until = pause.Until });
     }
 
-    /// <summary>Applies a manual run (under the same ID) or a kill from the job's mirror. Idempotent.</summary>
+    /// <summary>Applies a manual run (under the same ID) or a kill from the job's mirror (its copy on the scheduler).
+    /// Repeating the call has no further effect.</summary>
     public static void SyncExecution(Decision decision, OpenExecution wanted)
     {
         var id = wanted.Id;

@@ -106,7 +106,8 @@ internal static class ManualRuns
         if (job.Open.FirstOrDefault(o => o.Due <= context.Now) is { } open)
             return $"{open.Id} is still running or queued, and the job's overlap policy is skip; "
                 + "wait for it to finish, or force the run";
-        // No single executor would see both the run and the armed attempt, so none could prevent their overlap.
+        // The manual run would go to another executor than the armed attempt, so no executor could prevent the two from
+        // overlapping.
         return OverlapRules.IsEnforcedByExecutor(job.Definition) && OverlapRules.MustPlanAtDueTime(job, context)
             ? $"{job.Open[0].Id} is armed on a node that no longer accepts work, and the job's overlap policy is skip; "
                 + "retry after it, or force the run"

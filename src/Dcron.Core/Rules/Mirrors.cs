@@ -47,7 +47,8 @@ public static class Mirrors
     public static void RecordNodeReport(Decision decision, SkipRecord skip) =>
         SkipDueTimes(decision, skip.After, skip.Through, skip.Reason, skip.At);
 
-    /// <summary>Without these skips, later results would silently move the cursor past missing due times.</summary>
+    /// <summary>Creates skips for the due times that a node's report leaves out. Without them, later results would
+    /// silently move the cursor past those due times.</summary>
     public static IEnumerable<SkipRecord> CreateSkipsForReportGaps(
         JobState job,
         IEnumerable<SkipRecord> skips,
@@ -71,7 +72,8 @@ public static class Mirrors
         }
     }
 
-    /// <summary>A node forgets its executions if, for example, its data directory is lost.</summary>
+    /// <summary>Ends the executions that the node no longer knows as lost. A node forgets its executions if, for
+    /// example, its data directory is lost.</summary>
     public static void EndExecutionsUnknownToNode(
         Decision decision,
         Func<OpenExecution, bool> isUnknown,

@@ -8,7 +8,7 @@ namespace Dcron.Core.Rules;
 /// doctor</c>.</summary>
 public static class MissingParentRules
 {
-    /// <summary>In declaration order.</summary>
+    /// <summary>The job's parents that do not exist, in the order in which the job declares them.</summary>
     public static ImmutableArray<JobId> FindMissingParents(JobDefinition job, Func<JobId, bool> exists) =>
         job.Schedule is AfterSchedule after ? FindMissingParents(after.Jobs, exists) : [];
 

@@ -24,7 +24,8 @@ public static class OnceLines
         var active = current?.Crontab;
         var variants = holders.ToLookup(holder => holder.Value.Crontab!.Digest, holder => holder.Key);
         var silent = active?.Nodes.RemoveAll(node => hasDeclared(node)) ?? [];
-        // A restart alone must not create a revision, so absent nodes are dropped only when the list changes anyway.
+        // A node restart alone must not create a new revision of the job, so absent nodes are dropped from the line's
+        // node list only when that list changes anyway.
         if (active is not null && !awaitsNodes && !NodesOf(active.Digest).SequenceEqual(active.Nodes))
             silent = [];
 

@@ -31,10 +31,12 @@ public static class OverlapRules
     /// <summary>Whether the next execution cannot be planned ahead of its due time.</summary>
     internal static bool MustPlanAtDueTime(JobState job, PlanningContext context)
     {
-        // A manual run may still start a cooldown, and an executor does not track ended attempts.
+        // A job with a cooldown is not armed ahead: a manual run may still start the cooldown before the due time, and
+        // the executor cannot enforce it because it does not track ended attempts.
         if (job.Definition.Cooldown > TimeSpan.Zero)
             return true;
-        // An armed attempt starts by its node's clock, even if the job should have been paused meanwhile.
+        // A job with a failure guard is not armed ahead, because an armed attempt starts by its node's clock even if
+        // the job should have been paused meanwhile.
         if (job.Definition.PauseAfterFailures > 0)
             return true;
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty)
@@ -103,7 +105,8 @@ public static class OverlapRules
     {
         if (job.Definition.Overlap == OverlapPolicy.Allow)
             return new PlacementConstraint(null, FailureGuard.FindBlockingExecution(job, open));
-        // An attempt queued on an executor would hold a concurrency slot without running.
+        // Under a concurrency limit, the scheduler enforces overlap itself, because an attempt that is queued on an
+        // executor would hold a concurrency slot without running.
         var atExecutor = IsEnforcedByExecutor(job.Definition) && !context.Slots.HasConcurrencyLimit(job.Definition);
         var live = FindArmedExecution(job, attempt, open, others: !atExecutor);
         if (live is { } first)
@@ -134,7 +137,8 @@ public static class OverlapRules
         return before is null ? null : $"overlap: waiting for {before.Id} to finish";
     }
 
-    /// <summary>Null unless exactly one node holds all open attempts and it is still eligible.</summary>
+    /// <summary>The node that holds all of the job's open attempts. Null if there is no such node or it is no longer
+    /// eligible.</summary>
     private static NodeInfo? FindNodeHoldingAllAttempts(
         JobState job,
         PlanningContext context,

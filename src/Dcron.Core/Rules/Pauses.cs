@@ -30,7 +30,8 @@ public static class Pauses
         return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
-    /// <summary>Null if a bulk pause that ends at <paramref name="until"/> replaces the existing pause.</summary>
+    /// <summary>Why a bulk pause that ends at <paramref name="until"/> leaves the existing pause in place. Null if the
+    /// bulk pause replaces it.</summary>
     public static string? WhyExistingPauseIsKept(Pause? present, DateTimeOffset? until)
     {
         if (present?.LastsAtLeastUntil(until) != true)
@@ -135,7 +136,8 @@ public static class Pauses
         var cause = $"the job was paused from {Instants.Format(job.Pause!.At)}";
         var policy = skipsMissed ? job.Definition.Misfire with { Policy = CatchUp.Skip } : job.Definition.Misfire;
         Joins.ApplyMisfirePolicyAfterPause(decision, policy, cause);
-        // Skip now, because a pending revocation defers planning, which would then apply the job's own misfire policy.
+        // Skip the missed due times now. A pending revocation would defer planning, and the later planning would apply
+        // the job's own misfire policy instead of skipping them.
         if (skipsMissed)
             Misfires.SkipDueTimesOfPause(decision, Misfires.FormatSkipReason(policy, cause));
         if (decision.Job.IsRevoking || Misfires.TryApplyPolicyAfterPause(decision, cause))

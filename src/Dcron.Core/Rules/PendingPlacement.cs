@@ -57,7 +57,8 @@ public static class PendingPlacement
         }
     }
 
-    // Up to 1,000 attempts may wait, so search the state only in the rare case that it changed.
+    // Up to 1,000 attempts may be waiting, so search the job's state again only in the rare case that the state has
+    // changed.
     private static OpenExecution? FindIfStillUnplaced(
         Decision decision,
         JobState seen,

@@ -16,7 +16,8 @@ public static class Planning
     public static void PlanDueTimes(Decision decision, string cause = SchedulerUnavailableCause) =>
         PlanDueTimesThrough(decision, decision.Context.PlanningHorizon, cause);
 
-    /// <summary>Arms nothing ahead, because future due times are subject to the change being applied.</summary>
+    /// <summary>Plans due times up to now only. Nothing is armed ahead, because the change that the caller is applying
+    /// may affect future due times.</summary>
     internal static void PlanPastDueTimes(Decision decision) =>
         PlanDueTimesThrough(decision, decision.Now, SchedulerUnavailableCause);
 
@@ -115,7 +116,8 @@ public static class Planning
             return SkipDueTime(decision, due, overlap);
 
         var id = ExecutionId.Scheduled(job.Name, due);
-        // With jitter, later due times may start first, so this one must not block their planning.
+        // Under a concurrency limit, the execution is opened without a node. With jitter, later due times may start
+        // first, so this due time must not block their planning.
         if (decision.Context.Slots.HasConcurrencyLimit(job.Definition))
             return TryPlanWithoutNode(decision, id, trigger);
         if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { } nodes)
@@ -260,7 +262,8 @@ public static class Planning
         var hasOffset = job.Definition.HasNodeOffsets && trigger is Trigger.Schedule or Trigger.CatchUp;
         if (!hasOffset || node.Name == PendingPlacement.PlaceholderNode.Name)
             return startAt;
-        // After an outage or wait, offset from now instead, or all nodes would start together.
+        // If the start time has already passed, after an outage or a wait, count the node's offset from now. Otherwise
+        // all nodes would start together.
         return Instants.Later(startAt, JobState.TruncateToSecond(now)) + job.Definition.GetNodeOffset(node.Name);
     }
 

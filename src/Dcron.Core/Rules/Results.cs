@@ -9,7 +9,8 @@ namespace Dcron.Core.Rules;
 /// <summary>The rules for attempt results from executors, and for executors that leave the cluster.</summary>
 public static class Results
 {
-    /// <summary>An attempt on a lost node counts as not started only if its start is further ahead than this.</summary>
+    /// <summary>If it is unknown when a lost node stopped, an attempt on it counts as not started only if its start
+    /// time is more than this far in the future.</summary>
     public static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(1);
 
     /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
@@ -217,7 +218,8 @@ public static class Results
             && definition.OnLost == OnLost.Rerun
             && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns)
             && !IsLostAndExcludedByCalendar(job, open);
-        // A declined attempt never started. The delay lets the node's new crontab lines reach the scheduler.
+        // An attempt that its node declined never started, so it is tried again. The one-second delay lets the node's
+        // changed crontab lines reach the scheduler first.
         var isDeclined =
             result.Outcome == Outcome.Skipped
             && StoredReason.IsDeclined(result.Reason)
@@ -251,8 +253,9 @@ public static class Results
         return true;
     }
 
-    // After a timeout the exit code is ignored, because it only reflects the signal. A linked executor of release 0.2.0
-    // reports a success exit code as a failure, and that completed work must not be repeated.
+    // After a timeout the exit code is ignored, because it only reflects the kill signal. A linked executor of release
+    // 0.2.0 reports a failure even for one of the job's success exit codes, and such completed work must not be
+    // retried.
     private static bool IsRetryable(WorkSpec work, AttemptResult result) =>
         (result, work) switch
         {
@@ -357,7 +360,8 @@ public static class Results
             select a.Id.Node,
         ];
 
-    // The job was edited between arming and start. The execution remains and uses the current definition.
+    // Handles an attempt that was revoked because the job was edited between arming and start. The execution remains
+    // and uses the current definition.
     private static void ReassignRevokedAttempt(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;

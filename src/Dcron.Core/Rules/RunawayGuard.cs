@@ -31,7 +31,7 @@ public static class RunawayGuard
 
     private static void Pause(Decision decision, string reason)
     {
-        // Keep the job's own pause, which is more informative than this one.
+        // If the job already has its own pause, keep it, because it is more informative than the runaway guard's pause.
         if (decision.Job.Pause is { Rule: null })
             return;
         var paused = new JobEvent.Paused(decision.Job.Name, decision.Now, reason) { By = PauseAuthor };

@@ -43,8 +43,8 @@ public static class SavedJobs
                     EndedAt = open.Left.IsEmpty ? now : null,
                 }
                 : job.Backfill,
-            // Partitions are backed up one by one, so a dependent job may have seen a result number that its restored
-            // parent would reuse.
+            // Reset the result numbering. Partitions are backed up one by one, so a dependent job may already have seen
+            // a result number that its restored parent would use again.
             ParentOutbox = ParentOutbox.None,
             DependentInbox = job.DependentInbox with { UpstreamOffsets = [] },
         };

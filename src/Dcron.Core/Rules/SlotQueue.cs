@@ -16,7 +16,8 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
     private readonly HashSet<int> reportedPartitions = [];
     private readonly List<Grant> unacknowledgedGrants = [];
 
-    // Per limit, the attempt that free slots were first reserved for, and when. It may have queued much earlier.
+    // For each limit, the attempt that free slots were first reserved for, and when the reservation began. The attempt
+    // may have been queued much earlier.
     private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = [];
     private long lastGrantNumber;
 

@@ -78,7 +78,7 @@ public sealed class SlotState(SlotLimits limits)
             {
                 if (attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
                     taken++;
-                // Before its start time, the attempt would hold a slot without running.
+                // An attempt requests no slot before its start time, because it would hold the slot without running.
                 if (attempt.Phase != AttemptPhase.Unplaced || attempt.StartAt > context.Now)
                     continue;
                 if (OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution is not null)

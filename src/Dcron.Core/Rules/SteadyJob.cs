@@ -56,7 +56,8 @@ public sealed class SteadyJob
     public bool HasOpenExecutionDueBy(DateTimeOffset instant) =>
         armedExecutions.TryPeek(out var oldest) && oldest.DueTicks <= instant.UtcTicks;
 
-    /// <summary>False if there are no armed executions.</summary>
+    /// <summary>Whether all armed executions are due within the range. False if there are no armed
+    /// executions.</summary>
     public bool AreAllArmedExecutionsDueWithin(DateTimeOffset after, DateTimeOffset through) =>
         armedExecutions.Count > 0 && !HasOpenExecutionDueBy(after) && lastPlannedDueTime <= through;
 
@@ -106,7 +107,8 @@ public sealed class SteadyJob
         if (minLimit > 0 && executionRate.Count > minLimit)
             return null;
         var definition = InitialState.Definition;
-        // Plan slightly late due times here too, so that a lagging scheduler does not slow down further.
+        // Only misfires leave the fast path. Slightly late due times are still planned here, so that a lagging
+        // scheduler does not slow down further.
         if (Misfires.IsMisfire(due, context.Now))
             return null;
         if (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < EarliestStartWithoutOverlap))

@@ -17,8 +17,8 @@ public static class Unreported
 
     internal static string FormatReason(JobDefinition mirror) => ReasonPrefix + mirror.Crontab!.Nodes[0];
 
-    /// <summary>The first unreported due time, which may be in the future. Null if there is none, or the job is not a
-    /// mirror.</summary>
+    /// <summary>The first unreported due time, which may be in the future. Null if there is none, or if the job is not
+    /// a per-node crontab line.</summary>
     public static DateTimeOffset? GetFirstUnreportedDueTime(
         JobDefinition job,
         DateTimeOffset cursor,

@@ -32,10 +32,10 @@ public sealed record UpstreamProbe
 
     private ImmutableHashSet<JobId> VisitedJobs { get; init; }
 
-    /// <summary>Null if no job is left.</summary>
+    /// <summary>The next job to check, or null if no job is left.</summary>
     public JobId? NextJobToCheck => JobsToCheck.IsEmpty ? null : JobsToCheck.Peek().Job;
 
-    /// <summary>Null until a job has been checked.</summary>
+    /// <summary>Why the parent has no result for the due time. Null until a job has been checked.</summary>
     public Cause? MissingResultCause { get; private init; }
 
     /// <summary>Checks <see cref="NextJobToCheck"/> and advances. Null if it may still produce a result.</summary>

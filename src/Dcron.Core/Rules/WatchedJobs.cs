@@ -37,8 +37,9 @@ public static class WatchedJobs
                 Timeout = job.Timeout,
             };
 
-    /// <summary>Null if the client's command is allowed.</summary>
-    /// <param name="hasDeclared">Whether a node is connected. A job whose nodes are all gone may be deleted.</param>
+    /// <summary>The refusal of a client's command, or null if the command is allowed.</summary>
+    /// <param name="hasDeclared">Returns whether a node is connected. A job whose nodes are all gone may be
+    /// deleted.</param>
     public static JobReply? RefuseIfRestricted(JobCommand command, JobState? job, Func<string, bool> hasDeclared)
     {
         var present = job is { Deleted: false, Definition.Crontab: not null } ? job.Definition : null;
@@ -62,7 +63,8 @@ public static class WatchedJobs
         return why is null ? null : new JobReply.Refused(why);
     }
 
-    // Previews and bulk changes use these reasons without sending a command. Each is null if it does not apply.
+    // The Why methods are public because previews and bulk changes use their reasons without sending a command. Each
+    // returns null if its restriction does not apply.
     public static string? WhyReadOnly(JobDefinition job) =>
         job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; edit that file instead";
 

@@ -21,7 +21,7 @@ public sealed class BulkAccounting(
     private readonly DateTimeOffset windowStartExclusive = window.SecondBeforeStart,
         windowEndInclusive = window.LastIncludedSecond;
 
-    // Unix seconds, ascending; reused from job to job.
+    // These lists hold Unix seconds in ascending order, and are reused from job to job.
     private readonly List<long> succeededDueTimes = [],
         dueTimesWithoutSuccess = [];
 
@@ -121,12 +121,13 @@ public sealed class BulkAccounting(
         return false;
     }
 
-    // Due times after the cursor, now or a pause are pending, even if the history is trimmed past them.
+    // A due time that is after the job's cursor, in the future or after the start of a pause is pending, even if the
+    // history has been trimmed past it.
     private DateTimeOffset GetEffectiveTrimCutoff(JobView job, DateTimeOffset mark) =>
         Instants.Earlier(Instants.Earlier(mark, job.ScheduleCursor), Instants.Earlier(now, job.Pause?.At ?? now));
 
-    // Outcomes reach the view before the history. A missing success can be added as it is; any other difference
-    // requires asking the scheduler.
+    // Outcomes reach the job's view before they reach the history. A success that the history lacks can simply be
+    // added, but any other difference requires asking the scheduler.
     private bool TryAddUnrecordedSuccesses(JobView job, RecordedRange others)
     {
         var added = 0;
@@ -172,8 +173,9 @@ public sealed class BulkAccounting(
         return found;
     }
 
-    // Recently trimmed executions are still known to the scheduler, and may be missing here unless the view's outcomes
-    // reach further back. An execution that began after the view was taken may have more attempts.
+    // The summary may be incomplete in two cases. First, it lacks recently trimmed executions that the scheduler still
+    // knows, unless the view's outcomes cover that period. Second, an execution that began after the view was taken may
+    // have more attempts.
     private bool MayHistoryBeIncomplete(JobView job, RecordedRange others)
     {
         if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordingGracePeriod) && !HasAllRecentOutcomes(job))

@@ -43,18 +43,19 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     /// <summary>Whether the entry comes from a later rerun of this due time.</summary>
     public bool IsRerun => Entry.Execution is { Suffix: { Length: > 0 } suffix } && suffix != Entry.Suffix;
 
-    /// <summary>Whether an upstream job prevented it from running.</summary>
+    /// <summary>Whether an upstream job prevented this due time from running.</summary>
     public bool IsBlockedByUpstream => Fate == Fate.NeverRan && StoredReason.IsDependencySkip(Entry.Reason);
 
-    /// <summary>Excludes blocked due times, which would run without their dependencies, and unknown ones, which may
-    /// have run.</summary>
+    /// <summary>Whether this due time can be rerun. Due times blocked by an upstream job cannot, because they would run
+    /// without their dependencies. Nor can those with an unknown outcome, because they may have run.</summary>
     public bool CanRunAgain => IsFailure && !IsBlockedByUpstream && !IsLocal;
 
-    /// <summary>True if the due time failed or its skip is final.</summary>
+    /// <summary>Whether the due time can be marked as succeeded, which requires that it failed or that its skip is
+    /// final.</summary>
     public bool CanBeMarked =>
         !IsLocal && (IsFailure || Fate == Fate.LeftOut) && Entry.Outcome != DueTimeOutcome.Pending;
 
-    /// <summary>Such a due time can be run only by the line's own node.</summary>
+    /// <summary>Whether the job is a per-node crontab line. Only the line's own node can run such a due time.</summary>
     public bool IsLocal { get; init; }
 
     /// <summary>The upstream job that the reason names, in the format of <see cref="Cause.Text"/>.</summary>
@@ -95,7 +96,8 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             return null;
         // As in Accounting, only a later rerun overrides a run that was marked as succeeded.
         var isMarked = own.Exists(IsMark);
-        // An unfinished rerun does not record which execution it replaces.
+        // Include all unfinished backfill runs, because an unfinished rerun does not record which execution it
+        // replaces.
         var latest = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))
             .MaxBy(run => (run.Outcome is null, run.Outcome != Outcome.Skipped || IsMark(run), TimeOf(run)))!;
         var node = RunComparison.FindDecidingAttempt(latest)?.Id.Node;

@@ -8,7 +8,8 @@ namespace Dcron.Core.RunReports;
 /// also sees another node's reruns.</summary>
 public static class RerunOrder
 {
-    /// <summary>How long to wait for a dependent job. It never starts if it no longer tracks the due time.</summary>
+    /// <summary>How long to wait for a dependent job to start. The wait is limited because a dependent job that no
+    /// longer tracks the due time never starts.</summary>
     public static readonly TimeSpan DependentStartTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether every job of the workflow has finished all due times before this one.</summary>

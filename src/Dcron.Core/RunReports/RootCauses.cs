@@ -73,7 +73,8 @@ public static class RootCauses
                 ),
             };
 
-        // Skips caused by different runs of a job form one group, so its cause must not name a single run.
+        // Overlap skips that different runs of a job caused form one group, so the group's cause must not name a single
+        // run.
         string CauseOf(IEnumerable<DueFate> roots)
         {
             var cause = Diagnose(roots.First()).Text;
@@ -89,7 +90,8 @@ public static class RootCauses
             if (root.Fate == Fate.Marked)
                 return (RunReportFormatter.State(root), false, text, null);
 
-            // The grouping key ignores digits, so it would merge reasons about nodes web1 and web2.
+            // Compare these reasons verbatim. The usual grouping key ignores digits, so it would merge reasons about
+            // nodes web1 and web2.
             if (Unreported.IsUnreportedReason(text) || StoredReason.IsUnrecorded(text))
                 return (RunReportFormatter.State(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))

@@ -25,7 +25,7 @@ public sealed record RunComparison(
     /// <summary>Job fields that differ between the two revisions, if both are still stored.</summary>
     public ImmutableArray<Difference> EditedFields { get; init; } = [];
 
-    /// <summary>Empty if the audit log does not have them.</summary>
+    /// <summary>The authors of the edits between the two runs. Empty if the audit log does not have them.</summary>
     public ImmutableArray<string> EditAuthors { get; init; } = [];
 
     /// <summary>When the failed run's revision was saved. Null if unknown, or if both runs share it.</summary>
@@ -37,7 +37,8 @@ public sealed record RunComparison(
     public string OutputExcerptTitle =>
         LastSuccessfulRun is null ? "Last lines of output" : "First new lines of output";
 
-    /// <summary>Such as <c>edited by Ada, Thu 24 Dec 17:42</c>. Empty if neither author nor time is known.</summary>
+    /// <summary>Describes the edit, such as <c>edited by Ada, Thu 24 Dec 17:42</c>. Empty if neither author nor time is
+    /// known.</summary>
     public string DescribeEdit(RunReportWindow window) =>
         (EditAuthors.IsEmpty, EditedAt) switch
         {

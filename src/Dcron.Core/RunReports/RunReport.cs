@@ -25,7 +25,7 @@ public sealed record RunReport(
     /// alerts resolved.</summary>
     public int RecoveredProblemCount { get; init; }
 
-    /// <summary>At most <see cref="MaxGroups"/>.</summary>
+    /// <summary>The alerts that the outcomes do not already show. At most <see cref="MaxGroups"/> are listed.</summary>
     public ImmutableArray<ReportedAlert> Alerts { get; init; } = [];
 
     public bool IsAllClear => IsComplete && ProblemCount == 0;
@@ -69,10 +69,10 @@ public sealed class RunReportCounts
 public sealed record RunReportBucket(DateTimeOffset From, RunReportCounts Counts);
 
 /// <summary>All due times affected by one cause.</summary>
-/// <param name="Cause">A line of output, or the recorded reason; may be empty.</param>
-/// <param name="RootFailures">The root failures. The first represents the group: it is the latest of those that blocked the
-/// most runs.</param>
-/// <param name="DownstreamDueTimes">The due times that the roots blocked, nearest first.</param>
+/// <param name="Cause">A line of output, or the recorded reason. It may be empty.</param>
+/// <param name="RootFailures">The failures that no upstream job caused. The first represents the group: it is the
+/// latest of those that blocked the most runs.</param>
+/// <param name="DownstreamDueTimes">The due times that the root failures blocked, nearest first.</param>
 public sealed record RunReportGroup(
     string Cause,
     ImmutableArray<DueFate> RootFailures,
@@ -95,12 +95,12 @@ public sealed record RunReportGroup(
             ]
             : field;
 
-    /// <summary>Steps waiting for the latest roots. Unlike <see cref="DownstreamDueTimes"/>, it includes steps counted
-    /// under another failed parent.</summary>
+    /// <summary>The workflow steps that wait for the latest root failures. Unlike <see cref="DownstreamDueTimes"/>,
+    /// this list includes steps that are counted under another failed parent.</summary>
     public ImmutableArray<DueFate> BlockedSteps { get; init; } = [];
 
-    /// <summary>Failures with another cause that <see cref="BlockedSteps"/> also waits for, such as the second branch
-    /// of a diamond.</summary>
+    /// <summary>Failures with another cause that <see cref="BlockedSteps"/> also wait for, such as a failure in the
+    /// other branch of a diamond-shaped workflow.</summary>
     public ImmutableArray<DueFate> OtherBlockingFailures { get; init; } = [];
 
     public IEnumerable<ExecutionId> Repairs =>
@@ -108,7 +108,7 @@ public sealed record RunReportGroup(
             ? []
             : RerunTargets.Concat(OtherBlockingFailures.Select(due => due.RerunTarget)).Take(MaxReruns);
 
-    /// <summary>The jobs that did not run as a result.</summary>
+    /// <summary>The jobs that did not run because of this group's failures.</summary>
     public IEnumerable<JobId> BlockedJobs => DownstreamDueTimes.Concat(BlockedSteps).Select(due => due.Job).Distinct();
 
     public bool NeedsAttention =>
@@ -119,7 +119,8 @@ public sealed record RunReportGroup(
 
     public ImmutableArray<WorkflowStep> WorkflowSteps => Workflow.Steps;
 
-    /// <summary>Null if <see cref="PrimaryFailure"/> did not run or did not fail.</summary>
+    /// <summary>How <see cref="PrimaryFailure"/> differs from the last successful run. Null if it did not run or did
+    /// not fail.</summary>
     public RunComparison? LastSuccessComparison { get; init; }
 
     /// <summary>Describes what has happened to the job of <see cref="PrimaryFailure"/> since. May be empty.</summary>

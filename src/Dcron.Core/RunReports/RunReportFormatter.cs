@@ -29,7 +29,7 @@ public static class RunReportFormatter
             _ => due.Fate.DisplayName(),
         };
 
-    /// <summary>Such as <c>`transform` failed</c>.</summary>
+    /// <summary>The group's title, such as <c>`transform` failed</c>.</summary>
     public static string FormatTitle(this RunReportGroup group)
     {
         var root = group.PrimaryFailure;
@@ -50,7 +50,8 @@ public static class RunReportFormatter
             + (runs > group.Jobs.Length ? $" ({runs:N0} scheduled runs)" : "");
     }
 
-    /// <summary>Such as <c>As a result, `load` and `report` did not run.</c> Empty if no job was blocked.</summary>
+    /// <summary>A sentence that lists the blocked jobs, such as <c>As a result, `load` and `report` did not run.</c>
+    /// Empty if no job was blocked.</summary>
     public static string DescribeBlockedJobs(this RunReportGroup group)
     {
         List<JobId> jobs = [.. group.DownstreamDueTimes.Select(due => due.Job).Distinct()];
@@ -63,7 +64,7 @@ public static class RunReportFormatter
 
     public static string FormatSummary(this RunReportGroup group)
     {
-        // The title already says "was killed".
+        // Omit the cause of an unexplained kill, because the title already says "was killed".
         var hasCause = group.Cause.Length > 0 && !StoredReason.IsUnexplainedKill(group.Cause);
         var cause = hasCause ? ": " + StoredReason.ToDisplayText(group.Cause).TrimEnd('.') : "";
         return $"{group.FormatTitle()}{cause}. {group.DescribeBlockedJobs()}".TrimEnd();

@@ -28,7 +28,7 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
 
     public string FormatTime(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, Zone).ToString("ddd d MMM HH:mm");
 
-    /// <param name="problem">A sentence without its full stop.</param>
+    /// <param name="problem">The error message if parsing fails, without a final period.</param>
     public static bool TryParse(
         string words,
         DateTimeOffset now,

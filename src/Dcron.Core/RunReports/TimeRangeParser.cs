@@ -137,7 +137,8 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         return TimeOnly.TryParseExact(text, TimeFormats, invariant, DateTimeStyles.None, out var time) ? time : null;
     }
 
-    // Caps the duration at twice the maximum, so it is still rejected but cannot cause an overflow.
+    // Caps the duration at twice the longest report window. An excessive duration is then still rejected, but cannot
+    // cause an overflow.
     private static TimeSpan? ParseDuration(string text)
     {
         var words = text.Split(' ');

@@ -32,8 +32,8 @@ public sealed partial class AnchoredSchedule : Schedule
         if (after < Start)
             return Start;
 
-        // The zone's offset may have moved by a day since the start, so a count of calendar days can be behind the
-        // elapsed time.
+        // For a period of whole days, start the search one period early. The zone's offset may have changed by up to a
+        // day since the start, so the count of calendar days can be behind the elapsed time.
         var inDays = Period.Ticks % TimeSpan.TicksPerDay == 0;
         var elapsed = (after - Start).Ticks / Period.Ticks;
         for (var count = inDays ? Math.Max(1, elapsed - 1) : elapsed + 1; ; count++)

@@ -37,7 +37,7 @@ public sealed class CronSchedule : Schedule
 
     internal bool DependsOnJobName { get; private init; }
 
-    /// <summary>cron calls such a line a wildcard job.</summary>
+    /// <summary>Whether the minute or hour field starts with a star. cron calls such a line a wildcard job.</summary>
     internal bool HasWildcardMinuteOrHour =>
         CronFields.SplitOnWhitespace(Text[0] == '@' ? Expression : Text) is [.., var minute, var hour, _, _, _]
         && (minute[0] == '*' || hour[0] == '*');

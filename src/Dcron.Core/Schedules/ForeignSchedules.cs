@@ -17,7 +17,8 @@ internal static partial class ForeignSchedules
         if (translation.TrySuggestEquivalent(context.Zone.IsUtc ? null : context.TimeZone, context.Job, out var advice))
             return $"'{text}' is {dialect}; in Dcron, {advice}";
 
-        // Six fields with '?' are also Dcron syntax, so Dcron's per-field errors are more helpful.
+        // Six fields with '?' are also Dcron syntax. Give no explanation for them, because Dcron's per-field errors are
+        // more helpful.
         return dialect == QuartzDescription && CronFields.SplitOnWhitespace(text).Length == 6
             ? null
             : $"'{text}' looks like {dialect}, but has no exact equivalent: {advice}";
@@ -45,7 +46,8 @@ internal static partial class ForeignSchedules
         if (QuartzCron.TranslateQuartzFields(fields) is { } quartz)
             return (QuartzDescription, quartz);
 
-        // A word such as 'daily' is probably a macro without its '@'. Only 'weekly' means a different day in systemd.
+        // A word such as 'daily' is probably a Dcron macro without its '@', so do not treat it as systemd syntax. The
+        // exception is 'weekly', which means a different day in systemd.
         var word = text.ToLowerInvariant();
         if (word != "weekly" && CronMacros.Names.Contains("@" + word))
             return null;

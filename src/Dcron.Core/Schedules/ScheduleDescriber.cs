@@ -39,11 +39,12 @@ public static class ScheduleDescriber
         };
     }
 
-    /// <summary><c>a</c>, <c>a and b</c>, <c>a, b and c</c>.</summary>
+    /// <summary>Joins the items as an English list: <c>a</c>, <c>a and b</c>, or <c>a, b and c</c>.</summary>
     internal static string JoinList(IReadOnlyList<string> items, string last = "and") =>
         items.Count == 1 ? items[0] : $"{string.Join(", ", items.SkipLast(1))} {last} {items[^1]}";
 
-    /// <summary><c>minute</c>, <c>15 minutes</c>.</summary>
+    /// <summary>Formats a count with its unit, such as <c>15 minutes</c>. A count of one yields only the unit:
+    /// <c>minute</c>.</summary>
     internal static string Pluralize(long count, string unit) =>
         count == 1 ? unit : string.Create(CultureInfo.InvariantCulture, $"{count} {unit}s");
 

@@ -123,7 +123,8 @@ public static class ScheduleParser
         return CronSchedule.Parse(text, CronMacros.Expand(word), context, problems);
     }
 
-    // Errors about single fields would mislead if the text is in another scheduler's syntax.
+    // If the text is in another scheduler's syntax, one explanation replaces the per-field errors, which would be
+    // misleading.
     private static Schedule? ParseCron(string text, Context context, List<Problem> problems)
     {
         var before = problems.Count;

@@ -8,7 +8,7 @@ internal sealed record Translation(string? Text)
     /// <summary>The zone that the expression names, or null for the job's zone.</summary>
     public string? TimeZone { get; init; }
 
-    /// <summary>In cron syntax.</summary>
+    /// <summary>The year field of the expression, in cron syntax.</summary>
     public string YearField { get; init; } = "*";
 
     public string? Remark { get; init; }
@@ -52,7 +52,8 @@ internal sealed record Translation(string? Text)
             fields.Add($"expiresAt: {FormatYearStart(last + 1, zone)}");
         }
 
-        // The description of a hash range depends on the job's name, which a warning does not know.
+        // Do not describe a schedule with a hash range. Its times depend on the job's name, which is unknown when the
+        // advice is for a warning.
         var words = HashRanges.ContainsHashRange(Text) ? "" : $" ({ScheduleDescriber.Describe(schedule).TrimEnd(',')})";
         advice =
             $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleDescriber.JoinList(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";

@@ -41,7 +41,7 @@ internal sealed class ZoneClock
         return utcTicks >= asked.Start && utcTicks < asked.End ? asked : FindPeriod(utcTicks);
     }
 
-    // A separate method, so that the caller does not allocate the closure on every call.
+    // This is a separate method, so that the caller does not allocate this method's closure on every call.
     private OffsetPeriod FindPeriod(long utcTicks)
     {
         var year = new DateTime(Math.Clamp(utcTicks, 0, MaxSupportedTicks)).Year;

@@ -17,8 +17,8 @@ public sealed class CertificateAuthority
 
     private readonly string privateKeyPem;
 
-    // This CA's certificate, then two per previous CA, newest first: the certificate with which it cross-signed its
-    // successor, and its own.
+    // The first entry is this CA's certificate. Each previous CA, newest first, adds two more: the certificate with
+    // which it cross-signed its successor, and its own certificate.
     private readonly ImmutableArray<X509Certificate2> crossSignedChain;
 
     private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key)

@@ -24,7 +24,8 @@ public sealed record NodeCredentials(
     public static NodeCredentials ForBuiltInAuthority(X509Certificate2 certificate, ClusterTrust cluster) =>
         new(certificate, Pem.ReadCertificates($"{cluster.Authority}\n{cluster.Next?.Certificate}"), cluster);
 
-    /// <summary>The certificate is not validated. Null if it is not a node certificate.</summary>
+    /// <summary>Returns the identity that the certificate claims, without validating it. Null if it is not a node
+    /// certificate.</summary>
     public NodeIdentity? GetClaimedIdentity(X509Certificate2 certificate)
     {
         if (RolesByName is null)
@@ -73,7 +74,8 @@ public sealed record NodeCredentials(
             : IsKnownUnrevokedNode(peer) || ValidatePeer(peer, [], null, null).Identity is not null;
 
     /// <summary>Null if the certificate is not revoked.</summary>
-    // An external CA may have issued earlier certificates for that name with other keys.
+    // With an external CA, a revocation also matches by name, because the CA may have issued earlier certificates with
+    // other keys to the revoked node.
     public DateTimeOffset? GetRevocationTime(X509Certificate2 certificate) =>
         Cluster.FindByKey(NodeKeys.ExportPublicKey(certificate))?.RevokedAt
         ?? Cluster
@@ -88,7 +90,8 @@ public sealed record NodeCredentials(
         Uri.CheckHostName(host) != UriHostNameType.Unknown
         && certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);
 
-    // Without a common name, the subject name falls back to other fields, depending on the platform.
+    // A certificate without a common name gets its own message. Its subject name would be misleading, because it falls
+    // back to other fields, depending on the platform.
     private static string WhyNoRole(X509Certificate2 peer) =>
         peer
             .SubjectName.EnumerateRelativeDistinguishedNames()

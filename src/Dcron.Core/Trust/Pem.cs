@@ -49,7 +49,8 @@ public static class Pem
     public static string Export(IEnumerable<X509Certificate2> certificates) =>
         string.Concat(certificates.Select(c => c.ExportCertificatePem() + "\n"));
 
-    /// <summary>Exports both as one text, so that a single file rename replaces them atomically.</summary>
+    /// <summary>Exports the certificate and its key as one text, so that a single file rename replaces them
+    /// atomically.</summary>
     public static string ExportWithKey(X509Certificate2 certificate, ECDsa key) =>
         $"{Export([certificate])}{key.ExportPkcs8PrivateKeyPem()}\n";
 }

@@ -55,8 +55,8 @@ public static class TrustRules
         var cluster = state.Cluster;
         var named = cluster.FindByName(node.Name);
         var holder = cluster.FindByKey(node.Key);
-        // A known name can get a new key only from an external CA. An unknown node is accepted: its certificate is from
-        // an external CA or predates a restore.
+        // Ignore a report whose name and key conflict with a known node. Only an external CA can give a known name a
+        // new key. An unknown node is accepted, because its certificate is from an external CA or predates a restore.
         if (holder is not null ? holder != named : named is not null && cluster.HasBuiltInAuthority())
             return state;
         // Nodes that share a certificate would overwrite each other's reports forever, so the newest certificate wins.
@@ -189,7 +189,8 @@ public static class TrustRules
             WantsAuthority =
                 cluster.WantsAuthority || (cluster.HasBuiltInAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
         };
-        // Drop unused invitations unless the node is only an executor: it could have created one to rejoin.
+        // The revoked node could have created an invitation in order to rejoin, so drop all unused invitations. A node
+        // with only the executor role could not have done so.
         return WithNewVersion(node.Roles is [NodeRoles.Executor] ? state : WithoutUnusedInvitations(state), next, now);
     }
 

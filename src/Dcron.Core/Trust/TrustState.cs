@@ -79,7 +79,8 @@ public abstract record TrustCommand
     /// <summary>Requests a CA rotation.</summary>
     public sealed record Rotate : TrustCommand;
 
-    /// <summary>A scheduler node proposes the requested new CA.</summary>
-    /// <param name="Version">The trust version for whose scheduler nodes the CA's key was encrypted.</param>
+    /// <summary>A scheduler node proposes the new CA for a requested rotation.</summary>
+    /// <param name="Version">The trust version from which the proposer took the scheduler nodes that it encrypted the
+    /// CA's key for. The proposal is ignored if that version is outdated.</param>
     public sealed record Propose(NextAuthority Next, long Version) : TrustCommand;
 }

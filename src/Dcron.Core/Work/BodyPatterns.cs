@@ -34,7 +34,8 @@ internal static partial class BodyPatterns
         }
         catch (ArgumentException)
         {
-            // The pattern itself is valid. The replacement can break it, for example at a bracket inside a comment.
+            // Ignore this error, because the original pattern is valid. Only the simplified copy is broken, for example
+            // by a bracket inside a regex comment.
         }
     }
 

@@ -1,8 +1,8 @@
 namespace Dcron.Core.Work;
 
 /// <summary>The cron daemon installed on this machine, or else its distribution's default.</summary>
-/// <param name="SpoolDirectory">The spool directory depends on the distribution: Debian's cronie package uses the spool of
-/// Debian's cron.</param>
+/// <param name="SpoolDirectory">The directory of the users' crontabs. It depends on the distribution and not on the
+/// daemon: Debian's cronie package uses the spool of Debian's cron.</param>
 public sealed record SystemCron(CronFlavor Flavor, string SpoolDirectory)
 {
     public static SystemCron Detect(string root = "/")

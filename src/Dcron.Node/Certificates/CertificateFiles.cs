@@ -1,7 +1,7 @@
 namespace Dcron.Node.Certificates;
 
 /// <summary>The files of an externally renewed certificate, with its intermediates and its key.</summary>
-/// <param name="KeyPath">May be the same file.</param>
+/// <param name="KeyPath">The private key file, which may be the same as the certificate file.</param>
 internal sealed record CertificateFiles(string CertificatePath, string KeyPath)
 {
     /// <summary>All certificates in a file.</summary>

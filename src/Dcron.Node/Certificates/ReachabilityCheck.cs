@@ -56,7 +56,8 @@ internal sealed class ReachabilityCheck : IDisposable
             }
             catch (SocketException)
             {
-                // Members that probe for a previous node at this address disconnect immediately.
+                // Ignore a caller that disconnects immediately, such as a cluster member that probes for a previous
+                // node at this address.
             }
             catch (InvalidOperationException)
             {

@@ -25,7 +25,8 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
         {
             if (cluster.Id != Trust.Current.Cluster.Id || cluster.Version <= Trust.Current.Cluster.Version)
                 return;
-            // A revoked node never gets the new CA's key, which PrepareCredentials needs.
+            // Skip PrepareCredentials if the update revokes this node. That method needs the new CA's key, which a
+            // revoked node never gets.
             var updated = Trust.Current with { Cluster = cluster };
             var next = updated.GetRevocationTime(updated.Certificate) is null ? PrepareCredentials(cluster) : updated;
             WriteClusterTrust(Folder, cluster);

@@ -75,7 +75,8 @@ internal sealed class TrustFolder(
     public static string FormatRevokedMessage(string node, DateTimeOffset at) =>
         $"The node {node} {RevokedMessageMarker} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
 
-    /// <summary>Requests a renewal only to learn whether this node is revoked. Null if no signer says so.</summary>
+    /// <summary>Requests a renewal only to learn whether this node is revoked. Returns the revocation message, or null
+    /// if no signing node reports a revocation.</summary>
     public async Task<string?> FetchRevocationMessageAsync(CancellationToken cancel)
     {
         var answers = await Task.WhenAll(GetOtherSigners().Select(GetRefusalAsync));
@@ -166,8 +167,8 @@ internal sealed class TrustFolder(
         || !hosts.All(host => NodeCredentials.MatchesHost(own, host))
         || (Trust.Current is { Cluster.Next.Signs: true, Roots: [.., var newest] } && own.Issuer != newest.Subject);
 
-    // During a CA rotation only known nodes are trusted, and the trust keeper may run on a node that joined while this
-    // one was offline.
+    // Polls the signing nodes for trust updates during a CA rotation. Only known nodes are trusted then, so this node
+    // cannot get updates from a trust keeper on a node that joined while this node was offline.
     private async Task PollTrustDuringRotationAsync(CancellationToken cancel)
     {
         var cluster = Trust.Current.Cluster;

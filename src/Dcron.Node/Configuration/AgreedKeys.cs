@@ -5,7 +5,8 @@ internal static class AgreedKeys
 {
     private const string LabelLimitsKey = "dcron.limits.labels";
 
-    // The active scheduler uses these, and any scheduler node may become active.
+    // All scheduler nodes must agree on these keys, because the active scheduler uses them and any scheduler node may
+    // become active.
     private static readonly string[] SchedulerNumberKeys =
     [
         "dcron.limits.cluster",
@@ -21,7 +22,8 @@ internal static class AgreedKeys
         "dcron.trash.max-age",
     ];
 
-    // The scheduler must know the duration of the executors' execution lease.
+    // All nodes must agree on the duration of the execution lease, because the scheduler relies on the value that the
+    // executors use.
     private static readonly string[] SharedDurationKeys = ["dcron.executor.warrant"];
 
     /// <summary>Values are normalized, so that equal values have equal text.</summary>
@@ -49,7 +51,8 @@ internal static class AgreedKeys
         return advertised.ToImmutable();
     }
 
-    // A SQLite file is local to its node, so another scheduler node would take over without the jobs.
+    // The description of a SQLite store includes the node's name, so that no two nodes match. The file is local to its
+    // node, and another scheduler node would take over without the jobs.
     private static string DescribeStore(SettingsReader keys)
     {
         if (keys.ReadString("akka.persistence.journal.plugin").EndsWith(".etcd", StringComparison.Ordinal))

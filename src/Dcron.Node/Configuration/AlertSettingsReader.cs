@@ -73,7 +73,8 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
     private readonly Dictionary<string, SmtpSettings> mailServers = [];
     private TimeSpan defaultRepeatInterval;
 
-    /// <summary>Read on first use. Channels share the instance, because it keys the OAuth token cache.</summary>
+    /// <summary>The default mail server's settings, which are read on first use. Channels share this instance, because
+    /// it is the key of the OAuth token cache.</summary>
     public SmtpSettings? DefaultSmtp { get; set; }
 
     private int DefaultMaxMessagesPerHour => alertsSection.ReadInt("per-hour", 1, 1_000_000, 60);
@@ -147,7 +148,8 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         else
             httpTargetsByChannel[name] = ReadHttpTarget(type, keys);
 
-        // A grouped recovery would resolve the incident of its first job only.
+        // Do not group notifications by default for a channel that resolves incidents. A grouped recovery message would
+        // resolve only the incident of its first job.
         var target = httpTargetsByChannel.GetValueOrDefault(name);
         var groups = target is not null && TemplatePayload.ResolvesIncidents(target) ? "off" : "on";
         channels.Add(
@@ -174,7 +176,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             keys.RejectUnknownKeys();
     }
 
-    // A missing URL is reported as a problem, so the node does not start with a null one.
+    // The URL is null only if it is missing or invalid. That is reported as a problem, so the node does not start.
     private static HttpTarget ReadHttpTarget(string type, SettingsReader keys)
     {
         var isCustom = type == "http";
@@ -239,7 +241,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             ? Quantity.ParseDuration(text) ?? TimeSpan.Zero
             : otherwise;
 
-    // The unit is optional here.
+    // A size without a unit is read as bytes.
     private static int? ParseSize(string text) =>
         (Quantity.ParseByteSize(text) ?? Quantity.ParseByteSize(text + "B")) is { } bytes
             ? (int)Math.Min(bytes, int.MaxValue)
@@ -312,7 +314,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         if (keys.GetChildKeys().All(key => keys.ReadList(key).IsEmpty))
             return null;
         const string exampleUrl = "\"https://login.microsoftonline.com/TENANT/oauth2/v2.0/token\"";
-        // The request carries the client secret.
+        // Require HTTPS except on loopback, because the token request carries the client secret.
         var isUrl = Uri.TryCreate(keys.ReadString("token-url"), UriKind.Absolute, out var url);
         if (!isUrl || url is not ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true }))
             keys.ReportInvalid("token-url", "an https URL", exampleUrl);

@@ -55,7 +55,8 @@ internal static class ConfigReload
     /// <exception cref="ConfigException"/>
     public static void ValidateForRunningNode(NodeConfig running, NodeConfig read)
     {
-        // Without its node.conf, a node would fall back to the default allow-lists, which allow everything.
+        // Refuse a changed cluster ID, which can mean that node.conf is gone. Without that file, the node would fall
+        // back to the default allow-lists, which allow everything.
         var clusterId = running.RawSettings.Find(TrustSettings.ClusterIdKey)?.Text;
         if (clusterId != read.RawSettings.Find(TrustSettings.ClusterIdKey)?.Text)
         {
@@ -134,7 +135,8 @@ internal static class ConfigReload
         return tags.SequenceEqual(running.Tags) ? running.Tags : tags;
     }
 
-    // A HOCON fallback would merge sections, and so keep the keys that were removed.
+    // Replaces the value instead of using a HOCON fallback, which would merge the sections and so keep keys that were
+    // removed.
     private static HoconValue ReplaceAtPath(HoconValue section, ReadOnlySpan<string> path, HoconValue value)
     {
         if (path.IsEmpty)

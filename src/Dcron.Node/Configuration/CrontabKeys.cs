@@ -21,7 +21,8 @@ internal static class CrontabKeys
             SystemPaths = [.. systemPaths.Select(FullPath).OfType<string>().Distinct()],
             SpoolDirectory = PathAt(SpoolDirectoryKey),
             StandaloneCrontabPath = PathAt(FileKey),
-            // Defaulting to auto-detection would run files that an existing node has always ignored.
+            // The default is Debian's flavor, and the detected flavor is only suggested. Applying it automatically
+            // would run files that an existing node has always ignored.
             Flavor = flavor ?? CronFlavor.Debian,
             SuggestedFlavor =
                 flavor is null && SystemCron.Detect().Flavor is var own && own != CronFlavor.Debian ? own : null,

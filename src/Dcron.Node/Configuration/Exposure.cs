@@ -14,7 +14,8 @@ internal static class Exposure
         if (IsAccessibleToOthers(config.DataDir))
             yield return $"other users can open the data directory, which holds commands and their output. Run 'chmod o= {config.DataDir}', and reload";
 
-        // Without a certificate, the cluster port accepts every local user too.
+        // Full authentication also needs a node certificate, because without one the cluster port accepts every local
+        // user.
         var runsOthersLines = config.Crontabs is { SpoolDirectory: not null } or { SystemPaths.IsEmpty: false };
         var isAuthenticated = config.Trust is not null && config.Access.IsAuthenticationRequired;
         if (isRoot && runsOthersLines && !config.IsFallback && !isAuthenticated)

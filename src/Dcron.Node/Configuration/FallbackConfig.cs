@@ -74,7 +74,8 @@ internal sealed class FallbackConfig
             ?? [.. files.SelectMany(file => NullIfInvalid(() => ConfigLayers.Load([file])) ?? []), .. overlays];
         var dataDir = ConfigLayers.ResolveDataDir(CrontabKeys.WithWritableDataDir(readable, []));
         isSyntaxValid = current is not null;
-        // A file that cannot be parsed may be the node.conf of the data directory.
+        // The file with the syntax error may be the node.conf that names the data directory. So also look for the saved
+        // settings in the directory of each configuration file.
         if (!isSyntaxValid)
             dataDir = files
                 .Select(file => Path.GetDirectoryName(Path.GetFullPath(file))!)
@@ -121,8 +122,8 @@ internal sealed class FallbackConfig
         if (config is not { Crontabs.WatchesAnyCrontab: true } || !Directory.Exists(config.CrontabFolder))
             return null;
 
-        // The operator may have intended more protection than the last valid settings have, so the port then stays on
-        // loopback and reveals no details.
+        // If the error may affect security settings, the operator may have intended more protection than the last valid
+        // settings give. The HTTP port then stays on loopback and reveals no details.
         var isInDoubt = !isSyntaxValid || HasErrorIn("http", "auth", "trust", "security");
         var needsTls = ConfiguresTls(currentSettings) || (isInDoubt && ConfiguresTls(lastValidSettings));
         var credentials = new Settings(

@@ -43,7 +43,7 @@ internal sealed record HostIdentity(string HostName, string? MachineId)
             && ReadLinesOrEmpty("/proc/self/status").Any(line => line is "PPid:\t0" or "PPid:\t1")
         );
 
-    // machine-id(5) asks applications not to store the ID itself.
+    // Only a hash is stored, because machine-id(5) asks applications not to store the ID itself.
     private static string HashMachineId(string[] id) =>
         id is [var first, ..]
             ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"dcron {first}")))

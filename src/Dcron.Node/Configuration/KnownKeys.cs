@@ -82,7 +82,8 @@ internal sealed class KnownKeys
     /// <summary>The most similar known key, or several joined by "or". Null if none is similar.</summary>
     public string? SuggestSimilarKey(string path)
     {
-        // Try an omitted section first: by edit distance, an unrelated sibling key would win.
+        // First look for known keys that match if the user omitted one section. A search by edit distance would suggest
+        // an unrelated sibling key instead.
         var typed = HoconPath.Split(path);
         var paths = referenceSettings.All.Select(s => s.Path);
         var longer = paths.Where(key => HasOneMoreSection(HoconPath.Split(key))).Order(StringComparer.Ordinal).ToList();

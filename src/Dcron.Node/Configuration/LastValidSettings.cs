@@ -98,7 +98,7 @@ internal sealed record LastValidSettings(string NodeName, string Fingerprint, Im
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Expected: a bundled file is named without its path, and most nodes have no node.conf.
+            // A missing file is normal: a bundled file is named without its path, and most nodes have no node.conf.
         }
 
         return lines;

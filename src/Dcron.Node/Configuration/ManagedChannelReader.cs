@@ -56,7 +56,8 @@ internal sealed class ManagedChannelReader(Settings nodeSettings, SmtpSettings? 
         }
 
         var read = new AlertSettingsReader(new SettingsReader(settings, found)) { DefaultSmtp = defaultSmtp }.Read();
-        // Without a valid type, every other field would be reported too.
+        // If the channel's type is invalid, report only that problem. Otherwise every other field would be reported
+        // too.
         if (read.Policy.Channels.IsEmpty)
             found.RemoveAll(problem => problem.Field != $"{section}.type");
         foreach (var problem in found)
@@ -96,7 +97,8 @@ internal sealed class ManagedChannelReader(Settings nodeSettings, SmtpSettings? 
             yield return new Problem("body", invalidJson);
     }
 
-    // A problem of the default mail server is shown at the field that would replace it.
+    // Maps a setting's path to a channel field. A problem in the default mail server's settings is shown at the channel
+    // field that would override that setting.
     private static string ToFieldName(string path, string section)
     {
         var key = path[((HoconPath.IsUnder(path, section) ? section : AlertSettings.ConfigSection).Length + 1)..];

@@ -107,7 +107,8 @@ internal sealed record NodeConfig
 
     public required TrustFiles? TrustFiles { get; init; }
 
-    /// <summary>The certificate for HTTPS. If null, the node uses its own, if it has one.</summary>
+    /// <summary>The configured HTTPS certificate. If null, HTTPS uses the node's cluster certificate, if there is
+    /// one.</summary>
     public required CertificateFiles? HttpsCertificateFiles { get; init; }
 
     public bool ServesHttps => Trust is not null || HttpsCertificateFiles is not null;

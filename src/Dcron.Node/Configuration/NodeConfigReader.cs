@@ -423,7 +423,8 @@ internal sealed partial class NodeConfigReader(
             );
     }
 
-    // The regexes use a timeout: the non-backtracking engine would be compiled at every startup.
+    // The regexes are protected by a timeout instead of the non-backtracking engine, which would have to be compiled at
+    // every startup.
     private const int RegexTimeoutMilliseconds = 60_000;
 
     private const long MaxOutputLimitBytes = 2 * 1024 * 1024;

@@ -10,7 +10,7 @@ internal static class Secrets
 
     public static Setting MaskSecrets(Setting setting)
     {
-        // These settings only say where secrets are and who may use them.
+        // Do not mask the executor's secrets section. It only says where secrets are stored and who may use them.
         if (setting.Path.StartsWith(ExecutorKeys.SecretsSection, StringComparison.Ordinal))
             return setting;
         var key = HoconPath.Split(setting.Path)[^1];

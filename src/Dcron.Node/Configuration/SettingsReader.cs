@@ -12,7 +12,7 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
     private readonly SortedSet<string> requestedKeys = new(StringComparer.Ordinal);
     private readonly List<string> separatelyCheckedSections = [];
 
-    /// <summary>For settings that have been validated.</summary>
+    /// <summary>Creates a reader for settings that are already validated. It discards any problems.</summary>
     public SettingsReader(Settings settings)
         : this(settings, []) { }
 

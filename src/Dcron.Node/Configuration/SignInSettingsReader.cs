@@ -27,7 +27,8 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
         const string needsAuthentication =
             "is set, but authentication is disabled on this node; set dcron.auth.mode = required, or remove this setting";
         const string needsHttps = "requires HTTPS on this node; run 'dcrond init', or set dcron.http.tls.certificate";
-        // An operator who sets these keys expects the node to require authentication.
+        // Report these keys if authentication is disabled, because an operator who sets them expects the node to
+        // require it.
         foreach (var key in new[] { IssuerKey, AuthorityKey }.Where(key => !authRequired && reader.IsSet(key)))
             reader.ReportProblem(key, needsAuthentication);
         if (reader.IsSet(AuthorityKey) && !https)

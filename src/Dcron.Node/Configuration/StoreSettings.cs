@@ -76,8 +76,8 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
         if (!IsJournalInEtcd && !IsHistoryInEtcd)
             return null;
 
-        // Same default as etcd.conf, which may be absent if only the history is in etcd. Without compaction, etcd keeps
-        // all trimmed data.
+        // Enable compaction with the same default as etcd.conf, because that file may not be loaded if only the history
+        // is in etcd. Without compaction, etcd keeps all trimmed data.
         if (reader.Settings.Find(CompactionKey) is null)
             reader.Settings.Set(CompactionKey, "5m", "derived");
         try

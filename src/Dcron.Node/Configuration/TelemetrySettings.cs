@@ -99,7 +99,8 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             string VariableOf(string option) =>
                 variables.ContainsKey(own + option) ? own + option : OtlpVariablePrefix + option;
 
-            // Headers from the environment are credentials for the environment's collector. Never send them to another.
+            // Ignore the headers from the environment if the settings override the endpoint. They are credentials for
+            // the environment's collector, and must never be sent to a different collector.
             string? Option(string option) =>
                 ReadSettingOrNull(option.ToLowerInvariant())
                 ?? (

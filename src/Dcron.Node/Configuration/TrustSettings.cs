@@ -134,7 +134,8 @@ internal sealed class TrustSettings(SettingsReader reader)
                 $"includes {beyond}, which the node's certificate does not allow",
                 $"[{string.Join(", ", identity.Roles)}]"
             );
-        // The scheduler nodes that existed when this node joined may all have been replaced.
+        // Add the current scheduler nodes to the configured seeds, because those that existed when this node joined may
+        // all have been replaced.
         if (cluster.HasBuiltInAuthority() && !identity.HasRole(NodeRoles.Scheduler))
         {
             var seeds = GetSeedAddresses(cluster).Union(reader.ReadList(NodeAddress.SeedsKey));

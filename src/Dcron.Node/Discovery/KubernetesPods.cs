@@ -13,7 +13,8 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
 
     private const string Section = "dcron.cluster.kubernetes";
 
-    // The library needs an actor system, but the type of the node's own system depends on the discovery result.
+    // The discovery library gets its own idle actor system. It cannot use the node's actor system, whose type depends
+    // on the discovery result.
     private const string IdleSystemHocon = """
         akka { loglevel = OFF, stdout-loglevel = OFF, loggers = [], scheduler.tick-duration = 500ms, coordinated-shutdown.run-by-clr-shutdown-hook = off }
         """;

@@ -75,7 +75,7 @@ internal sealed class HoconParser(
         var path = ParsePath(parent);
         scanner.SkipWhitespaceAndComments();
         var appends = scanner.TrySkip("+=");
-        // The supposed key may be a stray piece of a credential, so the error omits it.
+        // The error omits the text that was read as the key, because that text may be a stray piece of a credential.
         if (!appends && !scanner.IsAt("{") && !scanner.TrySkip("=") && !scanner.TrySkip(":"))
             throw scanner.CreateError(
                 "expected key = value. Put a key or value that has special characters in double quotes",
@@ -104,7 +104,7 @@ internal sealed class HoconParser(
             if (!isQuoted && segment.Length == 0)
                 throw scanner.CreateError("expected a key, as in dcron.http.port = 8080");
             path = HoconPath.Append(path, segment);
-            // This also limits the depth of the recursion.
+            // The limit on the path's length also limits the depth of the parser's recursion.
             if (HoconPath.IsTooLong(path))
                 throw scanner.CreateError(HoconPath.TooLongMessage);
             scanner.ReadInlineWhitespace();

@@ -57,7 +57,8 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
             throw CreateError(index, "a section cannot be combined with a value");
         if (values.TrueForAll(value => value.List is null))
         {
-            // Akka parses these settings again, and it trims even quoted text and reads "null" as null.
+            // Trim the text and treat "null" as null, even if it was quoted. Akka does the same when it parses these
+            // settings again.
             var text = string.Concat(pieces.Select(piece => piece.Value.Text)).Trim();
             return [own with { Text = text == "null" || values.TrueForAll(value => value.Text is null) ? null : text }];
         }

@@ -20,7 +20,7 @@ internal sealed class HoconScanner(string text, string file)
 
     public bool IsAtEnd => offset >= text.Length;
 
-    /// <summary>Empty if there is none.</summary>
+    /// <summary>The key being parsed, which prefixes error messages. Empty if there is none.</summary>
     public string KeyForErrors { get; set; } = "";
 
     public bool IsAtComment => IsAt("#") || IsAt("//");

@@ -110,7 +110,7 @@ internal sealed class Settings
             ? released + path[standard.Length..]
             : path;
 
-    // '/' is the next character after '.' in ordinal order.
+    // '/' follows '.' in ordinal order, so this range covers every path that starts with the section and a dot.
     private IEnumerable<string> GetDescendantPaths(string section) =>
         paths.GetViewBetween($"{section}.", $"{section}/").Where(path => HoconPath.IsUnder(path, section));
 }

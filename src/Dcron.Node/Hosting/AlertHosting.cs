@@ -39,8 +39,8 @@ internal static class AlertHosting
     }
 
     /// <summary>Adds the alerting services that need no actor system.</summary>
-    /// <param name="outages">Shared by the whole process, because one host may have to resolve another host's alert
-    /// even if the disk is not writable.</param>
+    /// <param name="outages">The outage state, which all hosts of the process share. A host may have to resolve an
+    /// alert that another host raised, even if the disk is not writable.</param>
     public static IServiceCollection AddOutageAlerts(
         this IServiceCollection services,
         NodeConfig config,

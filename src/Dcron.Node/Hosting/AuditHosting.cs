@@ -16,7 +16,8 @@ internal static class AuditHosting
             ? services.AddSingleton<IAudit>(CreateAuditLog).AddSingleton<IAccessObserver, AuditObserver>()
             : services.AddSingleton<IAudit, NoAudit>();
 
-    /// <summary>Runs on every scheduler node, because the API nodes decide whether anything is recorded.</summary>
+    /// <summary>Every scheduler node starts the audit store regardless of its own audit mode, because the API nodes
+    /// decide whether anything is recorded.</summary>
     public static void StartAuditStore(ActorSystem system, NodeConfig config)
     {
         var store = AuditStore.Create(config.Storage);

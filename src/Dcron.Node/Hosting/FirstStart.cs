@@ -72,7 +72,8 @@ internal sealed class FirstStart(
 
         var text = FileText.Decode(await File.ReadAllBytesAsync(file, cancel));
         var existing = new HashSet<JobId>();
-        // Release 0.2.0 may have started this import with different job names.
+        // Look for jobs under their former names, because release 0.2.0 may have started this import and named the jobs
+        // differently.
         var jobs = CrontabReader.Read(text, new CrontabOptions()).Jobs;
         foreach (var name in jobs.Select(job => job.FormerName).OfType<JobId>())
             if (await RetryUntilAvailableAsync(() => client.FindJobAsync(name, cancel), cancel) is not null)

@@ -22,7 +22,8 @@ internal static class LinkedHost
             return false;
         if (ConnectionRules.GetReasonLinkIsNotAllowed(config.RawSettings) is not null)
             return false;
-        // With this setting the operator wants the node to give up after a failed join, as a member does.
+        // A join timeout means that the operator wants the node to give up after a failed join. Only a member does
+        // that, so do not link in auto mode.
         var joinTimeout = config.RawSettings.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes");
         if (mode == "auto" && joinTimeout is { Text: not "off" })
             return false;
@@ -69,8 +70,8 @@ internal static class LinkedHost
             )
             .AddDcronTrust(config);
         var host = builder.Build();
-        // With watched crontabs the process outlives this host, and systemd would kill a service that says it is
-        // stopping.
+        // Report STOPPING to systemd only if no crontabs are watched. Otherwise the process outlives this host, and
+        // systemd would kill it after that report.
         if (crontabs is null)
             host.Services.GetRequiredService<IHostApplicationLifetime>()
                 .ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));

@@ -136,8 +136,8 @@ internal static class NodeHost
             .AddSingleton(new Reloadable<NodeConfig>(config))
             .AddSingleton(config.ApplicationLayerOptions)
             .AddSingleton(TimeProvider.System)
-            // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its
-            // cluster.
+            // AddSystemd is not used, because it reports READY as soon as the host has started. A node is ready only
+            // once it is a member of its cluster.
             .AddSingleton<ISystemdNotifier, SystemdNotifier>()
             .AddSingleton(_ => config.ActorSettings)
             .AddAkka("dcron", (akka, services) =>

@@ -19,8 +19,8 @@ internal static class PetabridgeCmd
 {
     public static void AddHost(AkkaConfigurationBuilder akka, IServiceProvider services)
     {
-        // Any job on this machine could use the port, so it stays closed if authentication is required. 'dcron pbm'
-        // replaces it.
+        // The pbm port stays closed if authentication is required, because any job on this machine could use it.
+        // Operators use 'dcron pbm' instead.
         var config = services.GetRequiredService<NodeConfig>();
         if (config.Access.IsAuthenticationRequired)
             return;
@@ -38,7 +38,8 @@ internal static class PetabridgeCmd
 /// and <c>log</c> palettes.</summary>
 internal sealed class DcronPaletteHandler(IServiceProvider services) : CommandPaletteHandler(Definition)
 {
-    // Command definitions need no client. Only running a command does.
+    // The arguments are null because only the command definitions are read here. A client is needed only to run a
+    // command.
     private static readonly OpsPalette Commands = DcronPalette.Create(client: null!, nodes: null!);
 
     internal static readonly CommandPalette Definition = new(Commands.Name, Commands.Commands.Select(Define).ToArray());
@@ -80,7 +81,8 @@ internal sealed class DcronPaletteActor : CommandHandlerActor
 
     protected override void PostStop() => scope.Dispose();
 
-    // Static, so that it cannot touch actor state. The client waits for a final empty response.
+    // This method is static, so that it cannot touch actor state. It must end with an empty response, which the pbm
+    // client waits for.
     private static async Task AnswerAsync(OpsCommand command, Command call, IActorRef client)
     {
         try

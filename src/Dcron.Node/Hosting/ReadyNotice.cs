@@ -42,7 +42,7 @@ internal sealed class ReadyNotice(
             log.LogInformation("dcron is ready: {Address} (node {Node})", GetDisplayAddress(cluster), config.Name);
     }
 
-    // The probes fail until the crontab has a valid line, and the log must not contradict them.
+    // Delays the "ready" log message until the crontab has a valid line, because the health probes fail until then.
     private async Task WaitForValidCrontabLineAsync(CancellationToken cancel)
     {
         if (services.GetService<NodeCrontabs>() is not { WhyNoLineRuns: not null } crontabs)
@@ -53,7 +53,8 @@ internal sealed class ReadyNotice(
             await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
     }
 
-    // The process keeps running when the node rejoins, and systemd would kill a service that reports STOPPING.
+    // Do not report STOPPING if the node is rejoining or watches crontabs. The process then keeps running, and systemd
+    // would kill it after that report.
     private void NotifyStopping()
     {
         if (!config.Crontabs.WatchesAnyCrontab && CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining)

@@ -25,7 +25,8 @@ internal static class ReloadHosting
                     .Subscribe(next =>
                     {
                         ApplyReloadedConfig(applied, next, actors);
-                        // Applied even if no key changed, because a referenced file may have changed.
+                        // Apply the alert settings even if no key changed, because a file that they refer to may have
+                        // changed.
                         if (!ReferenceEquals(next.Alerts, applied.Alerts))
                             alerts?.Set(next.Alerts);
                         applied = next;

@@ -145,7 +145,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
 
     private static string FormatProblems(ConfigException error) => string.Join("; ", error.Problems);
 
-    // 'systemctl reload' prints nothing, so 'dcron doctor' must also list the pending settings.
+    // 'dcron doctor' shows this message, because 'systemctl reload' prints nothing about settings that need a restart.
     private static string? FormatRestartRequiredMessage(List<string> pending) =>
         pending.Count == 0
             ? null
@@ -164,7 +164,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
         }
         catch (Exception e)
         {
-            // Setting a new value repeats the step that failed during the reload, so it can throw again.
+            // Publishing the problem notifies the configuration's subscribers. That repeats the step that failed during
+            // the reload, so it can throw again.
             log.Warning("Cannot report the failed reload to the cluster: {Reason:l}", e.Message);
         }
     }

@@ -54,7 +54,7 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
             log.Write(level, line.Cause, "{Sentence:l}", line.Message.ToString());
     }
 
-    // Remoting identifies itself by a string instead of a class.
+    // Akka.Remote identifies its log events by a source string instead of a class.
     private static string? GetSourceContext(LogEvent line) =>
         line.LogSource.StartsWith("remoting", StringComparison.Ordinal) ? "Akka.Remote" : line.LogClass.FullName;
 
@@ -69,7 +69,8 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
                 _ => LogEventLevel.Error,
             };
 
-    // Not a fault of this node, and the cluster logs the consequences. The exception types are internal to Akka.
+    // A broken connection is not a fault of this node, and the cluster logs its consequences. The exception types are
+    // internal to Akka, so they are compared by name.
     private static bool IsBrokenConnection(Exception? cause) =>
         cause?.GetType().FullName
             is "Akka.Remote.EndpointDisassociatedException"

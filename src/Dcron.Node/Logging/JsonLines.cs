@@ -10,7 +10,7 @@ namespace Dcron.Node.Logging;
 /// in the message.</summary>
 internal sealed class JsonLines : ITextFormatter
 {
-    // An actor's preformatted message, which would duplicate @m.
+    // "Sentence" holds an actor's preformatted message, which would duplicate @m.
     private static readonly HashSet<string> OmittedProperties = ["Sentence"];
 
     private readonly MessageTemplateTextFormatter messageFormatter = new("{Message:lj}");

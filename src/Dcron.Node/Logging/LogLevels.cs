@@ -11,7 +11,8 @@ internal sealed class LogLevels
 
     public LoggingLevelSwitch Application { get; } = new();
 
-    /// <summary>At least Warning, because the host and the web server add little to the node's own messages.</summary>
+    /// <summary>The level for the .NET host and the web server. It is at least Warning, because they add little to the
+    /// node's own messages.</summary>
     public LoggingLevelSwitch Framework { get; } = new();
 
     /// <summary>Akka's routine messages appear only at the debug level.</summary>

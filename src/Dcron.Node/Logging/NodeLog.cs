@@ -43,9 +43,11 @@ internal static class NodeLog
         new LoggerConfiguration()
             .MinimumLevel.ControlledBy(levels.Application)
             .MinimumLevel.Override("Microsoft", levels.Framework)
-            // ASP.NET's handler logs under the name of our subclass.
+            // ASP.NET's OpenID Connect handler logs under the name of our subclass, so the "Microsoft" override does
+            // not cover it.
             .MinimumLevel.Override(typeof(OidcHandler).FullName!, levels.Framework)
-            // Hide Data Protection warnings: its keys protect only open pages, in a private directory.
+            // Hide the warnings of Data Protection. Its keys protect only web pages that are currently open, and are
+            // stored in a private directory.
             .MinimumLevel.Override("Microsoft.AspNetCore.DataProtection", LogEventLevel.Error)
             .MinimumLevel.Override("Akka", levels.Akka)
             .MinimumLevel.Override("Akka.Remote", levels.Remoting)
@@ -69,7 +71,8 @@ internal static class NodeLog
                 rollOnFileSizeLimit: true,
                 retainedFileCountLimit: 31
             )
-            // The service passes fatal errors on to the user who started it and to the event log.
+            // Write fatal errors to standard error too. The Windows service forwards them to the user who started it
+            // and to the event log.
             .WriteTo.Console(LogEventLevel.Fatal, "{Message:lj}{NewLine}", standardErrorFromLevel: LogEventLevel.Fatal);
     }
 

@@ -106,11 +106,12 @@ internal static class InitVerb
                 NodeExitCode.ConfigurationError,
                 "The first node must have the scheduler role. Run init on a scheduler node, then join this node to it."
             );
-        // Other nodes join through the API.
+        // The first node always gets the api role, because other nodes join through its API.
         draft.Set(TrustSettings.RolesKey, roles.Union([NodeRoles.Api]));
     }
 
-    // Only the first seed bootstraps a cluster, and no other node can start until this one has admitted it.
+    // This node must be the first seed. Only the first seed bootstraps a cluster, and no other node can start until
+    // this node has admitted it.
     private static void ChooseSeeds(NodeDraft draft, NodeConfig config)
     {
         var isAlone = config.Seeds.IsEmpty || config.JournalSqlStore is { IsSqlite: true };

@@ -84,7 +84,8 @@ internal static class JoinVerb
             draft.Set(ManagedEtcdKeys.RunKey, "on");
         var config = draft.BuildConfig();
         NodePorts.EnsureBindable(config);
-        // Check without the store grant, which is secret and arrives only with the certificate.
+        // Check that etcd can run here. The check cannot use the store grant, which is secret and arrives only with the
+        // certificate.
         if (runsEtcd)
             await StoreSetup.EnsureMemberCanRunAsync(config.Storage, joins: true, offer.EtcdVersion);
         return config;

@@ -28,7 +28,8 @@ internal sealed class NodeDraft
     private const string AllowInsecureKey = "dcron.security.allow-insecure";
     private const string OrphansKey = "dcron.executor.orphans";
 
-    // New nodes override the defaults of these keys, so keep a file's value even if it equals the default.
+    // Setup gives a new node non-default values for these keys unless they are set. So a value from a file is kept even
+    // if it equals the default.
     private static readonly string[] KeysOverriddenForNewNodes = [OrphansKey, InheritedVariables.SettingKey];
 
     private readonly SetupArguments setupArguments;
@@ -48,7 +49,8 @@ internal sealed class NodeDraft
 
     public string DataDir { get; }
 
-    /// <summary>The first is the advertised address.</summary>
+    /// <summary>The host names and addresses that the node's certificate covers. The first is the advertised
+    /// address.</summary>
     public ImmutableArray<string> CertificateHosts { get; private set; } = [];
 
     /// <summary>Null if no roles are configured.</summary>
@@ -201,7 +203,8 @@ internal sealed class NodeDraft
         NodeFile.Write(DataDir, settings);
     }
 
-    // An existing node's jobs may rely on inherited variables. Every executor has a .starts file.
+    // A node that has run before keeps the old defaults, because its jobs may rely on inherited variables. It is
+    // recognized by its journal, or by the .starts file that every executor writes.
     private bool HasRunBefore() =>
         Directory.Exists(DataDir)
         && (Directory.EnumerateFiles(DataDir, "*.starts").Any() || File.Exists(Path.Combine(DataDir, "journal.db")));

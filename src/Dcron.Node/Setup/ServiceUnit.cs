@@ -23,7 +23,8 @@ internal sealed record ServiceUnit(bool ReplacesCron, string[] MaskedCronUnits, 
     public IEnumerable<string> Render(IEnumerable<string> shipped, SystemCron cron)
     {
         yield return "# Written by 'dcrond service install', which overwrites it. To change it, run 'systemctl edit dcrond'.";
-        // Like cron, the node then does not wait for the network: an @reboot line may be what brings it up.
+        // A node that replaces cron does not wait for the network, just as cron does not. An @reboot line may be what
+        // brings the network up.
         var omitted = ReplacesCron ? "=network-online.target" : null;
         foreach (var line in shipped.SkipWhile(line => line.StartsWith('#')))
             if (omitted is null || !line.EndsWith(omitted, StringComparison.Ordinal))

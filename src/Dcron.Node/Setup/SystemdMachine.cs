@@ -30,7 +30,8 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
         return shown.Split('\n').Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
     }
 
-    /// <summary>Avoids a minute boundary, because neither daemon runs jobs due during the handover.</summary>
+    /// <summary>Waits until the clock is not near a minute boundary, because neither cron nor Dcron runs the jobs that
+    /// are due during the handover.</summary>
     public async Task WaitForSafeCronHandoverTimeAsync(CancellationToken cancel)
     {
         while (clock.GetUtcNow().Second is < 3 or > 50)
@@ -87,7 +88,8 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
         }
     }
 
-    /// <summary>The jobs appear seconds after cron stops. Times out silently, as there may be none.</summary>
+    /// <summary>Waits for the crontabs' jobs, which appear a few seconds after cron stops. A timeout is not an error,
+    /// because the crontabs may have no jobs.</summary>
     public async Task WaitForCrontabJobsAsync(string cli, CancellationToken cancel)
     {
         for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--)

@@ -56,8 +56,8 @@ internal sealed class SystemdService(SystemdMachine machine)
             ? $", which runs /etc/crontab, /etc/cron.d and {cron.SpoolDirectory} as {cron.Flavor.Title} does"
             : "";
         changes.Add(new($"Enable and {(installed is null ? "start" : "restart")} {UnitName}{work}", StartAsync));
-        // Last, so that cron keeps running if the node fails. Until then, cron's lock keeps the node from running the
-        // same lines.
+        // Stop cron last, so that it keeps running if the node fails to start. Until cron stops, its lock keeps the
+        // node from running the same lines.
         changes.AddRange(
             unit.MaskedCronUnits.Select(name => new ServiceChange(
                 $"Stop and mask {name}; its running jobs continue",
@@ -136,7 +136,8 @@ internal sealed class SystemdService(SystemdMachine machine)
     {
         var links = new Dictionary<string, string>
         {
-            // A node and its shims load libraries for as long as they run, so an upgrade only moves this link.
+            // An upgrade only repoints this link and leaves the old files in place, because a node and its shims load
+            // libraries for as long as they run.
             [CurrentVersionLink] = $"{CurrentVersionLink}-{Release.Version}",
             [$"{BinDirectory}/dcron"] = $"{CurrentVersionLink}/dcron",
             [$"{BinDirectory}/dcrond"] = $"{CurrentVersionLink}/dcrond",
@@ -159,7 +160,8 @@ internal sealed class SystemdService(SystemdMachine machine)
         return File.ReadAllLines(Path.Join(archive, UnitName));
     }
 
-    // The copy is owned by root, unlike an archive in a home directory.
+    // The service runs from a copy of the archive, because the copy is owned by root, unlike an archive in a home
+    // directory.
     private static void CopyArchiveIfMissing(string archive, string target)
     {
         if (Directory.Exists(target))

@@ -33,8 +33,8 @@ internal sealed class CrontabProgram(
             var owner = arguments.User is not { } user
                 ? caller
                 : Account.Find(user) ?? throw new CrontabException($"crontab:  user `{user}' unknown");
-            // The node identifies callers by UID only, so it would change the wrong crontab for a second name with the
-            // same UID.
+            // Compare names, not UIDs. The node identifies a caller by UID only, so for a second account name with the
+            // same UID it would change the wrong crontab.
             if (caller.Uid != 0 && owner.Name != caller.Name)
                 throw new CrontabException("must be privileged to use -u");
             SpoolAccess spool =
@@ -91,8 +91,8 @@ internal sealed class CrontabProgram(
 
     private async Task ReplaceAsync()
     {
-        // Check before reading the input: in "(crontab -l; echo ...) | crontab -", the input is incomplete if the node
-        // was down at the start.
+        // Contact the node before reading the input. In "(crontab -l; echo ...) | crontab -", the input is incomplete
+        // if the node was down when the pipeline started.
         var access = await sendSpoolRequest(new(SpoolCode.Check));
         if (access.Code == SpoolCode.NotAllowed)
             throw CreateException(access);
@@ -189,7 +189,7 @@ internal sealed class CrontabProgram(
                 $"You ({owner.Name}) are not allowed to use this program (crontab)\nSee crontab(1) for more information"
             ),
             SpoolCode.Failed => new($"crontab: {reply.Text}"),
-            // Not exit code 1, which Ansible interprets as an empty crontab.
+            // Do not use exit code 1, because Ansible interprets it as an empty crontab.
             _ => new($"crontab: {reply.Text}", (int)NodeExitCode.Unreachable),
         };
 }

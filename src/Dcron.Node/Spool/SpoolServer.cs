@@ -187,7 +187,8 @@ internal sealed class SpoolServer : IAsyncDisposable
         return reply;
     }
 
-    // LDAP or a disk may hang. The connection limit bounds the number of these threads.
+    // The call gets its own thread, because an LDAP lookup or a disk may hang. The connection limit bounds the number
+    // of these threads.
     private static Task<T> RunOnDedicatedThreadAsync<T>(Func<T> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

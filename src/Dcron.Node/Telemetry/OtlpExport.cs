@@ -21,7 +21,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
     {
         // Cron jobs start in bursts, and the library's default of 2048 spans holds only 300 executions.
         ["OTEL_BSP_MAX_QUEUE_SIZE"] = "32768",
-        // A rate needs several samples in its window.
+        // Export metrics every 15 s, because a rate query needs several samples in its time window.
         ["OTEL_METRIC_EXPORT_INTERVAL"] = "15000",
         // The OTLP specification requires retries. These honor Retry-After and stop at the export timeout.
         ["OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY"] = "in_memory",

@@ -34,7 +34,7 @@ internal sealed class HttpsListener(
             kestrel.Limits.RequestHeadersTimeout = ClientTimeout;
             kestrel.Limits.MaxRequestHeadersTotalSize = 32 * 1024;
             kestrel.Limits.MinRequestBodyDataRate = new(bytesPerSecond: 240, gracePeriod: TimeSpan.FromSeconds(5));
-            // HTTP/1.1 only, as without TLS, so that the same limits apply.
+            // Allow only HTTP/1.1, so that the same limits apply with and without TLS.
             listen.Protocols = HttpProtocols.Http1;
 
             var services = kestrel.ApplicationServices;

@@ -127,7 +127,7 @@ internal sealed class TrustAgent(
         }
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
-            // No error here justifies stopping a node whose certificate is valid.
+            // Only log a warning, because no error here justifies stopping a node whose certificate is valid.
             if (!IsNodeTerminated && (lastWarningAt is not { } last || clock.GetElapsedTime(last) > WarningInterval))
             {
                 lastWarningAt = clock.GetTimestamp();

@@ -68,7 +68,8 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
         return code;
     }
 
-    // Windows restarts a service whose process exits without notice, but not one that reports that it has stopped.
+    // Windows restarts a service whose process exits without reporting a stop. So report a stop only for exit codes
+    // that should not cause a restart.
     private async Task StopWhenNodeExitsAsync(Task<int> ending)
     {
         var code = await ending;

@@ -14,7 +14,7 @@ public sealed class ConnectorFolder : AssemblyLoadContext
 
     private static readonly AssemblyName CoreAssemblyName = typeof(IConnector).Assembly.GetName();
 
-    // Static: a rejoining node restarts its executor, and librdkafka cannot be unloaded.
+    // The cache is static because a rejoining node restarts its executor, and librdkafka cannot be unloaded.
     private static readonly ConcurrentDictionary<string, IReadOnlyList<IConnector>> ConnectorsByFolder = [];
 
     private readonly AssemblyDependencyResolver resolver;

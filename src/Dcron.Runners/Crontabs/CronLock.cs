@@ -47,8 +47,8 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
         }
     }
 
-    /// <summary>True once after the lock has passed from a cron daemon, or from an unknown holder, to this
-    /// node.</summary>
+    /// <summary>Whether the lock has passed to this node from a cron daemon or an unknown holder. Returns true only
+    /// once per handover.</summary>
     public bool ConsumeCronHasRun()
     {
         if (!IsHeld || !cronHasRun)

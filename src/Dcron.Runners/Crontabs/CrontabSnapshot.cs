@@ -18,7 +18,7 @@ internal sealed record CrontabSnapshot(FileStatus? EntryStatus, FileStatus? Targ
     public static CrontabSnapshot? Capture(string path)
     {
         var (entry, target) = StatEntryAndTarget(path);
-        // Opening a device can have side effects.
+        // Open only a regular file within the size limit, because opening a device can have side effects.
         if (target is not { IsRegular: true, Size: <= WatchedFile.MaxFileBytes })
             return new(entry, target, []);
 

@@ -11,8 +11,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 {
     private const int MaxProblems = 100;
 
-    /// <summary>Maximum scans by which a constantly changing file delays the first result. It is a count and not a
-    /// duration, because a scan may be slow at boot.</summary>
+    /// <summary>The maximum number of scans that the watcher waits for a constantly changing file before it returns its
+    /// first result. It is a count and not a duration, because a scan may be slow at boot.</summary>
     private const int MaxScansWithoutResult = 3;
 
     private readonly SortedDictionary<string, TrackedCrontab> files = new(StringComparer.Ordinal);
@@ -155,7 +155,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         return entries[true];
     }
 
-    // Editors and package managers rely on cron to ignore these.
+    // Editors and package managers leave such files behind, and rely on cron to ignore them.
     private static bool IsBackupOrTemporaryFile(string name) =>
         name is ['.' or '#', ..] or [.., '~']
         || name.Any(char.IsControl)
@@ -199,7 +199,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private bool MayRun(TrackedCrontab file) =>
         !file.IsCronPath || cronLock!.IsHeld || (file.File.IsStandalone && !cronLock.IsCronRunning);
 
-    /// <summary>Queues, once per boot, the paths with due <c>@reboot</c> lines. Returns false if none are.</summary>
+    /// <summary>Queues the paths whose <c>@reboot</c> lines are due, once per boot. Returns false if no lines are
+    /// due.</summary>
     private bool TryQueueRebootFiles(IEnumerable<string> unlisted)
     {
         var forCron = false;

@@ -22,7 +22,8 @@ internal sealed class MachineZone(CrontabMachine machine, TimeProvider clock)
             return;
         zone = clock.LocalTimeZone;
 
-        // The runtime silently uses UTC for a TZ that it cannot find.
+        // The runtime silently uses UTC for a TZ value that it cannot find. So if the zone looks like UTC, take the
+        // name from TZ itself.
         var isUtc =
             zone.BaseUtcOffset == TimeSpan.Zero
             && zone.GetAdjustmentRules().All(rule => rule is { DaylightDelta.Ticks: 0, BaseUtcOffsetDelta.Ticks: 0 });
@@ -42,7 +43,7 @@ internal sealed class MachineZone(CrontabMachine machine, TimeProvider clock)
     {
         try
         {
-            // The file is briefly missing while it is replaced.
+            // Keep the previous status if /etc/localtime is missing, which happens briefly while the file is replaced.
             var before = lastLocaltimeStatus;
             lastLocaltimeStatus = FileStatus.ForPath(Path.Join(machine.RootDirectory, "etc/localtime"))
                 ?? lastLocaltimeStatus;

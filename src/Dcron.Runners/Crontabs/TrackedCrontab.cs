@@ -10,7 +10,7 @@ internal sealed class TrackedCrontab(
 {
     private const int MaxProblems = 10;
 
-    // With one scan per second, these two delays end at the next scan and at the third one.
+    // With one scan per second, DebounceDelay ends at the next scan and PartialFileDebounceDelay at the third scan.
     private static readonly TimeSpan DebounceDelay = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan PartialFileDebounceDelay = TimeSpan.FromSeconds(2.5);
 
@@ -118,8 +118,8 @@ internal sealed class TrackedCrontab(
         AreLinesKnown = false;
         AddedLines = [];
         Hints = [];
-        // Deleting a file removes its jobs. A directory that is gone is more likely a lost mount or a failed
-        // deployment.
+        // Deleting a file removes its jobs, but a missing directory does not. That is more likely a lost mount or a
+        // failed deployment.
         isDirectoryMissing =
             snapshot.EntryStatus is null && PersistedState.Lines.Count > 0 && !Directory.Exists(Folder);
         if (isDirectoryMissing)
@@ -144,7 +144,7 @@ internal sealed class TrackedCrontab(
             lastUid = LookUpUid(account) ?? lastUid;
             if (lastUid is not { } uid)
             {
-                // Debian's crontab command leaves files named tmp.* behind.
+                // Do not report files named tmp.*, which Debian's crontab command leaves behind.
                 var isTemporary = account.StartsWith("tmp.", StringComparison.Ordinal);
                 problems = isTemporary
                     ? []

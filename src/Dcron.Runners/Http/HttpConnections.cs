@@ -17,7 +17,7 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
 
     private readonly HttpMessageInvoker unpooledInvoker = CreateInvoker(createHandler(), lifetime: TimeSpan.Zero);
 
-    // The lifetime lets a change in DNS take effect.
+    // Pooled connections last one minute, so that a DNS change takes effect.
     private readonly HttpMessageInvoker pooledInvoker = CreateInvoker(createHandler(), TimeSpan.FromMinutes(1));
 
     private readonly Lock gate = new();
@@ -41,7 +41,8 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
     {
         handler.PooledConnectionLifetime = lifetime;
 
-        // Checked once a second, so no connection stays idle for 2 s, the shortest keep-alive of common servers.
+        // The pool checks for idle connections once a second. So no connection stays idle for 2 s, which is the
+        // shortest keep-alive timeout of common servers.
         handler.PooledConnectionIdleTimeout = OneSecond;
         return new HttpMessageInvoker(new ConnectionResetHandler(handler));
     }

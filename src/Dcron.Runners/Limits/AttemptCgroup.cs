@@ -46,7 +46,7 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
         }
         catch (IOException) when (!Directory.Exists(folder))
         {
-            // Only an empty cgroup can have been removed.
+            // The cgroup is already gone. Only an empty cgroup can be removed, so there is nothing to kill.
         }
     }
 

@@ -6,8 +6,8 @@ internal static partial class CgroupDelegation
 {
     /// <exception cref="IOException">systemd still manages this cgroup.</exception>
     public static string EnsureDelegated(string folder) =>
-        // Checked for root only. Other accounts cannot write an undelegated cgroup, and before systemd 251 they cannot
-        // read the delegation attribute.
+        // The check applies only to root. Other accounts cannot write an undelegated cgroup, and before systemd 251
+        // they cannot read the delegation attribute.
         Environment.IsPrivilegedProcess
         && Directory.Exists("/run/systemd/system")
         && IsUndelegatedUnit(folder, HasAttribute)

@@ -11,7 +11,7 @@ public sealed class Cgroups
 
     private readonly string folder;
 
-    // A cgroup cannot be removed while a job's background processes still run in it.
+    // Cgroups that could not be removed yet, because a job's background processes still run in them.
     private readonly ConcurrentQueue<string> pendingRemovals;
 
     private Cgroups(string folder)
@@ -52,8 +52,8 @@ public sealed class Cgroups
         if (controllers.Except(File.ReadAllText(offered).Split(' ', '\n')).FirstOrDefault() is { } lacking)
             throw new IOException($"{folder} lacks the controller '{lacking}'");
 
-        // A cgroup with child cgroups must not contain processes. One with unrelated processes, such as a login
-        // session's, must be left alone.
+        // Move the node's processes into a child cgroup, because a cgroup with children must not contain processes.
+        // Refuse a cgroup that has unrelated processes, such as those of a login session.
         var inside = File.ReadLines(Path.Combine(folder, "cgroup.procs"))
             .Select(line => int.Parse(line, CultureInfo.InvariantCulture))
             .ToList();
@@ -94,7 +94,7 @@ public sealed class Cgroups
         }
     }
 
-    // Checked before each attempt, since another manager of the tree may have turned them off.
+    // This runs before each attempt, because another manager of the cgroup tree may have disabled the controllers.
     private void EnableControllers(IReadOnlyList<string> controllers)
     {
         const string Control = "cgroup.subtree_control";
@@ -104,7 +104,8 @@ public sealed class Cgroups
             WriteControlFile(folder, Control, string.Join(' ', controllers.Select(name => "+" + name)));
     }
 
-    // Commands are grandchildren of the node, and may be running when a reload turns limits on.
+    // All descendants count as the node's processes. Commands are its grandchildren, and may be running when a reload
+    // enables limits.
     private static bool IsInNodeProcessTree(int pid)
     {
         while (pid > 1 && pid != Environment.ProcessId)

@@ -163,7 +163,7 @@ public sealed class OutputBuffer
             }
         }
 
-        // A gap is always followed by a full ring of data, so no stale bytes remain.
+        // If the offset skips ahead, the chunk always fills the whole ring buffer, so no stale bytes remain.
         public void AppendAt(long offset, ReadOnlySpan<byte> bytes)
         {
             lock (gate)

@@ -72,7 +72,8 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         if (RealPath.Resolve(folder) != RealFolder)
             throw CreateFolderReplacedException();
         Directory.CreateDirectory(folder);
-        // A job can predict this name and may have planted a symbolic link there.
+        // Delete any existing entry first, because a job can predict this name and may have planted a symbolic link
+        // there.
         File.Delete(path);
         var options = new FileStreamOptions
         {

@@ -12,7 +12,7 @@ internal sealed class OutputFileWriter
 
     private const int DefaultMaxPendingBytes = 128 * 1024;
 
-    // Larger than the capacity of a command's pipes.
+    // This limit exceeds the capacity of a command's pipes, so all output that remains in them fits.
     private const int MaxPendingBytesAfterExit = 4 * 1024 * 1024;
 
     private const int SliceBytes = 16 * 1024 - 4;
@@ -172,7 +172,7 @@ internal sealed class OutputFileWriter
             pendingBytes = new();
             ReleaseWaiter(ref dataAvailableSignal);
             ReleaseWaiter(ref spaceAvailableSignal);
-            // Closing can block too.
+            // Close the file on another thread, because closing can block too.
             if (stream is { } open)
                 BlockingCalls.Enqueue(open.Dispose);
         }

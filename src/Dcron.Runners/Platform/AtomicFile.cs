@@ -12,7 +12,7 @@ public static class AtomicFile
         if (!OperatingSystem.IsLinux())
             return;
 
-        // Otherwise a power failure could undo the rename.
+        // Flush the directory too, because a power failure could otherwise undo the rename.
         using var folder = LibC.OpenFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
         RandomAccess.FlushToDisk(folder);
     }

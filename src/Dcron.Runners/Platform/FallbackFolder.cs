@@ -44,7 +44,7 @@ public sealed class FallbackFolder(string folder)
         {
             if ((cachedPath = FindExistingPath() ?? SearchParentDirectory()) is not null)
                 return cachedPath;
-            // Another user could occupy a predictable name.
+            // Use a random name, because another user could create a directory with a predictable name first.
             var path = Path.Join(Parent, folderNamePrefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
             PrivateFile.CreateFolder(path);
             return cachedPath = path;
@@ -125,7 +125,7 @@ public sealed class FallbackFolder(string folder)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // An outdated copy must not be mistaken for the latest version.
+            // Delete any earlier fallback copy, so that it is not mistaken for the latest version.
             if (FindCopyPath(path) is { } copy)
                 File.Delete(copy);
             throw new IOException($"{cause.Message.TrimEnd('.')}. A copy in {Parent} failed too: {e.Message}", cause);

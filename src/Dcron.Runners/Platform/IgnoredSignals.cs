@@ -1,7 +1,7 @@
 namespace Dcron.Runners.Platform;
 
-/// <summary>The runtime installs no handler for a signal that the process inherited as ignored, as SIGHUP is under
-/// nohup.</summary>
+/// <summary>Resets signals that the process inherited as ignored, such as SIGHUP under nohup. The runtime installs no
+/// handler for an ignored signal.</summary>
 [UnsupportedOSPlatform("windows")]
 public static partial class IgnoredSignals
 {

@@ -25,13 +25,13 @@ public static class PrivateFile
         return CreateNew(path);
     }
 
-    /// <summary>For a file that a library would create with wider permissions. A failure is left for that library to
-    /// report.</summary>
+    /// <summary>Creates a private file before a library would create it with wider permissions. A failure is left for
+    /// that library to report.</summary>
     public static void CreateIfMissing(string path)
     {
         try
         {
-            // Never opened if it exists: closing it would release the process's locks on it.
+            // Never open the file if it exists, because closing it would release this process's locks on it.
             if (!File.Exists(path))
                 CreateNew(path).Dispose();
         }

@@ -12,7 +12,8 @@ public readonly record struct ProcessStat(
     long ResidentPages
 )
 {
-    // Indexes count from the end of the process name, which may contain any character and ends at the last parenthesis.
+    // These field indexes start after the process name, which may contain any character and ends at the last
+    // parenthesis.
     private const int StateField = 0,
         GroupField = 2,
         SessionField = 3,

@@ -5,7 +5,8 @@ namespace Dcron.Runners.Platform;
 [StructLayout(LayoutKind.Explicit, Size = 272)] // musl's size, which is the largest
 public readonly struct Rusage
 {
-    // Linux counts pages per CPU and sums them lazily, so two readings of the same peak can differ.
+    // Two readings of the same memory peak can differ by this much, because Linux counts pages per CPU and sums them
+    // lazily.
     private const long PeakMemoryToleranceBytes = 16 << 20;
 
     private static long nodePeakMemoryBytes;

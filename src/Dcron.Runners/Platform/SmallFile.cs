@@ -17,7 +17,7 @@ public static partial class SmallFile
     {
         var real = RealPath.Resolve(path);
         check?.Invoke(real);
-        // Pipes and devices have no length, and opening one can have side effects.
+        // Do not open a file of length zero. It may be a pipe or a device, and opening those can have side effects.
         if (new FileInfo(real) is { Exists: true, Length: 0 })
             return [];
         if (Directory.Exists(real))

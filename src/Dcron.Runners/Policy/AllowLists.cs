@@ -121,7 +121,8 @@ internal sealed class AllowLists
     public void CheckOutputFolder(string folder)
     {
         CheckPath("output files in", folder);
-        // The node writes these files, and writing arbitrary content as root is equivalent to running a job as root.
+        // The node writes output files with its own account. If the policy forbids that account, require an explicitly
+        // listed folder: writing arbitrary content as root is equivalent to running a job as root.
         if (folders.AllowsAll && !AllowsUser(null))
             throw users.CreateNotAllowedException(
                 $"the node's own account, which would write the output files in '{folder}'; list that folder in {folders.SettingKey}"

@@ -6,7 +6,7 @@ namespace Dcron.Runners.Policy;
 /// CA file.</param>
 public sealed record JobFile(string Description, string Path, bool IsCredential)
 {
-    /// <summary>Several times the size of a Linux distribution's CA bundle.</summary>
+    /// <summary>The size limit, which is several times the size of a Linux distribution's CA bundle.</summary>
     public const int MaxBytes = 4 << 20;
 
     public static (JobFile? Ca, JobFile? Certificate, JobFile? Key) FromTls(HttpTls tls) =>

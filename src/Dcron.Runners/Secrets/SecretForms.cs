@@ -8,7 +8,8 @@ namespace Dcron.Runners.Secrets;
 /// of them in any quoting.</summary>
 internal static partial class SecretForms
 {
-    /// <summary>Shorter values occur in ordinary text, where masking them would reveal the secret.</summary>
+    /// <summary>Shorter secrets are not masked. They also occur in ordinary text, where the position of the mask would
+    /// reveal them.</summary>
     public const int MinMaskableLength = 8;
 
     // The line widths of base64(1) and openssl.

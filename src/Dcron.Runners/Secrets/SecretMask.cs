@@ -6,7 +6,8 @@ namespace Dcron.Runners.Secrets;
 /// shell, however deeply it is nested.</remarks>
 internal sealed class SecretMask
 {
-    // A form that consists mostly of quoting characters would otherwise match ordinary text.
+    // The minimum length of a secret after its quoting characters are removed. A shorter remainder would match ordinary
+    // text.
     private const int MinUnquotedLength = 4;
 
     // Limits the bytes held back when the start of a secret is followed by endless quotes.

@@ -73,7 +73,8 @@ internal static partial class SecretParts
     )]
     private static partial Regex CredentialRegex();
 
-    // The value is a lookahead, as an unquoted one may contain more names. ODBC quotes with braces.
+    // The value is matched in a lookahead, because an unquoted value may contain further name=value pairs. ODBC quotes
+    // values with braces.
     [GeneratedRegex(
         """(?<name>(?:pass|pwd|secret|token|key|credential|auth(?!ors?\b)|\bsig)[\w.-]{0,64})["']?\s{0,64}[=:]\s{0,64}"""
             + """(?=(?<quoted>"(?>(?:[^"\\]|\\.|"")*)"|'(?>(?:[^'\\]|\\.|'')*)'|\{(?!\s*")(?>(?:[^}\r\n]|\}\}){1,1024})\})|(?<bare>[^\s{\[][^\r\n]{0,4096}))""",

@@ -22,7 +22,7 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
         (Code, Signal) switch
         {
             (0, _) => "",
-            // A Windows crash code, which is documented in hexadecimal.
+            // A large negative value is a Windows crash code. Show it in hexadecimal too, as its documentation does.
             ({ } code, _) when code < short.MinValue => $"exit code {code} (0x{code:X8})",
             ({ } code, _) => $"exit code {code}",
             (_, { } signal) => $"killed by {GetSignalName(signal, Unix.Current)}",

@@ -95,7 +95,8 @@ public sealed record Launch(
             own.TryAdd("TRACEPARENT", trace);
         AddAttemptVariables(run, own);
 
-        // The wrapper enters the directory as the user, and after PAM, which may create or mount it.
+        // With PAM, the working directory is not validated here. The PAM wrapper enters it as the job's user after
+        // opening the session, which may create or mount it.
         var (directory, fallback) = WorkingDirectories.Resolve(work, account, isLikeCron);
         if (isLikeCron && run.CronLaunch!.Flavor.RequiresHomeDirectory)
             fallback = null;
@@ -107,7 +108,8 @@ public sealed record Launch(
         var environment = inherited;
         foreach (var (name, value) in own)
             environment[name] = value;
-        // Root must not look up a file that a user's crontab names, because the error would reveal whether it exists.
+        // For a crontab line, build the program's path without checking that it exists. The node runs as root, so its
+        // error would reveal whether a file that the user cannot see exists.
         Func<string, string> find = isLikeCron
             ? name => Path.GetFullPath(name, directory)
             : name => Programs.Find(name, directory, environment, run.Node);

@@ -59,7 +59,8 @@ public sealed class NodeEnvironment
     internal byte[][] GetSecretForms(InheritedVariables inherited, bool isContainer) =>
         GetCachedSelection(inherited, isContainer).Secrets;
 
-    /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
+    /// <summary>Copies the variables without applying the inheritance rules. A shim needs this, because the runtime may
+    /// read any of them.</summary>
     public Dictionary<string, string> CopyAll() => new(variables, NameComparer);
 
     // Cached, because a selection changes only on a reload.

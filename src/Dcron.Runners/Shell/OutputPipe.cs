@@ -22,8 +22,8 @@ internal sealed class OutputPipe
     private EncodedOutput? output;
 
     /// <param name="files">Files that also receive the output. They apply backpressure to reading.</param>
-    /// <param name="own">The backlog of this pipe, if another one waits for it.</param>
-    /// <param name="ahead">The backlog of another pipe, which goes into the output first.</param>
+    /// <param name="own">For the stdout pipe, its backlog, which the stderr reader waits for.</param>
+    /// <param name="ahead">For the stderr pipe, the stdout backlog, which must reach the output first.</param>
     public OutputPipe(
         Stream from,
         EncodedOutput output,

@@ -8,8 +8,8 @@ namespace Dcron.Runners.Shell;
 /// waiter.</summary>
 internal sealed class PipeBacklog(Stream stdout)
 {
-    // One full pipe plus one read. Anything more was written after the wait began, and endless output must not block
-    // stderr.
+    // The most stdout data that stderr waits for: one full pipe plus one read. Any further data was written after the
+    // wait began, and endless output must not block stderr.
     private const int MaxBacklogBytes = 2 * 64 * 1024;
 
     private readonly Lock gate = new();
@@ -32,8 +32,8 @@ internal sealed class PipeBacklog(Stream stdout)
             remainingBacklogBytes -= added;
             if (!isReading || (waiter is not null && remainingBacklogBytes <= 0))
                 ReleaseWaiter();
-            // A blocking read takes only one byte. The rest stays in the pipe, where a waiter can see it before that
-            // read returns.
+            // If the pipe is empty, the next read blocks, so request only one byte. Further data then stays in the
+            // pipe, where the stderr reader can see it even before that read returns.
             return isReading ? bufferSize : 1;
         }
     }

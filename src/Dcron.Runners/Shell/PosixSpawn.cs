@@ -11,7 +11,8 @@ internal static unsafe class PosixSpawn
 
     private static readonly nint SpawnAttributes = MakeAttributes();
 
-    // Null on musl and before glibc 2.34. On macOS, a spawn flag does the same.
+    // The function that closes all descriptors from a given number on. It is null on musl and before glibc 2.34. On
+    // macOS, a spawn flag does the same.
     private static readonly delegate* unmanaged<byte*, int, int> AddCloseFrom = (delegate* unmanaged<byte*, int, int>)(
         NativeLibrary.TryGetExport(
             NativeLibrary.GetMainProgramHandle(),
@@ -47,7 +48,8 @@ internal static unsafe class PosixSpawn
 
             if (launch.PamChannel is { } channel)
                 AddPamDescriptors(actions, channel);
-            // The runtime briefly opens files without close-on-exec, as when it loads an assembly or names a thread.
+            // Close all other descriptors in the child. The runtime briefly opens files without close-on-exec, for
+            // example when it loads an assembly or names a thread.
             var firstClosed = launch.PamChannel is null ? 3 : PamProgram.LastReservedDescriptor + 1;
             if (AddCloseFrom is not null)
                 ThrowIfError(AddCloseFrom(actions, firstClosed));

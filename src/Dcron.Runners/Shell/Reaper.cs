@@ -56,7 +56,8 @@ internal static class Reaper
         {
             if (Children.TryGetValue(pid, out var child) && TryReapAndUnregister(child))
                 continue;
-            // An unregistered child hides the others from waitid, so check each registered one.
+            // waitid keeps returning an exited child that is not registered here, which hides all other children. So
+            // check each registered child individually.
             foreach (var other in Children.Values)
                 TryReapAndUnregister(other);
             return;

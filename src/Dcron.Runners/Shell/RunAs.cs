@@ -19,7 +19,7 @@ internal static class RunAs
         "/usr/local/bin/setpriv",
     ];
 
-    /// <param name="steps">For the <see cref="Prelude"/>, which runs as that user.</param>
+    /// <param name="steps">Shell commands for the <see cref="Prelude"/>, which runs as the target user.</param>
     /// <exception cref="CannotStartException"/>
     public static Launch Wrap(Launch launch, Account account, IEnumerable<string> steps, string node)
     {
@@ -28,8 +28,8 @@ internal static class RunAs
                 $"node {node} has no setpriv of util-linux, which is needed to run a job as '{account.Name}'; install util-linux (2.31 or later), or run a node as '{account.Name}'"
             );
 
-        // setpriv still has root's capabilities when it execs. The shell does not, so the user's execute permissions
-        // apply to the program.
+        // Start the program through a shell, so that the user's execute permissions apply to it. setpriv still has
+        // root's capabilities when it execs, but the shell does not.
         launch = Prelude.Wrap(launch, steps);
         string[] options = [$"--reuid={account.Uid}", $"--regid={account.Gid}", "--init-groups", "--inh-caps=-all"];
         return launch with
@@ -41,7 +41,7 @@ internal static class RunAs
         };
     }
 
-    /// <summary>Whether it is a link to BusyBox, whose setpriv cannot change the user.</summary>
+    /// <summary>Whether the program is a link to BusyBox, whose setpriv cannot change the user.</summary>
     internal static bool IsBusyBoxLink(string program) =>
         File.ResolveLinkTarget(program, returnFinalTarget: true) is { } target
         && target.Name.StartsWith("busybox", StringComparison.Ordinal);

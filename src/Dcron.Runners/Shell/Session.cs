@@ -69,8 +69,8 @@ public static class Session
     private static IEnumerable<ProcessStat> GetSessionProcesses(int session) =>
         EnumerateProcesses(its => its == session).Where(p => p.SessionId == session);
 
-    // Filters with getsid first, which is much cheaper than reading a /proc file per process. A run that replaces an
-    // overlapping one waits for this scan.
+    // Filters with getsid first, which is much cheaper than reading a /proc file per process. The speed matters,
+    // because a run that replaces an overlapping run waits for this scan.
     private static IEnumerable<ProcessStat> EnumerateProcesses(Func<int, bool>? isWanted = null)
     {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))

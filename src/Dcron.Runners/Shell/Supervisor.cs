@@ -21,7 +21,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     // A .NET timer supports at most about 49 days.
     private static readonly TimeSpan MaxKillGrace = TimeSpan.FromDays(40);
 
-    // Without sendmail, one byte is enough: it only matters whether there was any output.
+    // If sendmail cannot be used, store only one byte, because it then matters only whether there was any output.
     private readonly OutputSpool? mailBody = command.Mail is { } mail
         ? new(mail.SendmailLaunch is null ? 1 : mail.MaxOutputBytes)
         : null;
@@ -64,7 +64,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     {
         if (mailBody is not { IsEmpty: false })
             return;
-        // Starting a process blocks its thread.
+        // Send the mail on another thread, because starting the sendmail process blocks.
         var sending = Task.Run(() => SendMailAsync(command.Mail!, end), CancellationToken.None);
         OutputClosed = Task.WhenAll(OutputClosed, sending);
         await ((Task)sending)
@@ -242,7 +242,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     private async Task FinishReadingOutputAsync(List<OutputPipe> pipes)
     {
         output.Files?.PrepareForFinalOutput();
-        // A background process may keep the pipe open, but the attempt has ended.
+        // Wait only briefly for the output to close. A background process may keep the pipe open although the attempt
+        // has ended.
         await OutputClosed.WaitWithPauseTolerantTimeoutAsync(OutputGracePeriod, clock);
         foreach (var pipe in pipes)
             pipe.StopCapturing();

@@ -9,7 +9,8 @@ namespace Dcron.Runners.Sidecars;
 /// through a pid file.</summary>
 public sealed class SidecarProcess
 {
-    // Waits until the pid file is written, so that a crash in between cannot leave an untracked server.
+    // The script starts the server only after the node has written the pid file, so that a node crash cannot leave an
+    // untracked server.
     private const string GatedStartScript = """read -r noted && exec "$@" >>"$0" 2>&1 </dev/null""";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
@@ -46,7 +47,8 @@ public sealed class SidecarProcess
         return BootId.AreSame(boot, CurrentBootId) && identity.IsAlive ? new(identity, pidFile, mark) : null;
     }
 
-    /// <param name="logFile">Receives the server's output. On Windows, pass the file to the program instead.</param>
+    /// <param name="logFile">The file that receives the server's output. It is ignored on Windows, where the caller
+    /// must tell the server to write its own log.</param>
     /// <exception cref="IOException">The server could not be started.</exception>
     public static SidecarProcess Start(ProcessStartInfo start, string logFile, string pidFile, string mark)
     {

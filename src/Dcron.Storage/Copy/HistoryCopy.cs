@@ -19,7 +19,8 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
 
     public string Name => "history";
 
-    /// <summary>False if the history stays in SQLite or was never there.</summary>
+    /// <summary>Whether there is a SQLite history to copy. False if the target also keeps its history in SQLite, or the
+    /// file does not exist.</summary>
     public static bool IsNeeded(StorageOptions to) =>
         to.History is not { IsSqlite: true } && File.Exists(Path.Combine(to.DataDir, SqliteHistory.FileName));
 

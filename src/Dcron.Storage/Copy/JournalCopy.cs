@@ -18,11 +18,12 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions target
         var empty = new RawPayload("", []);
         foreach (var (id, first, deleted, _) in ReadStreams())
         {
-            // The etcd plugin requires a stream to start at event 1. This placeholder is deleted below, like the
-            // original.
+            // The etcd plugin requires a stream to start at event 1. If the source has deleted that event, write a
+            // placeholder, which DeleteEventsAsync removes below.
             if (first > 1)
                 await target.WriteEventsAsync([new Persistent(empty, 1, id, writerGuid: "copy")], cancel);
-            // Includes the last deleted event, which preserves the sequence number of an otherwise empty stream.
+            // The copy includes the last deleted event, which preserves the sequence number of an otherwise empty
+            // stream.
             foreach (var page in ReadEvents(id, after: 0).Chunk(PageSize))
                 await target.WriteEventsAsync(page, cancel);
             if (deleted > 0)

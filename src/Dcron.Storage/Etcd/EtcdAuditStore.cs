@@ -97,7 +97,8 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
         CancellationToken cancel
     )
     {
-        // An inverted NUL is the highest byte, so it sorts after all keys with that prefix.
+        // Key bytes are inverted, so an appended NUL becomes the highest byte and sorts after all keys with the same
+        // prefix.
         var range = new RangeRequest
         {
             Key = BuildKey(folder, before is null ? "" : before + '\0'),

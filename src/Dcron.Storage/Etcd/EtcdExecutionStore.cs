@@ -231,7 +231,8 @@ public sealed class EtcdExecutionStore : IRowStore
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Imports another store's trim points. They must fit into one transaction.</summary>
+    /// <summary>Imports another store's trim points: the due time up to which each job's history is deleted. They must
+    /// fit into one transaction.</summary>
     internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) =>
         trimming.AdvanceTrimPointsAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
 

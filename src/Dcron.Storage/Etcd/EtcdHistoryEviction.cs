@@ -79,7 +79,7 @@ internal sealed class EtcdHistoryEviction(
         return [.. jobs.Values];
     }
 
-    // A record that another node has changed concurrently is left for the next measurement.
+    // If another node changes a record concurrently, the record keeps its output until the history is next measured.
     private async Task RemoveOutputAsync((JobHistory Job, int Index)[] entries, CancellationToken cancel)
     {
         var read = new TxnRequest();

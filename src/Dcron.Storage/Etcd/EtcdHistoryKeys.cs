@@ -4,8 +4,9 @@ namespace Dcron.Storage.Etcd;
 
 /// <summary>The keys of the history in etcd. An attempt is at <c>a/PATH</c> and its output at <c>o/PATH/N</c>, where
 /// PATH is <c>job/due.suffix/node/number</c>. A skip is at <c>s/job/through/after</c>, optionally followed by
-/// <c>/suffix</c>. <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> is the trim point. A pack is at
-/// <c>d/shelf/TIME/id</c> and its header at <c>p/...</c>, newest first. Numbers are zero-padded so that keys sort
+/// <c>/suffix</c>. <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> holds the due time up to which the job's
+/// history is deleted. A pack (a compressed batch of results) is at <c>d/shelf/TIME/id</c> and its header at
+/// <c>p/...</c>, newest first. The shelf is the number of the pack's group. Numbers are zero-padded so that keys sort
 /// numerically.</summary>
 internal sealed class EtcdHistoryKeys(string prefix)
 {
@@ -23,7 +24,8 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public ByteString GetPackDataKey(Pack pack) =>
         BuildKey($"d/{pack.Shelf:D3}/{EncodeDescending(pack.LastDueTime)}/{pack.Id:x}");
 
-    /// <summary>The first header key of a shelf's packs whose last due time is at or before this time.</summary>
+    /// <summary>The key at which to start scanning a shelf (a numbered group of packs) for the headers of packs whose
+    /// last due time is at or before <paramref name="due"/>.</summary>
     public ByteString GetPackHeaderRangeStart(int shelf, long due) =>
         BuildKey($"p/{shelf:D3}/{EncodeDescending(Math.Max(due, Pack.MinDueTime))}");
 
@@ -75,8 +77,8 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString GetTrimPointKey(string job) => BuildKey("t/" + job);
 
-    /// <summary>Prefix of the index of all attempts and skips, newest first, because etcd loads a whole range to read
-    /// it backwards.</summary>
+    /// <summary>The prefix of the index of all attempts and skips. The index sorts newest first, because etcd loads a
+    /// whole range to read it backwards.</summary>
     public ByteString IndexPrefix => field ??= BuildKey("n/");
 
     /// <summary>The first index key at or before this due time.</summary>

@@ -66,8 +66,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         return new RecordedRange([.. executions], [.. skips], trimmed);
     }
 
-    /// <summary>Returns each job's trim point in Unix milliseconds with its etcd revision, or null if the job was never
-    /// trimmed.</summary>
+    /// <summary>Returns each job's trim point (the due time up to which its history is deleted) in Unix milliseconds
+    /// with its etcd revision, or null if the job was never trimmed.</summary>
     public async Task<List<(long Through, long Revision)?>> ReadTrimPointsAsync(
         IEnumerable<string> jobs,
         CancellationToken cancel

@@ -35,7 +35,7 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         var page = await ScanMatchesAsync().FillPageAsync(limit, execution => execution.Id.ToString());
         return page with { Items = [.. await LoadAttemptsAsync(page.Items, cancel)] };
 
-        // Filters during the scan, because only a match is worth a request for its output.
+        // Applies the other filters first, so that only an execution that passes them costs a request for its output.
         async IAsyncEnumerable<Page<RecordedExecution>> ScanMatchesAsync()
         {
             var scannedEntries = 0;

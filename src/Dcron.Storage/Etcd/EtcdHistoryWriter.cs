@@ -39,7 +39,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         return pending.Sum(p => (long)p.SizeBytes) + skips.Sum(s => EstimatedSkipBytes + s.Reason.Length);
     }
 
-    // These chunks are invisible to readers until the record is written, which happens together with the first chunk.
+    // Writes all output chunks except the first. Readers do not see them until the record is written, which happens
+    // together with the first chunk.
     private async Task WriteExtraChunksAsync(Pending pending, CancellationToken cancel)
     {
         for (var n = 1; n < pending.OutputChunks.Count; n++)

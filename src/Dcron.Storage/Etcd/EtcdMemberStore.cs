@@ -7,7 +7,8 @@ namespace Dcron.Storage.Etcd;
 /// node heartbeat.</summary>
 internal sealed class EtcdMemberStore : IMemberStore
 {
-    // Short, so that an isolated etcd member cannot delay the liveness check and the next member is tried in time.
+    // The timeout is short, so that an isolated etcd member cannot delay the liveness check and the next member is
+    // tried in time.
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RequestDeadline = TimeSpan.FromSeconds(3);
 

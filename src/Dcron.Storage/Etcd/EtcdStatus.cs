@@ -18,7 +18,8 @@ public static class EtcdStatus
             )
             : null;
 
-    // The managed etcd's report includes its own recovery steps. The manual page covers an external etcd.
+    // The managed etcd's report includes its own recovery steps. For an external etcd, the steps are in the
+    // documentation.
     private static string GetRemedy(KnownMembers? members) =>
         members?.LatestReport is { IsWarning: true }
             ? "Run 'dcrond store status' on a scheduler node to follow the recovery."

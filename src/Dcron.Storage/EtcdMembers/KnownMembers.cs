@@ -5,8 +5,8 @@ namespace Dcron.Storage.EtcdMembers;
 /// <param name="Version">The oldest etcd version among the members, or null if unknown.</param>
 public sealed record SavedMembership(string[] Voters, int Members, Version? Version)
 {
-    /// <summary>Whether this node must bootstrap the store. Set only once, so that a node that lost its data does not
-    /// create an empty store.</summary>
+    /// <summary>Whether this node must bootstrap the store. It is set only when the cluster is initialized, so that a
+    /// node that later loses its data does not create an empty store.</summary>
     public bool Founds { get; init; }
 
     /// <summary>Whether this node's member was a voter when last seen.</summary>

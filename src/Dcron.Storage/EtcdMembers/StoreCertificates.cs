@@ -87,7 +87,8 @@ public static class StoreCertificates
             new X509EnhancedKeyUsageExtension([new Oid(ServerAuthOid), new Oid(ClientAuthOid)], critical: false)
         );
 
-        // Valid from the CA's start date, so that peers accept a certificate signed while this clock was ahead.
+        // The certificate is valid from the CA's start date, so that peers accept it even if this node's clock was
+        // ahead when it was signed.
         var from = new DateTimeOffset(authority.NotBefore);
         var last = new DateTimeOffset(authority.NotAfter);
         var wanted = (now + MemberCertificateLifetime).UtcTicks;

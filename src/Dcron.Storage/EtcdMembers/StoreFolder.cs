@@ -31,7 +31,7 @@ public sealed class StoreFolder(string dataDir)
 
     public ClientCertificateCache CertificateCache { get; } = new();
 
-    // Unlike a PrivateFile, it inherits the directory's access rules on Windows.
+    // Unlike a file created by PrivateFile, this file inherits the directory's access rules on Windows.
     public static FileStream CreatePrivateFile(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite };
@@ -48,7 +48,8 @@ public sealed class StoreFolder(string dataDir)
         AtomicFile.Commit(file, path + ".new", path);
     }
 
-    /// <summary>Renames first, so that a crash cannot leave a partial copy that etcd would start from.</summary>
+    /// <summary>Renames the etcd data directory before deleting it, so that a crash cannot leave partial data that etcd
+    /// would start from.</summary>
     public void DiscardData()
     {
         var discarded = EtcdDataDirectory + ".discarded";

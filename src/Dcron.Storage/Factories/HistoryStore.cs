@@ -29,8 +29,8 @@ public static class HistoryStore
             ));
     }
 
-    // Empty unless this node is up. A leaving node sees the other members disappear, and must not conclude that all
-    // members support a new format.
+    // Returns no members unless this node is up. A leaving node sees the other members disappear, and must not conclude
+    // that all members support a new format.
     private static IEnumerable<IReadOnlySet<string>> GetMemberRoles(Cluster cluster) =>
         cluster.SelfMember.Status == MemberStatus.Up ? cluster.State.Members.Select(member => member.Roles) : [];
 
@@ -42,8 +42,8 @@ public static class HistoryStore
             { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
         };
 
-    // Treats a corrupt history as upgraded, so that watched crontabs do not wait for the upgrade. The format marker
-    // only locks out earlier releases, which refuse a corrupt history anyway.
+    // Reports a corrupt history as having the latest storage format, so that watched crontabs do not wait for a format
+    // upgrade. This is safe: the format marker only locks out earlier releases, which refuse a corrupt history anyway.
     private sealed class FormatMark(IFormatMark history) : IFormatMark
     {
         public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)

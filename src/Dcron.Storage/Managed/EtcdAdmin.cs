@@ -15,8 +15,8 @@ namespace Dcron.Storage.Managed;
 /// polls every second.</param>
 public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = null) : IDisposable
 {
-    /// <summary>Longer than the default, because a CLI command asks only once, from a cold process, and its result may
-    /// prompt a recovery.</summary>
+    /// <summary>The timeout for CLI commands. It is longer than the default, because a command sends only one request
+    /// from a newly started process, and a timeout may lead the operator to start a recovery.</summary>
     public static readonly TimeSpan CliCommandTimeout = TimeSpan.FromSeconds(10);
 
     // Maps a peer URL to its node, as "name key". These keys are outside the cluster's prefix, which holds only cluster
@@ -46,9 +46,9 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
         {
             try
             {
-                // A lagging member still returns its member list, but fails a linearizable read, so read first. Read
-                // the registrations again after the list, or a new member could be mistaken for a revoked one that had
-                // its address.
+                // Read the registrations before the member list: a lagging member still returns its list, but fails
+                // this linearizable read. Read them again afterwards, or a new member could be mistaken for a revoked
+                // member that had the same address.
                 await ReadRegistrationsAsync(url, cancel);
                 currentUrl = url;
                 var listed = await ClusterApi.MemberListAsync(new MemberListRequest(), DefaultCallOptions(cancel));

@@ -12,7 +12,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quotaByte
 {
     private static readonly TimeSpan OperationTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>Returns the snapshot files, oldest first.</summary>
     public static string[] ListSnapshots(StoreFolder folder) =>
         Directory.Exists(folder.SnapshotsDirectory)
             ? [.. Directory.GetFiles(folder.SnapshotsDirectory, "????-??-??.db").Order(StringComparer.Ordinal)]
@@ -88,7 +88,8 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quotaByte
             status.DbSizeInUse < size / 2
             && voters.TrueForAll(m => m.IsHealthy)
             && IsDefragmentationWindow(place, voters.Count, now);
-        // etcd updates the in-use size only on writes, which the alarm blocks.
+        // During a NOSPACE alarm, defragment regardless of the in-use size. etcd updates that size only on writes,
+        // which the alarm blocks.
         if (size > quotaBytes / 2 && (alarmed || isDue))
         {
             await own.DefragmentAsync(new DefragmentRequest(), options);

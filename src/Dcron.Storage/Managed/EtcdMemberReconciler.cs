@@ -44,8 +44,8 @@ internal sealed class EtcdMemberReconciler(
     ILogger log
 )
 {
-    /// <summary>This node has asked to remove its own learner. Its data is obsolete once the member list no longer has
-    /// it.</summary>
+    /// <summary>True after this node has asked etcd to remove its learner. The learner's data is obsolete once the
+    /// member list no longer contains the learner.</summary>
     public bool IsRejoiningAtNewAddress { get; set; }
 
     public bool IsRevoked => revocations.GetOwnKeyFingerprint() is { Length: > 0 } key && revocations.IsRevoked(key);

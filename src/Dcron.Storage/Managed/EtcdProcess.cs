@@ -12,8 +12,8 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
 {
     private const int MaxLogBytes = 8 * 1024 * 1024;
 
-    // A stopping leader waits to transfer leadership, which hangs if all members stop together. Acknowledged writes are
-    // already on disk.
+    // The grace period is short, because a stopping leader waits to transfer leadership, which hangs if all members
+    // stop together. Killing etcd is safe, because acknowledged writes are already on disk.
     private static readonly TimeSpan StopGracePeriod = TimeSpan.FromSeconds(3);
 
     private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.From(config);

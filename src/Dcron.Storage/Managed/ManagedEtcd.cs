@@ -15,8 +15,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private static readonly TimeSpan MaxRestartDelay = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromMinutes(1);
 
-    // Long enough to ignore elections, and the five seconds of full connectivity that etcd requires before it adds a
-    // member.
+    // The delay outlasts an election, and also the five seconds of full connectivity that etcd requires before it adds
+    // a member.
     private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(8);
 
     private readonly StorageOptions config;
@@ -159,7 +159,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         );
     }
 
-    /// <param name="round">Returns the delay until the next round.</param>
+    /// <param name="round">Runs one iteration, and returns the delay until the next one.</param>
     private async Task RepeatUntilStoppedAsync(Func<Task<TimeSpan>> round)
     {
         string? lastLoggedError = null;
@@ -236,7 +236,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
 
     private async Task<TimeSpan> ReconcileMembersAsync()
     {
-        // Evaluate before polling, so that a member that starts meanwhile is not mistaken for one that lost its data.
+        // Decide whether this node must join before polling, so that a member that starts during the poll is not
+        // mistaken for one that lost its data.
         var enters =
             joinArguments is null
             && process.Pid is null

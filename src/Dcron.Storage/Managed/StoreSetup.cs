@@ -28,7 +28,8 @@ public static class StoreSetup
     public static Task EnsureMemberCanRunAsync(StorageOptions options, string grant) =>
         EnsureMemberCanRunAsync(options, joins: ParseGrant(grant).Store is not null, ParseGrant(grant).Store?.Version);
 
-    /// <summary>Runs the checks without a grant, before the invitation is used up.</summary>
+    /// <summary>Checks that this machine can run an etcd member. It needs no grant, so it can run before the invitation
+    /// is used up.</summary>
     /// <param name="store">The etcd version of the store to join, or null if unknown.</param>
     public static async Task EnsureMemberCanRunAsync(StorageOptions options, bool joins, Version? store)
     {

@@ -6,14 +6,15 @@ internal static class HistorySchema
     /// <summary>The schema version of the first release, and of the first migration.</summary>
     private const int FirstSchemaVersion = 4;
 
-    /// <summary>The first release can still use the version 5 tables, so a store that it created gets this version only
-    /// when the journal format is raised.</summary>
+    /// <summary>The first release can still use the version 5 tables. A store created by that release is therefore
+    /// marked as version 5 only when the journal format is upgraded.</summary>
     private const int CompressedJournalSchemaVersion = 5;
 
     /// <summary>Version 5 tables with packed results, which older releases would silently miss.</summary>
     private const int PackedResultsSchemaVersion = 6;
 
-    /// <summary>The same tables. Set once the store may hold data that release 0.2.0 cannot read.</summary>
+    /// <summary>Version 7 has the same tables as version 6. It is set once the store may hold data that release 0.2.0
+    /// cannot read.</summary>
     private const int Format3SchemaVersion = 7;
 
     // The primary key, read backwards, serves a job's pages newest first. The columns that listings read precede the

@@ -122,7 +122,7 @@ internal static class HistorySearch
         if (query.Outcomes.IsEmpty)
             return node is null ? attempts : attempts.Where(a => a.Node == node);
 
-        // Redundant, but lets the database use the small partial index of unsuccessful attempts.
+        // This condition is redundant, but lets the database use the small partial index of unsuccessful attempts.
         if (!query.Outcomes.Contains(Outcome.Succeeded))
             attempts = attempts.Where(a => a.Outcome > (int)Outcome.Succeeded);
         var outcomes = query.Outcomes.Select(o => (int)o).ToArray();

@@ -30,7 +30,8 @@ internal static class HistorySummary
         var from = summary.After.ToUnixTimeSeconds() + 1;
         var parts = await SplitDueRangeAsync(database, from, summary.Through.ToUnixTimeSeconds() + 1, cancel);
 
-        // The builder is fastest with due times in order, so later ranges are buffered in memory.
+        // The summary builder is fastest with due times in order. The first subrange is therefore added directly, and
+        // the others are buffered in memory.
         var later = await Task.WhenAll(parts.Select(ScanPartAsync));
         foreach (var (due, jobs) in later.SelectMany(seconds => seconds))
             AddToSummary(summary, due, jobs);

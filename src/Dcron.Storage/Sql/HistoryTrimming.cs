@@ -19,7 +19,8 @@ internal static class HistoryTrimming
         CancellationToken cancel
     )
     {
-        // Most jobs have no skips and nothing too old. One query for all jobs saves three statements for each of those.
+        // Most jobs have no skips and no expired records. This one query finds those jobs, which saves three statements
+        // for each of them.
         var contents = await sql.QueryAsync(
             $"""
             SELECT value, (SELECT min(due) FROM dcron_attempts WHERE job = value), (SELECT min(through) FROM dcron_skips WHERE job = value)

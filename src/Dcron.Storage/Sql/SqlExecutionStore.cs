@@ -298,14 +298,14 @@ public sealed class SqlExecutionStore : IRowStore
         }
         finally
         {
-            // Also after a failure, which a full disk may have caused.
+            // Reclaim disk space even if the eviction failed, because a full disk may have caused the failure.
             await database.ManageDiskSpaceAsync(cancel);
         }
     }
 
     public ValueTask DisposeAsync() => database.DisposeAsync();
 
-    /// <summary>Imports the trim markers of another store.</summary>
+    /// <summary>Imports another store's trim points: the due time up to which each job's history is deleted.</summary>
     internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) =>
         database.WriteAsync(
             async transaction =>

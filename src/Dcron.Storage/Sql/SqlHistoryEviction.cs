@@ -26,8 +26,8 @@ internal sealed class SqlHistoryEviction(
 
     public void AddWrittenBytes(long bytes) => Interlocked.Add(ref bytesWrittenSinceMeasurement, bytes);
 
-    /// <summary>Measures the history if it may have grown by the limit's slack, and evicts if it is too
-    /// large.</summary>
+    /// <summary>Measures the history if it may have grown by more than the limit's headroom since the last measurement,
+    /// and evicts old data if it is too large.</summary>
     public async Task EnforceLimitAsync(CancellationToken cancel)
     {
         await packs.FindEvictionCutoffAsync(cancel);
@@ -110,8 +110,8 @@ internal sealed class SqlHistoryEviction(
             const string key = "job, due, suffix, node, number";
             var hasOutput = $"octet_length(output) > {limit.OutputRemovedNote.Length}";
 
-            // The outer condition is checked again after waiting for another node, so that a row's output_cut grows
-            // only once.
+            // The output condition is repeated outside the subquery. The database checks it again after waiting for
+            // another node's row lock, so a row's output_cut grows only once.
             var which = $"""
                 {hasOutput} AND ({key}) IN (
                   SELECT {key} FROM dcron_attempts WHERE job = @job AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)

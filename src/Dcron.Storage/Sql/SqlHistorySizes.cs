@@ -9,7 +9,7 @@ internal sealed class JobSize(string name)
 
     public HistoryEntryGroups Skips { get; } = new();
 
-    /// <summary>An upper bound on the cost of changing one row.</summary>
+    /// <summary>The size of the job's largest entry, which is an upper bound on the cost of changing one row.</summary>
     public long MaxBytesPerDueTime { get; private set; }
 
     /// <summary>The oldest due time with output that can be removed.</summary>
@@ -100,7 +100,8 @@ internal static class SqlHistorySizes
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        // The limit is on rows. With a limit on groups, PostgreSQL may sort the whole table for each page.
+        // LIMIT applies to the rows before they are grouped. If it applied to the groups, PostgreSQL might sort the
+        // whole table for each page.
         var sql = $"""
             SELECT job, {due}, sum(bytes), sum(removable), count(*) FROM (
               SELECT job, {due}, {bytes} AS bytes, {output} AS removable FROM {table} WHERE (job, {due}) < (@job, @due)

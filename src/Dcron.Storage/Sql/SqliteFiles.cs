@@ -7,7 +7,7 @@ internal static unsafe partial class SqliteFiles
 {
     private const string NativeLibraryName = "e_sqlite3";
 
-    /// <summary>Call it before the file is opened.</summary>
+    /// <summary>Call this method before SQLite opens the file.</summary>
     public static void PrepareDatabaseFile(string file)
     {
         // SQLite gives the write-ahead log the same permissions as the database.

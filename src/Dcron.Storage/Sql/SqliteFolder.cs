@@ -64,8 +64,9 @@ public sealed class SqliteFolder(string dataDir)
             ? folder.OpenJournal("PRAGMA schema_version")
             : null;
 
-    /// <summary>A node keeps writing to a deleted journal, so only this check can warn before a restart loses the jobs.
-    /// Null if the node does not use SQLite.</summary>
+    /// <summary>Creates a health check that detects a deleted journal, or returns null if the node does not use SQLite.
+    /// A node keeps writing to a deleted journal, so only this check can warn before a restart loses the
+    /// jobs.</summary>
     public static StoreHealth? CreateHealthCheck(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
@@ -78,7 +79,8 @@ public sealed class SqliteFolder(string dataDir)
     {
         try
         {
-            // A node of an earlier release may have no connection open while it is idle.
+            // Check the start ledger's lock files too, because an idle node of an earlier release may have no
+            // connection to the journal open.
             foreach (var file in Directory.GetFiles(dataDir, "*.starts.lock"))
                 File.Open(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None).Dispose();
             return OpenJournal("PRAGMA locking_mode = EXCLUSIVE", "BEGIN EXCLUSIVE", "COMMIT");
@@ -158,7 +160,8 @@ public sealed class SqliteFolder(string dataDir)
         try
         {
             connection.Open();
-            // Run them separately: in a batch, errors after the first result set are silently ignored.
+            // Run each statement as its own command, because a batch silently ignores errors after the first result
+            // set.
             foreach (var statement in setupStatements)
             {
                 using var command = new SqliteCommand(statement, connection);

@@ -6,7 +6,7 @@ internal static class SqliteSpace
     // Smaller amounts are not worth reclaiming, because SQLite soon reuses them.
     private const long MinReclaimableBytes = 8L << 20;
 
-    // Limited because a vacuum blocks writes, and the pages that it moves go through the WAL.
+    // These sizes are limited because a vacuum blocks writes, and the pages that it moves go through the WAL.
     private const long MaxBytesPerStep = 16L << 20,
         MaxFullVacuumBytes = 256L << 20;
 
@@ -25,7 +25,8 @@ internal static class SqliteSpace
 
         var isIncremental = await RunAsync("PRAGMA auto_vacuum") == IncrementalVacuumMode;
 
-        // A file from an earlier release needs a full VACUUM to enable incremental mode.
+        // A file from an earlier release needs a full VACUUM to enable incremental mode. Skip it if the file holds too
+        // much data.
         if (!isIncremental && size - free > MaxFullVacuumBytes)
             return false;
 

@@ -25,7 +25,8 @@ internal sealed class CircuitCaller(CallerContext callerContext, AuthenticationS
     {
         if (await GetIdentityAsync() is { } carried)
             callerContext.SetCaller(carried.Caller, carried.RemoteAddress, "ui");
-        // OnConnectionUpAsync is too early, because Blazor updates the authentication state only afterwards.
+        // Detect a caller change with this event. OnConnectionUpAsync would be too early, because Blazor updates the
+        // authentication state only after calling it.
         authenticationState.AuthenticationStateChanged += state => _ = DetectCallerChangeAsync();
     }
 

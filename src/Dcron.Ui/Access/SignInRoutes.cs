@@ -28,7 +28,8 @@ internal sealed class SignInRoutes(
     private const string CrossSiteFormError =
         "The request did not come from a form served by this node. Use the form on this page.";
 
-    // Separate from the API's counter, so that a script with an old token cannot lock out users at the same address.
+    // Failed sign-ins are counted separately from failed API requests, so that a script with an old token cannot lock
+    // out users at the same address.
     private readonly AuthenticationFailures failedSignIns = new(clock);
 
     public static void Map(WebApplication app)
@@ -80,7 +81,8 @@ internal sealed class SignInRoutes(
             return RenderErrorPage(http, Status403Forbidden, to, CrossSiteFormError);
         return await WithRateLimitAsync(http, to, async () =>
         {
-            // Reject session tokens, because a session created from another one would outlive its sign-out.
+            // Reject session tokens. A new session created from one would remain valid after the original session is
+            // signed out.
             var proof =
                 Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.GetKindName(TokenUse.Api)
                     ? AuthenticationResult.Refused(

@@ -10,7 +10,7 @@ internal static class BarPaths
     // Keeps one failure among a thousand executions visible.
     private const double MinHeight = 3;
 
-    // From the bottom up.
+    // The order in which outcomes are stacked in a bar, from the bottom up.
     private static readonly Outcome[] StackingOrder =
     [
         Outcome.Succeeded,

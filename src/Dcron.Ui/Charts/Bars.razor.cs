@@ -12,7 +12,7 @@ public sealed partial class Bars
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Default;
 
-    /// <summary>Must not be empty.</summary>
+    /// <summary>The steps to draw, one per bar. The list must not be empty.</summary>
     [Parameter, EditorRequired]
     public IReadOnlyList<TimelineStep> Steps { get; set; } = [];
 
@@ -50,7 +50,8 @@ public sealed partial class Bars
 
     protected override bool ShouldRender()
     {
-        // A reload creates new step objects, so compare those instead of the list.
+        // Reloading the data creates new step objects, so detect a change by the identity of the first and last steps
+        // rather than of the list.
         var current = (First: Steps[0], Last: Steps[^1], Steps.Count);
         var isUnchanged =
             lastRendered is { } before

@@ -122,8 +122,8 @@ public sealed class JobDraft
 
     public void Set(string path, string text) => SetAtPath(path, text.Length == 0 ? null : JsonValue.Create(text));
 
-    /// <summary>Stores text in canonical number form as a JSON number, and other text as a string to
-    /// validate.</summary>
+    /// <summary>Stores the text as a JSON number if it is a number in canonical form. Other text is stored as a string,
+    /// and left to validation.</summary>
     public void SetNumber(string path, string text) =>
         SetAtPath(path, text.Length == 0 ? null : ToNumberOrString(text));
 
@@ -152,7 +152,8 @@ public sealed class JobDraft
     public void ApplyCrontabLine(JobDefinition line)
     {
         var members = ToJsonObject(line);
-        // Keep replacing a generated name, because it can change with each keystroke.
+        // Keep a name that the user typed. Replace a name generated from the crontab line, because that name can change
+        // with each keystroke.
         if (HasField("name") && GetText("name") != nameFromCrontabLine)
             members.Remove("name");
         else

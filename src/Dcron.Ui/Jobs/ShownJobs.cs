@@ -53,7 +53,7 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
     public bool ReorderIfDue()
     {
         var latest = jobs.Current;
-        // Sorting 100,000 jobs takes several milliseconds per viewer.
+        // Reorder longer lists less often, because sorting 100,000 jobs takes several milliseconds per viewer.
         var pace =
             !modelAtLastReorder.IsComplete ? TimeSpan.Zero
             : IsOrderFrozen ? ReorderIntervalWhenFrozen

@@ -28,7 +28,8 @@ internal sealed class OrderedCircuit : CircuitHandler
 
             async Task StartAsync()
             {
-                // Blazor expects the hub's thread here, and queues the rest of its work itself.
+                // Clear the renderer's synchronization context. Blazor expects to be called on the SignalR hub's thread
+                // here, and queues the rest of its work itself.
                 SynchronizationContext.SetSynchronizationContext(null);
                 await next(activity);
             }

@@ -49,7 +49,7 @@ public sealed record NowView(
         foreach (var attempt in execution.Attempts)
             if (attempt.State == AttemptState.Running)
                 running.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, ""));
-            // A late attempt has reached its node, but is waiting for a slot there.
+            // An overdue attempt also counts as waiting: it has reached its node, but has no slot there yet.
             else if (WaitingStates.Contains(attempt.State) || ExecutionViews.IsOverdueToStart(attempt, now))
                 waiting.Add(new(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, attempt.Reason));
 

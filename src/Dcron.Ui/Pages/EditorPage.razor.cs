@@ -44,8 +44,8 @@ public sealed partial class EditorPage
     // The error is shown only until the next edit, which may fix it.
     private string? VisibleSaveError => lastSaveError is { } told && told.Yaml == draft?.Yaml ? told.Why : null;
 
-    // Compares versions with '>' because the read model may lag. Ignored during a save, when the read model may already
-    // contain this page's own change.
+    // Only a newer version is a conflict, because a lagging read model may still hold an older one. No conflict is
+    // reported during a save, when the read model may already contain this page's own change.
     private bool HasConflict
     {
         get

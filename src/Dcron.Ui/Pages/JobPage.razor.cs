@@ -84,7 +84,7 @@ public sealed partial class JobPage
             }
             catch (SchedulerUnavailableException)
             {
-                // Without a scheduler, the read model's answer is final.
+                // No scheduler is reachable, so treat a job that is missing from the read model as not found.
             }
         }
 
@@ -112,8 +112,8 @@ public sealed partial class JobPage
         return Task.CompletedTask;
     }
 
-    // Turning true reloads the audit list, because a change's outcome is recorded shortly after the change becomes
-    // visible.
+    // The audit list reloads when this becomes true, because a change's outcome is recorded shortly after the change
+    // becomes visible.
     private bool HasAuditDelayElapsed => Clock.GetUtcNow() - job?.UpdatedAt > MaxAuditDelay;
 
     private string GetTabUrl(string key) => $"jobs/{EscapedName}{(key.Length == 0 ? "" : "?tab=" + key)}";

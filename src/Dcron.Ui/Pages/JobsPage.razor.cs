@@ -65,7 +65,7 @@ public sealed partial class JobsPage
         var mine = pendingUrls.Contains(Navigation.Uri);
         while (mine && pendingUrls.Dequeue() != Navigation.Uri)
         {
-            // Earlier URLs are superseded.
+            // Discard the URLs that the page requested before the current one.
         }
 
         if (!mine)

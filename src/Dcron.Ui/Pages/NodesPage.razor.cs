@@ -71,7 +71,8 @@ public sealed partial class NodesPage
 
     protected override async Task RefreshAsync() => polledNodes = await Client.ListNodesAsync(CancellationToken.None);
 
-    // The URL lags behind typing, and must not revert newer keystrokes.
+    // The URL is updated some time after each keystroke. Ignore search texts that this page wrote to the URL, so that
+    // they do not revert newer keystrokes.
     protected override void OnParametersSet()
     {
         while (pendingSearchTexts.Contains(Text) && pendingSearchTexts.Peek() != Text)

@@ -91,7 +91,7 @@ public sealed partial class TimelinePage
         var asked = Window;
         var only = filter;
         var of = jobsToQuery;
-        // Querying many jobs is slow, so each job postpones the next refresh.
+        // Querying many jobs is slow, so postpone the next refresh by half a second per job.
         lastLoadedAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
         try
         {

@@ -47,8 +47,8 @@ public abstract class LiveComponent : ComponentBase, IDisposable
                 }
                 catch (Exception e)
                 {
-                    // The error boundary disposes this component only when it renders, which does not happen while the
-                    // browser is disconnected.
+                    // Unsubscribe now. The error boundary disposes this component only when the boundary renders, which
+                    // does not happen while the browser is disconnected.
                     Unsubscribe();
                     await DispatchExceptionAsync(e);
                 }

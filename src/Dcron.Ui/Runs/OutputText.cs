@@ -12,7 +12,7 @@ internal sealed class OutputText
     private long receivedBytes;
     private long truncatedBytes;
 
-    // Excludes the truncation markers.
+    // The number of lines received, excluding the truncation markers.
     private int ReceivedLineCount => ansiText.DroppedLineCount + ansiText.Lines.Count - truncationCount;
 
     private int RetainedLineCount => ansiText.Lines.Count - truncationCount;

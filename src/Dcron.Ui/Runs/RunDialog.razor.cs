@@ -9,7 +9,7 @@ namespace Dcron.Ui.Runs;
 /// <summary>Starts a manual run with optional inputs and overrides, then opens the execution.</summary>
 public sealed partial class RunDialog
 {
-    // Fixed while the dialog is open, so that a retry after a timeout does not start a second run.
+    // The suffix stays the same while the dialog is open, so that a retry after a timeout does not start a second run.
     private readonly string executionSuffix = RunSuffix.CreateForManualRun();
     private readonly Dictionary<string, string> inputs = [];
     private string environmentText = "";
@@ -33,7 +33,7 @@ public sealed partial class RunDialog
     [Parameter]
     public RunOverrides InitialOverrides { get; set; } = RunOverrides.None;
 
-    /// <summary>Its due time can be reused. Null for a new run.</summary>
+    /// <summary>The execution to rerun, whose due time the new run can reuse. Null if this is not a rerun.</summary>
     [Parameter]
     public ExecutionId? ExecutionToRerun { get; set; }
 

@@ -54,7 +54,7 @@ public sealed class MembersFailSpec
 
         var leader = await cluster.GetLeaderAsync();
         leader.Freeze();
-        // The duration of the freeze.
+        // Keep the leader frozen for at least 10 s.
         var standstill = Task.Delay(TimeSpan.FromSeconds(10), TimeProvider.System);
         await node.Ledger.WaitForMoreAcksAsync(500);
         await standstill;

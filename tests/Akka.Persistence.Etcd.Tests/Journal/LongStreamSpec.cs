@@ -42,7 +42,7 @@ public sealed class LongStreamSpec : JournalTest
     [Fact]
     public async Task Replays_a_stream_with_large_sequence_number_gaps()
     {
-        // Rejected events leave gaps.
+        // The gaps in the sequence numbers simulate rejected events.
         await AssertWriteSucceedsAsync(
             SeparateWrites(Enumerable.Range(0, 2_500).Select(n => Event(1 + n * 1_000L, $"e{n}")))
         );

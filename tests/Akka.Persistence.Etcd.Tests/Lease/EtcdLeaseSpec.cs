@@ -7,7 +7,8 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 
 public sealed class EtcdLeaseSpec(SharedEtcd etcd) : LeaseContract
 {
-    // Long enough for an owner to renew on a busy machine. A loss is detected after a third of this timeout.
+    // The heartbeat timeout is long enough for an owner to renew the lease on a busy machine. A lost lease is detected
+    // after a third of this timeout.
     protected override Task<Config> ConfigureAsync() =>
         Task.FromResult(
             etcd.CreateIsolatedConfig(

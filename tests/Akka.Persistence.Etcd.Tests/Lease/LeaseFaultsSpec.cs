@@ -10,7 +10,7 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 /// while etcd is available.</summary>
 public sealed class LeaseFaultsSpec : IAsyncLifetime
 {
-    // Long enough for an election on a busy machine.
+    // The timeout outlasts an etcd leader election on a busy machine.
     private const string LongHeartbeatTimeout = "heartbeat-timeout = 9s";
 
     private readonly List<ActorSystem> nodes = [];
@@ -64,7 +64,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
             used.Freeze();
         try
         {
-            // Longer than the TTL, so without keep-alives the other owner would acquire the lease.
+            // Keep trying for longer than the TTL. Without a's keep-alives, b would acquire the lease in this time.
             var since = TimeProvider.System.GetTimestamp();
             while (TimeProvider.System.GetElapsedTime(since) < TimeSpan.FromSeconds(10))
             {

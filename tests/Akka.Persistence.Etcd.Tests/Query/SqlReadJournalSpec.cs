@@ -33,7 +33,7 @@ internal sealed class SqlJournal : IDisposable
             }
             catch (AggregateException e) when (e.InnerException is AskTimeoutException && tries < 12)
             {
-                // The plugin allows 5 s to create its tables, and a busy machine may need longer.
+                // Retry: the plugin allows only 5 s to create its tables, and a busy machine may need longer.
             }
         }
     }

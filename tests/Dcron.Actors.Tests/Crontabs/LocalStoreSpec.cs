@@ -136,7 +136,7 @@ public sealed class LocalStoreSpec : IDisposable
 
         Assert.StartsWith($"Cannot write {store.StateFile}. Lines still run", failed.SaveError);
         Assert.Equal([1], AttemptNumbers(failed.OutboxHead!));
-        // Release 0.3.0 would treat the stale file as current.
+        // The stale state file must be deleted, because release 0.3.0 would treat it as current.
         Assert.False(File.Exists(store.StateFile));
     }
 

@@ -11,7 +11,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Crontabs;
 
-/// <summary>A line becomes another job when its file is renamed, or its name or <c>once</c> changes.</summary>
+/// <summary>A crontab line becomes a new job when its file is renamed, or when its name or its <c>once</c> option
+/// changes.</summary>
 public sealed class RenamedLinesSpec : IDisposable
 {
     private readonly CrontabWorld world = new();

@@ -119,8 +119,8 @@ public sealed class ExecutionLeaseSpec
         Assert.False(lease.IsRenewalOverdue);
     }
 
-    // One character per scheduler: no reply (-), has not downed the node (s), has downed it (o), or a digit for a
-    // confirmation from the membership table, read that many tenths of a second ago.
+    // The second column has one character per scheduler: '-' for no reply, 's' if it has not downed the node, and 'o'
+    // if it has. A digit is a confirmation from a membership table that was read that many tenths of a second ago.
     [Theory]
     [InlineData("abc", "1--", true)] // one recent read of the table suffices
     [InlineData("abc", "ss-", false)] // the third may have downed the node

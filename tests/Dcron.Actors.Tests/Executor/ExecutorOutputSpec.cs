@@ -64,7 +64,8 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
             new OutputRead(true, true, 3, new OutputPart(1, "ye", 3, 0)),
             await ReadOutputAsync(service, 1, wait: true)
         );
-        // A new reader gets the history's copy, which may have been deleted.
+        // The node does not serve a new reader. That reader must use the history, where the output may have been
+        // deleted.
         Assert.Equal(OutputRead.AttemptNotOnNode, await ReadOutputAsync(service, 0, wait: true));
         Clock.Advance(TimeSpan.FromSeconds(30));
         await WaitUntilIdleAsync(service);

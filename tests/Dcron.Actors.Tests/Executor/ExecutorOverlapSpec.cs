@@ -81,8 +81,8 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
         await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(10));
         Assert.Equal(1, Runner.StartedCount);
 
-        // Send directly: the failure has been resent meanwhile, so the next message is not this batch's
-        // acknowledgement.
+        // Do not use SendOrdersAsync, which expects this batch's acknowledgement as the next message. The executor has
+        // resent the failed result meanwhile.
         executor.Tell(new OrderBatch(1, Self, 3, [new Order.Acknowledge(first.Id)]), Scheduler.Ref);
 
         Assert.Equal(Due, (await Runner.WaitForStartAsync()).Run.Attempt.StartAt);

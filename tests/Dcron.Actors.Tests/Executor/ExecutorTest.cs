@@ -99,13 +99,15 @@ public abstract class ExecutorTest(ITestOutputHelper output)
 
     private protected async Task AdvanceAsync(IActorRef executor, TimeSpan by)
     {
-        // Let the executor set its timer first. A timer that is set during the jump would be based on the old time.
+        // Let the executor set its timer first. A timer that is set while the clock advances would be based on the old
+        // time.
         await WaitUntilIdleAsync(executor);
         Clock.Advance(by);
         await WaitUntilIdleAsync(executor);
     }
 
-    /// <summary>Advances the clock and renews the lease just before the end, so that it is valid afterwards.</summary>
+    /// <summary>Advances the clock and renews the lease just before the new time is reached, so that the lease is valid
+    /// afterwards.</summary>
     private protected async Task AdvanceWithLeaseAsync(IActorRef executor, TimeSpan by)
     {
         await AdvanceAsync(executor, by - TimeSpan.FromMilliseconds(1));

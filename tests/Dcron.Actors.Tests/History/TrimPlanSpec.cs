@@ -52,7 +52,8 @@ public sealed class TrimPlanSpec
         Assert.False(PlansTrimAt(Noon.AddHours(9)));
     }
 
-    // An upstream job writes skips without a policy for a dependent job that it could not notify.
+    // When an upstream job cannot notify a dependent job, it writes skips for that job, and these carry no retention
+    // policy.
     [Fact]
     public void Skips_without_a_retention_policy_do_not_trigger_trimming()
     {

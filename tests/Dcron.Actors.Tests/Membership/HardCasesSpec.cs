@@ -52,7 +52,7 @@ public abstract class HardCasesSpec : IDisposable
         world.Freeze(a.Host, LongFault);
         Advance(20);
         var activeTerm = b.Term;
-        // The node's journal has failed meanwhile, so its scheduler restarts.
+        // Simulate a restart of a's scheduler, whose journal has failed during the freeze.
         a.Term = null;
 
         world.AdvanceUntil(() => !a.IsAlive);

@@ -53,8 +53,9 @@ public sealed class MembershipSpec
 
     private static string Describe(Fault[] scenario) => string.Join(' ', scenario.Select(f => f.ToString()));
 
-    /// <param name="faultsResetGap">Measures the 15 s limit without a scheduler from the latest fault. Each failure
-    /// takes time to detect, so some scenarios hit every successor just before it takes over.</param>
+    /// <param name="faultsResetGap">If true, each fault restarts the 15 s that the cluster may be without an active
+    /// scheduler. Detecting a failure takes time, and some scenarios fail every successor just before it takes
+    /// over.</param>
     private static void Run(Fault[] scenario, bool faultsResetGap)
     {
         var world = new SimulatedWorld(

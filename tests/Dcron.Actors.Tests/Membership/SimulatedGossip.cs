@@ -88,7 +88,8 @@ internal sealed class SimulatedGossip(SimulatedWorld world)
                 }
             }
 
-            // Later connection attempts are refused too.
+            // Repeat the detection a second later, because further connection attempts to the dead node are refused
+            // too.
             if (!dead.IsAlive && finders.Count > 0)
                 world.ScheduleAfter(SimulatedWorld.Second, () => DetectClosedPort(dead));
         });

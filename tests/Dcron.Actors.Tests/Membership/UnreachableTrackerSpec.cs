@@ -6,8 +6,8 @@ using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
 
-/// <summary>From node b's view. a (the oldest), b and c are scheduler nodes, and x and y are executors. "cx" means that
-/// c cannot reach x.</summary>
+/// <summary>The cases are seen from node b. Nodes a (the oldest), b and c are scheduler nodes, and x and y are
+/// executors. "cx" means that c cannot reach x.</summary>
 public sealed class UnreachableTrackerSpec
 {
     [Theory]

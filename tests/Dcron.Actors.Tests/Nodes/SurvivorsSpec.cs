@@ -19,9 +19,9 @@ public sealed class SurvivorsSpec
     // From either side's view, the side with more scheduler nodes wins, regardless of its size.
     [InlineData("s2 s3 e1", "s2,s3,e1 > s1,e2,e3,e4,e5")]
     [InlineData("s2 s3 e1", "s1,e2,e3,e4,e5 > s2,s3,e1")]
-    // Three sides, none with a majority, from each side's view.
+    // The cluster splits into three sides. None has a majority, so no node survives.
     [InlineData("", "s1,e1 > s2,s3,e2,e3,e4,e5", "s2 > s3", "s3 > s2")]
-    // A node that has not detected the partition yet does not connect the sides.
+    // Node e2 has not detected the partition yet. Its missing report must not count as a connection between the sides.
     [InlineData("s1 s2 e1 e2", "s1,s2,e1 > s3,e3,e4,e5")]
     public void Keeps_the_side_with_a_majority_of_scheduler_nodes(string survivors, params string[] complaints) =>
         Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
@@ -32,16 +32,18 @@ public sealed class SurvivorsSpec
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s2,e3,e4")]
     // The executor's own view, which includes reports from before it was cut off.
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s1,s2,s3,e2,e3,e4,e5")]
-    // One broken link downs the executor. If both nodes have the same role, it downs the higher address.
+    // If one link between a scheduler node and an executor breaks, the executor is downed. If both nodes have the same
+    // role, the one with the higher address is downed.
     [InlineData("s1 s2 s3 e2 e3 e4 e5", "e1 = s1")]
     [InlineData("s1 s3 e1 e2 e3 e4 e5", "s1 = s2")]
     [InlineData("s1 s2 s3 e1 e2 e3 e5", "e3 = e4")]
     // A scheduler node that most others cannot reach.
     [InlineData("s2 s3 e1 e2 e3 e4 e5", "s1 = s2,s3")]
     [InlineData("s2 s3 e1 e2 e3 e4 e5", "s1 = s2,e1,e2,e3,e4,e5")]
-    // Another node reported a failure and then crashed.
+    // Node e2 reported e3 as unreachable and then crashed. Its report does not cause e3 to be downed.
     [InlineData("s1 s2 s3 e3 e4 e5", "e1 = s1,s2", "e2 > e3", "s1,s2,s3,e3,e4,e5 > e2")]
-    // Two scheduler nodes are cut off from the rest. The side with fewer broken links would have no majority.
+    // Two scheduler nodes are cut off from the rest. They survive, because the other side has no majority of scheduler
+    // nodes, although its nodes have fewer broken links.
     [InlineData("s1 s2", "s1,s2 = s3,e1,e2,e3,e4,e5")]
     public void Downs_the_node_with_the_most_broken_links_and_not_its_reporters(
         string survivors,
@@ -82,7 +84,8 @@ public sealed class SurvivorsSpec
     public void Ignores_reports_involving_non_members_or_the_reporter_itself() =>
         Assert.Equal("e1 e2", GetSurvivors("e1 e2", "e1 > e7", "e7 > e2", "e1 > e1"));
 
-    // The other side may have seen the node come up or leave.
+    // A question mark means that the node is joining or leaving. The other side may have seen it come up, or not yet
+    // seen it leave.
     [Theory]
     [InlineData("s1 s2? s3 s4?", "", "s1,s2 > s3,s4")]
     [InlineData("s1? s2 s3?", "", "s1,s3 > s2")]

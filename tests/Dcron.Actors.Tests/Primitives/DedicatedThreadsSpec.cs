@@ -16,8 +16,8 @@ public sealed class DedicatedThreadsSpec
         var config = ConfigurationFactory.ParseString(
             $"dedicated-thread-pool {{ thread-count = 1, threadtype = {type} }}"
         );
-        // Akka stops a dispatcher by a timer, which may not fire before the system terminates. A foreground thread
-        // would then outlive the test run.
+        // Create the pool directly instead of through a dispatcher. Akka stops a dispatcher with a timer, which may not
+        // fire before the system terminates, and a foreground thread would then outlive the test run.
         var pool = new DedicatedThreads(config, system.Dispatchers.Prerequisites).Produce("own");
         var thread = new TaskCompletionSource<(string?, bool)>(TaskCreationOptions.RunContinuationsAsynchronously);
 

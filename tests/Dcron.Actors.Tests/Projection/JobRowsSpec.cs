@@ -8,7 +8,8 @@ namespace Dcron.Actors.Tests.Projection;
 
 public sealed class JobRowsSpec
 {
-    // Blocks split as they grow and are removed when empty, which callers must not notice.
+    // JobRows keeps its rows in blocks, which split as they grow and are removed when empty. Callers must not notice
+    // either change.
     [Fact]
     public void Behaves_like_a_sorted_list_under_random_changes()
     {

@@ -13,7 +13,7 @@ using static Dcron.Actors.Tests.Projection.SampleJobViews;
 
 namespace Dcron.Actors.Tests.Projection;
 
-/// <summary>An API node's read model, with the test acting as the partitions.</summary>
+/// <summary>Tests an API node's read model. The test itself acts as the partitions.</summary>
 public sealed class ProjectionActorSpec : TestKit
 {
     private readonly FakeTimeProvider clock = new(Noon);

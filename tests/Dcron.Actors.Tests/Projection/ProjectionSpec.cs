@@ -12,7 +12,7 @@ using static Dcron.Actors.Tests.Projection.SampleJobViews;
 
 namespace Dcron.Actors.Tests.Projection;
 
-/// <summary>An API node's read model with a real scheduler.</summary>
+/// <summary>Tests an API node's read model against a real scheduler.</summary>
 public sealed class ProjectionSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -11,7 +11,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Remoting;
 
-/// <summary>A node with a valid certificate claims more than the certificate allows.</summary>
+/// <summary>Tests in which a node with a valid certificate claims an identity or a permission that its certificate does
+/// not grant.</summary>
 public sealed class ForgeriesSpec : TlsTest
 {
     [Theory]

@@ -17,8 +17,8 @@ public abstract class TlsTest : IAsyncDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <param name="by">A CA that signs instead of the cluster's. The credentials still trust only the cluster's
-    /// CA.</param>
+    /// <param name="by">The CA that signs the certificate, or null for the cluster's CA. The credentials trust only the
+    /// cluster's CA in either case.</param>
     private protected NodeCredentials IssueCredentials(
         string name,
         string role,

@@ -157,7 +157,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         Assert.Equal(deletes ? null : "@manually", (await FindAsync(scheduler, Names[1]))?.Definition.Schedule.Text);
     }
 
-    // The client has already timed out and may have sent another request since.
+    // The save must be dropped, because its client has already timed out and may have sent a newer request.
     [Fact]
     public async Task Drops_a_save_that_still_waits_for_the_partitions_after_the_client_timeout()
     {
@@ -177,7 +177,8 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         Assert.Null(await FindAsync(scheduler, Names[1]));
     }
 
-    // The held partition cannot recover, because it cannot write the first entry of the new term.
+    // The test keeps one partition down by blocking its journal writes, so that it cannot write the first entry of the
+    // new term.
     [Fact]
     public async Task Dependencies_run_while_a_partition_is_down_and_it_catches_up_later()
     {
@@ -231,7 +232,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
         return scheduler;
     }
 
-    // Retries until the node is up.
+    // Starts a manual run of the job. The request is repeated until the node is up and the run is accepted.
     private async Task RunAsync(IActorRef scheduler, string job)
     {
         var run = new JobCommand.Run(JobId.Parse(job), "m1");

@@ -116,7 +116,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
             "calendar 'c' is used by 7 jobs: a, b1, b2, b3, b4, ...; remove it from them first",
             (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason
         );
-        // The update allows jobs to reference the calendar again.
+        // After refusing the deletion, the calendar actor sends an update that lets jobs reference the calendar again.
         await FirstPartition.ExpectMsgAsync<CalendarsUpdate>();
     }
 
@@ -148,7 +148,8 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         await FirstPartition.ExpectMsgAsync<AskCalendarUsers>();
         keeper.Tell(new CalendarUsers(0, Name, 0, []));
 
-        // A restarted partition lets jobs reference the calendar until it is asked again.
+        // A restarted partition has forgotten the pending deletion and lets jobs reference the calendar, so it must be
+        // asked again which jobs use it.
         keeper.Tell(new PartitionUp(0));
         await FirstPartition.ExpectMsgAsync<CalendarsUpdate>();
         await FirstPartition.ExpectMsgAsync<AskCalendarUsers>();

@@ -178,7 +178,8 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         await AdvanceToAsync(partition, Due.AddSeconds(3));
         var asked = await Owner.ExpectMsgAsync<UpstreamProbe>();
         Assert.Equal((JobId.Parse("gone"), X), (asked.NextJobToCheck, asked.Dependent));
-        // Route the inquiry back as the scheduler would. All three job names belong to this partition.
+        // Route the upstream probe back to the partition, as the scheduler would. All three job names belong to this
+        // partition.
         partition.Tell(asked);
         partition.Tell(await Owner.ExpectMsgAsync<UpstreamProbe>());
 

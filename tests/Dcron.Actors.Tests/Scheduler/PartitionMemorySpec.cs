@@ -60,7 +60,8 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).Evaluate)).Closed);
     }
 
-    // The history was unavailable, so it has the first attempt but not yet the second.
+    // Simulates a history outage: at first the history has only the first attempt, and it gets the second attempt
+    // later.
     [Fact]
     public async Task Retains_the_attempts_of_a_retried_execution_until_the_history_has_them()
     {
@@ -88,7 +89,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
             );
         }
 
-        // The history's reply is not ordered with the test's messages, so poll.
+        // Poll, because the partition may receive the history's reply after the test's next message.
         await AwaitConditionAsync(async () => (await ReadFeedAsync()).Unrecorded.IsEmpty);
         Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).Evaluate)).Closed);
 

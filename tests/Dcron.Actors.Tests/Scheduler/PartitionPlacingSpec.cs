@@ -25,7 +25,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
             await PutAsync(partition, Job($"a{i}") with { Target = LessBusy });
         partition.Tell(new NodeLoads([NodeWithLoad("n1", 20), NodeWithLoad("n2", 0)]));
 
-        // All 30 are planned in one round. The first 20 go to n2 to match the load of n1, and the rest are split
+        // All 30 jobs are planned together. The first 20 go to n2 to match the load of n1, and the rest are split
         // evenly.
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
         // The query returns once the plans are in the journal.

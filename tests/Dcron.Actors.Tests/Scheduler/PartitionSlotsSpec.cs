@@ -8,7 +8,8 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>How a partition uses the slots that the scheduler grants.</summary>
 public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    // The scheduler has reclaimed a slot granted earlier, and may have given it to another partition.
+    // The scheduler has reclaimed every slot that it granted before the partition started, and may have given it to
+    // another partition.
     [Fact]
     public async Task Ignores_a_slot_granted_before_the_partition_started()
     {

@@ -151,8 +151,8 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
 
     private protected async Task AdvanceToAsync(IActorRef partition, DateTimeOffset to)
     {
-        // A message that waits behind a write in flight would be handled at the new time. A query is answered after all
-        // earlier messages.
+        // Wait for any write in flight, or messages queued behind it would be handled at the new time. A query does
+        // this, because it is answered only after all earlier messages.
         if (!Journal.IsHeld)
             await FindAsync(partition, "no-such-job");
 

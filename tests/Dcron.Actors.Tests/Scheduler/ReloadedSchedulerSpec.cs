@@ -46,7 +46,8 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
         await PutAsync(scheduler, Job("frequent", "* * * * * *"));
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount > 0), "it runs");
 
-        // The clock stands still until the armed attempts are revoked. Otherwise they could become due first.
+        // Do not advance the clock until the armed attempts are revoked. Otherwise they could become due before the
+        // revocation.
         Reloaded.Limits.Set(new SlotLimits(1, []));
         var started = Assert
             .Single(

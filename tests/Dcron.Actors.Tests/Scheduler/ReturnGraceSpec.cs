@@ -89,7 +89,8 @@ public sealed class ReturnGraceSpec
         Assert.DoesNotContain(story.Orders, sent => sent.Order is Order.CutOff);
     }
 
-    // The return grace never shrinks, even to zero, because the first process's shim may still use the original value.
+    // A successor with a shorter or zero return grace does not shorten the wait, because the first process's shim may
+    // still use the original value.
     [Theory]
     [InlineData(60, "", 160)]
     [InlineData(90, "", 190)]
@@ -203,7 +204,8 @@ public sealed class ReturnGraceSpec
         Assert.Equal(isCutOff, story.Orders.Contains((B, new Order.CutOff(Attempt))));
     }
 
-    // The same node name proves neither that it is the same machine nor that the commands have stopped.
+    // A matching node name proves neither that the new process is on the same machine nor that the old commands have
+    // stopped.
     [Fact]
     public void A_node_that_returns_without_its_start_ledger_does_not_end_the_wait()
     {

@@ -240,7 +240,8 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
             async () => (await FindAsync(scheduler, "a"))!.OpenExecutions is [{ Attempts: [{ StartedAt: not null }] }],
             "it knows that the job runs"
         );
-        // Reply only at this point: the test's executor is alive, and an earlier reply would race with its ledger.
+        // Send the crash detector's reply only now. The test's executor is in fact alive, and an earlier reply would
+        // race with the executor's ledger report.
         detector.Reply(new NodeDied(dead, null));
         RemoveNode(scheduler);
         await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(200));
@@ -251,7 +252,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         );
     }
 
-    // A node that does not report its stop time behaves like release 0.2.0.
+    // The case in which reportsStop is false simulates a node of release 0.2.0, which does not report its stop time.
     [Theory]
     [InlineData(true, false)]
     [InlineData(true, true)]

@@ -150,11 +150,10 @@ public abstract class SingleNodeTest : TestKit
     private protected static Task<JobReply> PutAsync(IActorRef scheduler, JobDefinition job) =>
         scheduler.Ask<JobReply>(new JobCommand.Put(job), Patience);
 
-    /// <summary>
-    /// Advances the clock in steps until the condition holds. The simulated time that passes varies, because members
-    /// join in real time.
-    /// </summary>
-    /// <param name="syncJob">A job whose partition is up, or null if all partitions are up.</param>
+    /// <summary>Advances the clock in steps until the condition holds. The simulated time that passes varies, because
+    /// members join in real time.</summary>
+    /// <param name="syncJob">If set, each step waits only for this job's partition, for tests in which another
+    /// partition is down. If null, each step waits for all partitions.</param>
     private protected async Task AdvanceUntilAsync(
         IActorRef scheduler,
         Func<Task<bool>> condition,

@@ -39,7 +39,8 @@ public sealed class UndeliveredEndsSpec
         Assert.Equal([0, 2, 4], told);
     }
 
-    // An evicted result is a due time of the dependent job, whose outcome no other component could record.
+    // An upstream result stands for one due time of the dependent job. If the result is evicted from the outbox, no
+    // other component could record an outcome for that due time.
     [Fact]
     public void Records_a_skip_for_a_result_evicted_before_delivery()
     {

@@ -35,7 +35,8 @@ public sealed class SchedulingSpec
         (wait, what, deliveries, which) => new Step(wait, what, deliveries, which)
     ).Array[10, 50];
 
-    // One return grace is longer than DoubtGrace and one is shorter. The third node starts without adoption.
+    // One return grace is longer than the scheduler's UnconfirmedAttemptGrace and one is shorter. The third node starts
+    // without adoption.
     private static readonly TimeSpan[] ReturnGraces =
     [
         TimeSpan.FromSeconds(12),
@@ -76,7 +77,7 @@ public sealed class SchedulingSpec
     public void Keeps_the_guarantees_with_dependent_jobs() =>
         RunMany(Scenarios, 40, scenario => Run(scenario, dependents: true));
 
-    /// <summary>Commands outlive their node's process.</summary>
+    /// <summary>In these scenarios, commands keep running after their node's process has ended.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_adoption()
     {
@@ -109,7 +110,7 @@ public sealed class SchedulingSpec
                         }, Jitter = TimeSpan.FromSeconds(3), JitterPerNode = variant % 7 != 3 })
         );
 
-    /// <summary>Edits add, change and remove the cooldowns.</summary>
+    /// <summary>In these scenarios, job edits add, change and remove cooldowns.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_cooldowns()
     {
@@ -135,7 +136,7 @@ public sealed class SchedulingSpec
                 };
     }
 
-    /// <summary>Edits add, change and remove the failure limits.</summary>
+    /// <summary>In these scenarios, job edits add, change and remove the pauseAfterFailures limit.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_pause_after_failures()
     {

@@ -6,7 +6,7 @@ using Dcron.Core.Primitives;
 namespace Dcron.Actors.Tests.Simulation;
 
 /// <summary>The commands of one executor process. With a return grace they run under a shim, so they outlive the
-/// process until they are fenced or a successor adopts them.</summary>
+/// process until a successor adopts them or the shim kills them at the fence deadline.</summary>
 internal sealed class SimulatedCommands(ExecutorLedger ledger, TimeSpan returnGrace, GuaranteeChecker guarantees)
 {
     private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(1);
@@ -76,7 +76,8 @@ internal sealed class SimulatedCommands(ExecutorLedger ledger, TimeSpan returnGr
         shims.Clear();
     }
 
-    /// <summary>Marks the node as removed while its commands may still run, so that no fence protects them.</summary>
+    /// <summary>Marks the node as removed while its commands may still run. No fence deadline stops them in time, so
+    /// they are allowed to overlap later runs.</summary>
     public void MarkNodeRemoved()
     {
         isNodeRemoved = true;
@@ -86,7 +87,8 @@ internal sealed class SimulatedCommands(ExecutorLedger ledger, TimeSpan returnGr
 
     public void SetFenceDeadlines(DateTimeOffset now)
     {
-        // An unconfirmed successor has not moved the fence deadline, so keep any existing one.
+        // Keep an existing deadline, because a successor process extends it only once the scheduler has confirmed the
+        // adoption.
         foreach (var id in SupervisedAttempts)
             fenceDeadlines.TryAdd(id, now + shims[id].ReturnGrace - FenceMargin);
     }
@@ -118,7 +120,8 @@ internal sealed class SimulatedCommands(ExecutorLedger ledger, TimeSpan returnGr
             endTimes[id] = end;
         if (IsRunning(id))
             guarantees.Adoption.RecordAdopted(id);
-        // The first order batch lifts the fence, and the process may die before the cut-off order arrives.
+        // Without the start ledger, overlap is possible: the first batch of orders clears the fence deadline, and the
+        // process may die before the order to stop the command arrives.
         if (!hasStartLedger)
             guarantees.Adoption.AllowOverlap(id);
     }

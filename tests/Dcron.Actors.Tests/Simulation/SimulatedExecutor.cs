@@ -83,7 +83,8 @@ internal sealed class SimulatedExecutor
         Commands.KillAll();
     }
 
-    /// <summary>Fences and finishes commands even if the process is dead. Its ledger keeps their results.</summary>
+    /// <summary>Simulates the shims, which kill overdue commands and collect results even if the executor process is
+    /// dead. The executor's ledger keeps the results.</summary>
     public void RunShims(DateTimeOffset now)
     {
         if (ReturnGrace == TimeSpan.Zero)

@@ -11,7 +11,7 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
-/// <summary>One term of one partition: the real partition and its rounds, recovered from an in-memory
+/// <summary>Simulates one partition for one term. It runs the real partition logic on state recovered from an in-memory
 /// journal.</summary>
 internal sealed class SimulatedScheduler
 {
@@ -75,8 +75,8 @@ internal sealed class SimulatedScheduler
 
     public void Tell(object message) => inbox.Add(message);
 
-    /// <summary>Processes the inbox in a new round, without persisting it. Returns false if the previous round is not
-    /// persisted yet.</summary>
+    /// <summary>Processes the inbox in a new <see cref="PartitionRound"/>, without persisting it. Returns false if the
+    /// previous round is not persisted yet.</summary>
     public bool Decide(DateTimeOffset now)
     {
         if (inFlight is not null)
@@ -95,10 +95,8 @@ internal sealed class SimulatedScheduler
         return true;
     }
 
-    /// <summary>
-    /// Writes the pending round to the journal. If <paramref name="conclude"/> is false, the scheduler crashes before
-    /// the round's side effects.
-    /// </summary>
+    /// <summary>Writes the pending <see cref="PartitionRound"/> to the journal. If <paramref name="conclude"/> is
+    /// false, the scheduler crashes before it sends the round's orders and replies.</summary>
     public void Persist(DateTimeOffset now, bool conclude = true)
     {
         if (inFlight is not { } round)
@@ -115,7 +113,8 @@ internal sealed class SimulatedScheduler
         round.SendOrdersAndReplies(self);
         if (round.SlotReport is { } slots)
             UpdateSlotQueue(slots.LastAppliedGrant, slots.Jobs, now);
-        // The scheduler routes dependency messages between partitions. Here they all return to the only one.
+        // The real scheduler routes dependency messages between partitions. The simulation has only one partition, so
+        // it sends them all back to that partition.
         var outgoing = round
             .MessagesToScheduler.Concat(Partition.UndeliveredParentResults.TakeMessagesToSend(Partition.Jobs, now))
             .Concat(Partition.UpstreamProbes.TakeDueProbes(Partition.Jobs, now));

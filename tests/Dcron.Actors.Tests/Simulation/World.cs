@@ -24,7 +24,7 @@ internal sealed class World
     private static readonly TimeSpan RemovalDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RestartShutdownTime = TimeSpan.FromMilliseconds(700);
 
-    // Longer than the time that a job waits for an eligible node.
+    // The duration of a graceful shutdown. It is longer than the time that a job waits for an eligible node.
     private static readonly TimeSpan ShutdownTime = TimeSpan.FromSeconds(13);
     private static readonly TimeSpan CutOffAfter = TimeSpan.FromSeconds(1);
 
@@ -124,8 +124,8 @@ internal sealed class World
         }
     }
 
-    /// <summary>Decides a round without persisting it, so that the following steps happen while its write is in
-    /// flight.</summary>
+    /// <summary>Lets the scheduler process its inbox without persisting the result, so that the following steps happen
+    /// while the journal write is in flight.</summary>
     public void DecideRound()
     {
         if (scheduler.Decide(Now))
@@ -168,7 +168,8 @@ internal sealed class World
             SendCommand(new JobCommand.Kill(open[selector % open.Length].Id, "killed"));
     }
 
-    /// <param name="written">Whether the pending round is persisted, without its side effects.</param>
+    /// <param name="written">Whether the journal write in flight succeeds before the crash. Its orders and replies are
+    /// not sent in either case.</param>
     public void CrashScheduler(bool written)
     {
         if (written)
@@ -214,7 +215,8 @@ internal sealed class World
             )
         );
 
-    /// <summary>Replaces the blackout calendar. Every third variant excludes nothing.</summary>
+    /// <summary>Replaces the blackout calendar. For every third selector value, the new calendar excludes
+    /// nothing.</summary>
     public void ChangeCalendars(int selector)
     {
         var (start, duration) = (selector % 3) switch
@@ -255,7 +257,8 @@ internal sealed class World
         if (PickLink(selector) is not { Executor.Alive: true } link)
             return;
         link.Executor.Crash(Now);
-        // Some crashes are detected with a certain time of death. In the others, the node only stops responding.
+        // For even selectors, the crash is confirmed with a time of death. For odd selectors, the cluster sees only
+        // that the node stops responding.
         if (selector % 2 == 0)
             confirmedDeathTimes[link.Executor] = Now + link.Executor.ClockError + TimeSpan.FromMilliseconds(selector);
         removalTimes.TryAdd(link.Executor, Now + RemovalDelay);

@@ -103,7 +103,8 @@ public sealed class ApiDocumentSpec : ApiSpec
             AssertMatchesSchema("Problem", example!["value"]!, name);
     }
 
-    /// <summary>Each endpoint lists its valid parameters when it is given an unknown one.</summary>
+    /// <summary>The test finds the accepted parameters by sending an unknown one, because the error response lists the
+    /// valid ones.</summary>
     [Fact]
     public async Task Documents_exactly_the_query_parameters_that_each_endpoint_accepts()
     {

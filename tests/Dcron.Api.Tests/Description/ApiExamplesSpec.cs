@@ -12,8 +12,8 @@ public sealed class ApiExamplesSpec : ApiSpec
         foreach (var example in Host.Contract.Operations.SelectMany(ApiExample.ForOperation))
         {
             ApiWorld.Reset(Client);
-            // The examples that show or cancel a backfill need a running one, while those that start one must find
-            // none.
+            // The examples that show or cancel a backfill need a running backfill. Cancel it for the examples that
+            // start one.
             if ($"{example}".StartsWith("POST /api/jobs/{name}/backfill", StringComparison.Ordinal))
                 await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup/backfill");
             // The example execution is running, as a kill requires, but marking it as succeeded needs a failed one.

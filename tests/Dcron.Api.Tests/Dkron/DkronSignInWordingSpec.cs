@@ -9,7 +9,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>Like <see cref="DkronWordingSpec"/>, for JWT and client certificate errors.</summary>
+/// <summary>Checks that the <c>/v1</c> texts of JWT and client certificate errors stay as released.
+/// <see cref="DkronWordingSpec"/> does the same for other errors.</summary>
 public sealed class DkronSignInWordingSpec
 {
     private const string NoRole = " Ask an administrator, who gives roles in roles.";

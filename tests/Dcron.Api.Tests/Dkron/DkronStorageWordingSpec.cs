@@ -11,8 +11,9 @@ using Npgsql;
 
 namespace Dcron.Api.Tests.Dkron;
 
-/// <summary>Like <see cref="DkronWordingSpec"/>, for the store errors that a 503 quotes. Most cannot be provoked on
-/// demand, so the tests pass the driver's exception to the store's non-public method that builds the message.</summary>
+/// <summary>Checks that the store errors quoted in a <c>/v1</c> 503 response keep their released text, as
+/// <see cref="DkronWordingSpec"/> does for other errors. Most cannot be provoked on demand, so the tests pass the
+/// driver's exception to the store's non-public method that builds the message.</summary>
 public sealed class DkronStorageWordingSpec : IDisposable
 {
     private const string ConnectionStringSetting = "dcron.postgresql.connection-string.";

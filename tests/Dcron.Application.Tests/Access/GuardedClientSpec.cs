@@ -12,7 +12,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Tests.Access;
 
-/// <summary>Cases that need more jobs or more elapsed time than is practical on a real test node.</summary>
+/// <summary>Tests of GuardedClient that need more jobs or more elapsed time than is practical on a real test
+/// node.</summary>
 public sealed class GuardedClientSpec : IDisposable
 {
     private readonly FakeClient unguarded = new();

@@ -55,7 +55,7 @@ public sealed class RestrictionsSpec
 
         Assert.False(await IsAllowedAsync(Editor, setting, put));
         Assert.True(await IsAllowedAsync(Editor with { Labels = [] }, setting, put));
-        // The stored job already has the value, so the team can still edit the job.
+        // The stored job already has the restricted value, so a label-scoped editor can still change its other fields.
         Assert.True(
             await IsAllowedAsync(Editor, setting, client =>
                 client.SendAsync(new JobCommand.Put(wanted with { Description = "new" }), default)

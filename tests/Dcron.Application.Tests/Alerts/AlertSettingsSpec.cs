@@ -3,7 +3,7 @@ using Dcron.Node;
 
 namespace Dcron.Application.Tests.Alerts;
 
-/// <summary>Settings are only read here: nothing is sent.</summary>
+/// <summary>These tests only read the alert settings. They send no notifications.</summary>
 public sealed class AlertSettingsSpec : IDisposable
 {
     private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf");

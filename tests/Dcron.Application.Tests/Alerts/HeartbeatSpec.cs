@@ -39,7 +39,7 @@ public sealed class HeartbeatSpec
         {
             pendingCheck.SetResult(seen);
             clock.Advance(settings.HeartbeatInterval);
-            // The next check starts only after the previous heartbeat round has ended.
+            // Waiting for the next check ensures that the previous heartbeat, if any, has been sent.
             pendingCheck = await probe.WaitForNextCheckAsync();
             Assert.Equal(beats, server.Received.Count);
         }

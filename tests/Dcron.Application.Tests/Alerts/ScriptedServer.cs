@@ -69,7 +69,7 @@ internal sealed class ScriptedServer : IDisposable
         listener.Start();
         _ = Task.Run(async () =>
         {
-            // Ends when the listener is disposed.
+            // The loop ends with an exception when the listener is disposed.
             while (true)
                 _ = ServeAsync(await listener.AcceptTcpClientAsync());
         });

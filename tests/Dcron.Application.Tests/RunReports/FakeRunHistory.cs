@@ -39,7 +39,8 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
 
     public int AccountingCallCount { get; private set; }
 
-    /// <summary>Set to false to simulate an upgrade from a release without summaries.</summary>
+    /// <summary>Set to false to simulate a scheduler of an earlier release, which cannot summarize
+    /// executions.</summary>
     public bool SupportsSummaries { get; set; } = true;
 
     /// <summary>Executions that were trimmed from the history, but that the scheduler still holds without their

@@ -210,7 +210,7 @@ public sealed class RunReportReaderSpec
             }
         }
 
-        // Enough due times to need several requests.
+        // These jobs have so many due times that reading them takes several requests.
         for (var i = 0; i < 45; i++)
             history.AddJob($"frequent{i}", "@every 1s", team: "other");
         var question = FakeRunHistory.AllJobsQuery with { Owner = "data" };

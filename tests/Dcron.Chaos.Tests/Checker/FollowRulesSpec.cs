@@ -169,7 +169,7 @@ public sealed class FollowRulesSpec
     private static EvidenceBuilder WithUpstreamOutcome(string outcome) =>
         EvidenceBuilder.Clean().WithoutDueTime(20).WithRun(20, 20, 22, outcome: outcome);
 
-    // Only the due time at 20 s runs. The job's other two are skipped.
+    // Builds evidence in which the upstream job runs only at 20 s. Its due times at 10 s and 30 s are skipped.
     private static EvidenceBuilder SingleUpstreamRun(string outcome) =>
         WithUpstreamOutcome(outcome)
             .WithoutDueTime(10)

@@ -5,8 +5,8 @@ using static Dcron.Chaos.Tests.Checker.EvidenceBuilder;
 
 namespace Dcron.Chaos.Tests.Checker;
 
-/// <summary>The command that is due at 10 s runs on node "a", whose process dies at 12 s. The node launches again at 20
-/// s.</summary>
+/// <summary>The command that is due at 10 s runs on node "a", whose process dies at 12 s. The node is back and starts
+/// its next attempt at 20 s.</summary>
 public sealed class SurvivalRulesSpec
 {
     [Fact]

@@ -112,8 +112,8 @@ internal static class ClientRules
             $"one due time has run more than once: {string.Join(", ", executions)}"
         );
 
-    // The margins are needed because process creation times read slightly early, and runs start within milliseconds of
-    // a resume.
+    // Finds the job's known state when the attempt's process was created. A margin is left at both ends of each span,
+    // because process creation times read slightly early, and runs start within milliseconds of a resume.
     private static JobStateSpan? FindStateAtStart(EvidenceIndex file, LedgerLine start) =>
         file
             .Timelines.GetValueOrDefault(start.Job)
@@ -122,7 +122,8 @@ internal static class ClientRules
                 && start.ProcessCreatedAt + Verdict.TimeTolerance < s.To
             );
 
-    // If the executor had already begun the launch, the process may be created slightly after the response.
+    // Whether the executor began the launch before the response. In that case the process may be created slightly after
+    // the response.
     private static bool HadStartedBefore(EvidenceIndex file, LedgerLine start, DateTimeOffset answered) =>
         file.FindAttempt(start)?.StartedAt is { } begun
         && begun <= answered + file.GetClockOffset(start.Node, start.ProcessCreatedAt);

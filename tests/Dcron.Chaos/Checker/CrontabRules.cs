@@ -6,8 +6,8 @@ namespace Dcron.Chaos.Checker;
 /// every start.</summary>
 internal static class CrontabRules
 {
-    // A line cannot set its retention. A long chaos run exceeds the default of 1,000 executions, which also counts
-    // executions that never started.
+    // Only this many of a line's latest runs must be in the history. A line cannot set its retention, and a long chaos
+    // run exceeds the default of 1,000 executions, which also counts executions that never started.
     private const int RunsInHistory = 500;
 
     public static IEnumerable<Violation> Check(EvidenceIndex file) =>

@@ -43,7 +43,7 @@ internal sealed record Evidence
 
     public IReadOnlyList<NodeLife> Lives { get; init; } = [];
 
-    /// <summary>Sorted by start time.</summary>
+    /// <summary>The scheduler terms, sorted by start time.</summary>
     public IReadOnlyList<TermBegan> Terms { get; init; } = [];
 
     public IReadOnlyList<ClockShift> Shifts { get; init; } = [];

@@ -53,9 +53,9 @@ internal sealed class EvidenceIndex
     public DateTimeOffset? FindEndTime(LedgerLine start) =>
         ends[(start.Execution, start.Node, start.Attempt)].FirstOrDefault(l => l.ProcessId == start.ProcessId)?.At;
 
-    /// <summary>When the attempt stops counting as running: when it ends, its node dies or it is marked Lost. Dcron
-    /// cannot know whether it runs after that, so its slot is free. A command that must survive its node's process
-    /// keeps its slot.</summary>
+    /// <summary>Returns when the attempt stops counting as running: when it ends, its node dies or it is marked Lost.
+    /// After that, Dcron cannot know whether the attempt still runs, and frees its slot. The node's death does not
+    /// count for a command that adoption must keep alive.</summary>
     public DateTimeOffset GetRunningUntil(LedgerLine start)
     {
         var record = FindAttempt(start);

@@ -20,7 +20,8 @@ internal static class FollowRules
             foreach (var ends in known)
             {
                 var last = ends.Max(e => e.At);
-                // No data was collected for due times after the end of the run.
+                // Executions that are due after the end of the chaos run are ignored below, because no data was
+                // collected for them.
                 var execution = $"{job.Name}.{ends.Key}";
                 if (
                     last <= since
@@ -77,8 +78,8 @@ internal static class FollowRules
         }
     }
 
-    // A node that is presumed lost may report its results later. Dependent jobs acted on the outcome that was known at
-    // the time.
+    // How long after a dependent job's start a node that was presumed lost may still report an upstream result. The
+    // dependent job acted on the outcome that was known at the time.
     private static readonly TimeSpan LateResultWindow = TimeSpan.FromSeconds(60);
 
     private static string? GetOutcomeAssumingLoss(
@@ -87,7 +88,8 @@ internal static class FollowRules
         DateTimeOffset followed
     ) => parent?.Attempts.Any(a => MayHaveBeenLost(file, parent.Id, a, followed)) == true ? "Lost" : parent?.Outcome;
 
-    // An attempt that waits for its node to restart is never marked Lost, even temporarily.
+    // Whether the attempt may have been marked Lost temporarily because its node died. This never happens to an attempt
+    // that waits for its node to restart.
     private static bool MayHaveBeenLost(
         EvidenceIndex file,
         string execution,

@@ -35,7 +35,8 @@ internal static class HistoryRules
                 continue;
             }
 
-            // Skips the due times of a deleted job with the same name, because they were deleted with it.
+            // Check only the job's latest generation. The records of an earlier job with the same name were deleted
+            // with that job.
             foreach (var due in spans.Where(s => s.Generation == spans[^1].Generation).SelectMany(GetDueTimes))
             {
                 if (file.FindAccountingEntry(job, due) is not { } entry)

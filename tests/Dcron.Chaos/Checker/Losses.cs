@@ -61,8 +61,8 @@ internal enum LossCause
     /// <summary>The attempt ran on a node that was downed.</summary>
     TakenOut,
 
-    /// <summary>The attempt never started, but its node did not confirm that in time. After a crash a node cannot know,
-    /// even if it restarts immediately.</summary>
+    /// <summary>The attempt never started, but its node did not confirm that in time. A crashed node cannot know
+    /// whether the attempt started, even if it restarts immediately.</summary>
     InDoubt,
 
     /// <summary>No fault affected the attempt's node.</summary>

@@ -25,7 +25,8 @@ internal static class OverlapRules
             for (var i = 1; i < running.Count; i++)
             {
                 var start = running[i].Start;
-                // A run of a deleted job continues, and does not belong to a new job with the same name.
+                // Ignore runs from before a deletion of the job. They keep running, but do not belong to the new job
+                // with the same name.
                 foreach (
                     var other in running
                         .Take(i)

@@ -22,19 +22,19 @@ internal enum Exposure
     MachineLost,
 }
 
-/// <summary>Finds the <see cref="Exposure"/> of each command. A node can launch only while connected to a scheduler, so
-/// it counts as absent between two of its launches in the ledger. This avoids relying on the node status that Dcron
-/// reports.</summary>
+/// <summary>Finds the <see cref="Exposure"/> of each command. A node can start attempts only while connected to a
+/// scheduler, so the gap between two of its starts in the ledger is an upper bound on its absence. This avoids relying
+/// on the node status that Dcron reports.</summary>
 internal sealed class Survival(EvidenceIndex file)
 {
     /// <summary>The default of dcron.executor.return-grace.</summary>
     public static readonly TimeSpan ReturnGrace = TimeSpan.FromSeconds(60);
 
-    // The shim kills commands 10 s before the return grace ends. It counts from the node's last ping, which is up to 1
-    // s old.
+    // The shim kills commands 10 s before the return grace ends. The shim measures the grace from the node's last ping,
+    // which is up to 1 s old.
     private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(11);
 
-    // Covers shifted clocks, and a start that the shim had queued when its node died.
+    // This tolerance allows for shifted clocks, and for a command that the shim started just after its node died.
     private static readonly TimeSpan TimingSlack = TimeSpan.FromSeconds(1);
 
     // A result can still be unacknowledged for this long after the command has exited.
@@ -68,15 +68,17 @@ internal sealed class Survival(EvidenceIndex file)
     public bool WasKilledOrRestarted(LedgerLine start) =>
         HadFault(start, GetExposureWindow(start).Until, "kill", "restart");
 
-    /// <summary>The history is written after the scheduler has the result, and much later during a store outage. Until
-    /// then, only the shim has the output.</summary>
+    /// <summary>Whether a fault may have destroyed the output before the history stored it. Until then only the shim
+    /// has the output. The history is written after the scheduler has the result, and much later during a store
+    /// outage.</summary>
     public bool MayHaveLostOutput(LedgerLine start) =>
         HadFault(start, GetExposureWindow(start).Until + ReturnGrace, "crash", "term", "roll");
 
     private bool HadFault(LedgerLine start, DateTimeOffset until, params string[] kinds) =>
         faults[start.Node].Any(f => f.From <= until && start.ProcessCreatedAt <= f.To && kinds.Contains(f.Kind));
 
-    // The window lasts until the node's first launch after the command finished. All nodes are back at the end of the
+    // Returns the end of the period in which a fault can affect the command, and the node's longest absence in it. The
+    // period lasts until the node's first launch after the command finished. All nodes count as back at the end of the
     // run.
     private (DateTimeOffset Until, TimeSpan LongestAbsence) GetExposureWindow(LedgerLine start)
     {

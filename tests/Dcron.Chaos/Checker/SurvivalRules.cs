@@ -10,7 +10,7 @@ internal static class SurvivalRules
     public static IEnumerable<Violation> NotSurvived(EvidenceIndex file) =>
         from start in file.Survival.ProtectedCommands
         let record = file.FindAttempt(start)
-        // HistoryRules report a missing or unfinished record.
+        // Missing or unfinished records are skipped here, because HistoryRules reports them.
         where record is { Outcome: not null }
         let problem = FindResultProblem(file, start, record) ?? FindOutputProblem(file, start)
         where problem is not null
@@ -26,7 +26,8 @@ internal static class SurvivalRules
         var job = file.GetJob(start);
         if (record.Outcome == "Lost")
             return $"it is Lost ({record.Reason})";
-        // StopRules and OverlapRules check that the termination was requested and took effect.
+        // A cancelled or timed-out command is accepted here. StopRules and OverlapRules check that its termination was
+        // requested and took effect.
         if (record.Outcome == "Cancelled" || (record.Outcome == "TimedOut" && job.Timeout is not null))
             return null;
         if (file.FindEndTime(start) is null)

@@ -40,7 +40,7 @@ internal static class FailoverCommand
         }
         catch (Exception e)
         {
-            // An unhandled exception would end the process without cleaning up the run.
+            // Catch every exception, because an unhandled one would end the process without cleaning up the run.
             failure = $"a fault of its own: {e}";
         }
 

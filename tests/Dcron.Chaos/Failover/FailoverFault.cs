@@ -29,7 +29,8 @@ internal enum FailoverFaultKind
 /// <param name="Hold">How long the fault lasts or, if it ends the process, how long the process stays down.</param>
 internal sealed record FailoverFault(string Name, FailoverFaultKind Kind, TimeSpan Hold)
 {
-    // An ended process restarts well within dcron.scheduler.doubt-grace (15 s), even on a slow machine.
+    // The hold times are chosen so that an ended process restarts well within dcron.scheduler.doubt-grace (15 s), even
+    // on a slow machine.
     public static readonly IReadOnlyList<FailoverFault> All =
     [
         Create("kill", FailoverFaultKind.Kill, 5),

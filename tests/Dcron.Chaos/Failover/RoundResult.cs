@@ -9,7 +9,7 @@ internal sealed record RoundResult
     /// <summary>Due times within this period after a fault are measured.</summary>
     public static readonly TimeSpan PostFaultWindow = TimeSpan.FromSeconds(30);
 
-    // A run that was due just before the fault may not have started yet.
+    // Due times this shortly before a fault count as affected by it, because their runs may not have started yet.
     private static readonly TimeSpan PreFaultMargin = TimeSpan.FromSeconds(1);
 
     public required Round Round { get; init; }

@@ -84,7 +84,8 @@ internal sealed record Summary(FailoverFault Strike, IReadOnlyList<RoundResult> 
             + $"{Rounds.Sum(r => r.Lost.Count)} recorded as Lost, {Rounds.Sum(r => r.Lost.Count(l => l.Started))} of which ran; {Rounds.Sum(r => r.Skipped.Count)} skipped";
     }
 
-    // Only the maximum has a limit: on a busy machine, the p99 of a few seconds depends on just one or two launches.
+    // Only the maximum lateness has a limit. A round lasts only seconds, so on a busy machine its p99 depends on just
+    // one or two launches.
     private IEnumerable<Metric?> GetLatenessMetrics(string name, ArmingState standing)
     {
         var all = Rounds.Select(r => r.GetLateness(standing)).Where(l => l.Count > 0).ToList();

@@ -28,8 +28,8 @@ internal sealed class FaultContext(Cluster cluster, IStore store, INetwork netwo
     /// <summary>The run's directory, where faults may keep files.</summary>
     public required string RunDirectory { get; init; }
 
-    /// <summary>Held during a job-induced fault, and during a pause of all jobs, which would cancel out such a
-    /// fault.</summary>
+    /// <summary>A lock that keeps the <see cref="JobFaults"/> and a pause of all jobs from overlapping, because the
+    /// pause would cancel out such a fault.</summary>
     public SemaphoreSlim JobFaultLock { get; } = new(1);
 
     public ApiClient Api => api;

@@ -51,7 +51,7 @@ internal sealed class FaultLoop(FaultContext arena, IReadOnlyList<Fault> faults,
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The run is ending.
+            // Cancellation is expected when the chaos run ends.
         }
     }
 }

@@ -21,8 +21,8 @@ internal static class JobFaults
                 await strike.PutAsync(20, () => HostileJobs.Hung(strike.Node, strike.HungStartsFile, strike.GateFile));
                 if (!await strike.WaitForHungAttemptsAsync(Slots / 2))
                     return;
-                // Without reserved slots, the hung jobs would hold every slot after this wait, including those that
-                // other jobs held at first.
+                // Wait until other jobs have released the slots that they held at first. Without reserved slots, the
+                // hung jobs would then hold every slot.
                 await Faults.WaitRandomAsync(random, 10, 15, stop);
                 await strike.ProbeHealthyAsync();
             },

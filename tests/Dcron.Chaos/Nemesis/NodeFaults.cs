@@ -21,7 +21,8 @@ internal static class NodeFaults
         {
             await using var held = await node.Process.BlockRestartAsync("crashed with all it ran");
             node.Process.Send(Signal.Kill);
-            // Repeat, because a shim may start a command after the processes are listed and before it is killed.
+            // Repeat until no process is left, because a shim may start a command between the listing of the processes
+            // and the kill.
             await Wait.UntilAsync(
                 $"all processes of {node.Name} have ended",
                 ExitTimeout,

@@ -38,7 +38,7 @@ internal sealed class ArmedAttemptWatcher(Cluster cluster, HttpClient http)
             catch (Exception e)
                 when (e is HttpRequestException or SocketException or IOException or OperationCanceledException)
             {
-                // The other nodes are still being polled.
+                // A failed poll can be ignored, because the other nodes are still being polled.
             }
 
             await Wait.ForAsync(PollInterval, stop);

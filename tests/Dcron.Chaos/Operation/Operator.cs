@@ -82,7 +82,7 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         }
         catch (OperationCanceledException)
         {
-            // The run is ending.
+            // Cancellation is expected when the chaos run ends.
         }
 
         busy.TryRemove(job.Name, out _);
@@ -154,8 +154,8 @@ internal sealed class Operator(ApiClient api, Requests requests, Ledger ledger, 
         return await PutAsync(job with { Edition = job.Edition + 1 }, stop);
     }
 
-    // A request without an idempotency key is sent only once, because each retry would start another run. A run request
-    // never needs a cooldown.
+    // A request without an idempotency key is sent only once, because each retry would start another run. Always
+    // returns true, because a run request never leaves the job's state unknown.
     private async Task<bool> RunAsync(ChaosJob job, Random own, CancellationToken stop)
     {
         var way = own.Next(3);

@@ -206,7 +206,8 @@ internal sealed class Cluster : IAsyncDisposable
         environment["LD_PRELOAD"] = fakeTime;
         environment["FAKETIME_TIMESTAMP_FILE"] = clockFile;
         environment["FAKETIME_DONT_FAKE_MONOTONIC"] = "1";
-        // Without this, every timed wait in the runtime returns immediately, and the process spins.
+        // Unless libfaketime's monotonic fix is disabled, every timed wait in the .NET runtime returns immediately, and
+        // the process spins.
         environment["FAKETIME_FORCE_MONOTONIC_FIX"] = "0";
         environment["FAKETIME_CACHE_DURATION"] = "1";
         return environment;

@@ -45,7 +45,8 @@ internal sealed class ManagedProcess(
         });
     }
 
-    /// <summary>SIGKILL goes to the whole process group, if the program leads one.</summary>
+    /// <summary>Sends the signal to the running process. SIGKILL goes to the whole process group, if the process leads
+    /// one.</summary>
     public void Send(Signal signal)
     {
         if (Id is not { } id)
@@ -78,7 +79,8 @@ internal sealed class ManagedProcess(
             try
             {
                 await restartLock.WaitAsync(shutdown.Token);
-                // Cleared here, because the restart block may be released before the exit that it describes is logged.
+                // The exit reason is cleared just before the next start. Clearing it when the restart block is released
+                // could lose it before the exit is logged.
                 exitReason = null;
                 restartLock.Release();
                 using var launched = Launch();

@@ -29,8 +29,8 @@ internal sealed record ChaosJob
 
     public After? After { get; init; }
 
-    /// <summary>An upstream job is never deleted or rescheduled, so that all upstream jobs of a dependent job have the
-    /// same due times.</summary>
+    /// <summary>Whether the job is upstream of another job. Such a job is never deleted or rescheduled, so that all
+    /// upstream jobs of a dependent job have the same due times.</summary>
     public bool HasDependents { get; init; }
 
     public string Team { get; init; } = "";

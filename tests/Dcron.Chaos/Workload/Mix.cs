@@ -45,7 +45,8 @@ internal static class Mix
         var jobs = new List<ChaosJob>(count);
         for (var i = 0; jobs.Count < count; i++)
         {
-            // A low-discrepancy sequence instead of random choice, so that even a few jobs are varied.
+            // Job types are picked with a low-discrepancy (golden ratio) sequence instead of at random, so that even a
+            // small workload is varied.
             var place = (int)((i + 0.5) * sum * 0.618034 % sum);
             var kind = 0;
             while (place >= Kinds[kind].Share)
@@ -183,7 +184,8 @@ internal static class Mix
     private static ChaosJob Manual(Random random) =>
         new() { Name = "hand", WorkDuration = TimeSpan.FromSeconds(random.Next(0, 5)) };
 
-    // These usually finish before the next due time, so the backlog from an outage drains.
+    // Creates a job with the queue overlap policy. Its runs usually finish before the next due time, so the backlog
+    // from an outage drains.
     private static ChaosJob Queueing(Random random)
     {
         var beat = CreateRandomSchedule(random, 5, 10);

@@ -23,7 +23,8 @@ public sealed class RabbitMqServer : IAsyncLifetime
         var epmd = FreePorts.Next().ToString();
         folder.Start("epmd", ["-d", "-address", "127.0.0.1", "-port", epmd]);
         await folder.WaitForLogAsync("epmd running");
-        // The Erlang term format saves RabbitMQ from translating rabbitmq.conf at startup.
+        // The configuration is written in Erlang term format, so that RabbitMQ need not translate a rabbitmq.conf at
+        // startup.
         var config = folder.Write(
             "rabbitmq.config",
             $$"""

@@ -333,7 +333,7 @@ public sealed class AlertLifecycleSpec
         };
         story.Play(".S");
 
-        // A new scheduler does not know yet that the attempt has started.
+        // Simulate a failover: the new scheduler does not know yet that the attempt has started.
         story.Job = story.Job with { RunTimings = [] };
         story.Play("S");
         story.Job = story.Job with { OpenExecutionIds = [] };

@@ -16,7 +16,7 @@ public sealed class NotificationSimulationSpec
         StormSeconds = 600,
         CalmSeconds = 2100;
 
-    // One rate limit interval, plus the one-second step in which the simulation sends.
+    // The notification deadline is one rate limit interval, plus the one-second step in which the simulation sends.
     private const int DeadlineSeconds = 61;
 
     private static readonly HashSet<string> NoneInFlight = [];

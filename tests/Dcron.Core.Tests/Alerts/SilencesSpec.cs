@@ -187,7 +187,8 @@ public sealed class SilencesSpec
                 .Range(0, Silence.MaxActiveSilences)
                 .Count(i =>
                 {
-                    // Each silence is created with a different token.
+                    // Each silence has a different Subject, as if it were created with a different token, so only the
+                    // label scope links it to the team.
                     ImmutableArray<JobLabel> scope = team is null ? [] : [new("team", team)];
                     var silence = CreateSilence(story, minutes: 9) with
                     {

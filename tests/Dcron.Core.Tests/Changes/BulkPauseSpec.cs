@@ -20,7 +20,8 @@ public sealed class BulkPauseSpec
         story.Send(new JobCommand.Pause(story.Job.Name, "destroys data") { Until = At(present) });
 
         var proposal = Proposal.Pause([View(story.Job)], "maintenance", "", At(bulk));
-        // The scheduler checks again, because the job may have been paused after the forecast.
+        // The scheduler repeats the check for a longer pause, because the job may have been paused after the bulk
+        // change was previewed.
         var reply = story.Send(
             new JobCommand.Pause(story.Job.Name, "maintenance") { Until = At(bulk), OnlyExtends = true }
         );

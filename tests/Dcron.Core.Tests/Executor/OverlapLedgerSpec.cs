@@ -211,7 +211,6 @@ public sealed class OverlapLedgerSpec
         Assert.Equal([10, 10], StartDueAttempts(10));
     }
 
-    /// <summary>For any attempts and order of events, executions never overlap and all of them finish.</summary>
     [Fact]
     public void Executions_never_overlap_and_all_finish_in_any_order_of_events() =>
         Gen.Select(

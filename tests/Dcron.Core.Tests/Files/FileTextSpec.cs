@@ -55,7 +55,7 @@ public sealed class FileTextSpec
     [InlineData("utf-16BE", "UTF-16BE")]
     public void Rejects_UTF_16_without_a_byte_order_mark(string encoding, string named)
     {
-        // ASCII text in UTF-16 is also valid UTF-8.
+        // This case needs its own check, because ASCII text encoded as UTF-16 is also valid UTF-8.
         var wrong = Assert.Throws<UnreadableTextException>(() =>
             FileText.Decode(Encoding.GetEncoding(encoding).GetBytes("0 3 * * * backup\n"))
         );

@@ -95,7 +95,8 @@ public sealed class CooldownViewsSpec
         );
     }
 
-    // Minutes are relative to the deadline. The last due time before it is at -5.
+    // The due, end and owed values are minutes relative to the deadline. The last due time before the deadline is at
+    // -5.
     [Theory]
     [InlineData(60, -50, -40, Outcome.Succeeded, -50, false)]
     [InlineData(60, -50, -2, Outcome.Succeeded, -50, false)]

@@ -70,8 +70,8 @@ public sealed class CallRulesSpec
     [InlineData("b 1 bc, a 1 abc, a", "bc")]
     [InlineData("a 1 ab, b 1 abc, a 1 ab", "abc")]
     [InlineData("a 1 a, a", "a")]
-    // A scheduler node left behind in a partition cannot confirm a lease alone, even after the connection to the new
-    // term's gateway has broken.
+    // A scheduler node that is isolated by a network partition cannot confirm a lease alone, even after the executor's
+    // connection to the new term's gateway has broken.
     [InlineData("a 1 ab, x 2 x, x, a 1 ab", "xab")]
     public void A_lease_needs_confirmation_from_every_scheduler_node_that_any_gateway_reports(
         string story,

@@ -46,7 +46,8 @@ public sealed class ExecutorRegistrationSpec
     [InlineData("MMM 7, MM? 60, MM- 4", "gone")]
     [InlineData("MMM 10, takeover, MMM 3", "barred")]
     [InlineData("MMM 10, takeover, MMM 4", "gone")]
-    // The scheduler itself may be the partitioned node.
+    // When the other gateways do not report, the executor is not removed, because the scheduler's own node may be the
+    // one that is cut off.
     [InlineData("M?? 60", "unheard")]
     [InlineData("M?? 60, MMM 6", "unheard")]
     [InlineData("M?? 60, M-- 1", "barred")]

@@ -3,8 +3,8 @@ using static Dcron.Core.Tests.Membership.MembershipStory;
 
 namespace Dcron.Core.Tests.Membership;
 
-/// <summary>A cluster that was rolled back to a release without a membership table is alive, although its table has no
-/// heartbeats.</summary>
+/// <summary>Tests upgrading again after a rollback to a release without a membership table. The rolled-back cluster is
+/// alive, although it writes no heartbeats to the table.</summary>
 public sealed class SecondUpgradeSpec
 {
     private static readonly ListedNode A = Node("a"),

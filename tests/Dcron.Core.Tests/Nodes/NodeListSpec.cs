@@ -47,7 +47,7 @@ public sealed class NodeListSpec
         Assert.Equal($"n{StableHash.Compute(execution) % 5000:0000}", Assert.Single(chosen).Name);
     }
 
-    // Two tags, each absent or with one of two values.
+    // Builds one of nine combinations of two tags. Each tag is absent or has one of two values.
     private static ImmutableSortedDictionary<string, string> Tags(int kind) =>
         new[] { ("dc", kind % 3), ("disk", kind / 3) }
             .Where(tag => tag.Item2 > 0)

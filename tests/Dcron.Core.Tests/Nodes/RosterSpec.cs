@@ -77,7 +77,7 @@ public sealed class RosterSpec
     private static string DescribeNodes(Roster roster, int second) =>
         string.Join(", ", roster.GetStatesAt(Noon.AddSeconds(second))!.Values.Select(c => $"{c.Node} {c.Standing}"));
 
-    // Compaction may drop departed nodes.
+    // Describes the nodes at the given second. Departed nodes are omitted, because compaction may drop them.
     private static string DescribePresentNodes(Roster roster, int second) =>
         string.Join(
             ", ",

@@ -170,7 +170,8 @@ public sealed class BackfillsSpec
             noon.AddSeconds(630)
         );
 
-        // Unknown: -180 and -120 may have been trimmed, and the records of 240 to 600 are missing. Pending: 660.
+        // Times are seconds after noon. Nine due times are unknown: -180 and -120 may have been trimmed, and the
+        // records of 240 to 600 are missing. The due time at 660 is pending.
         Assert.Equal([-60, 0, 60], plan.MissingDueTimes.Select(Story.Seconds));
         Assert.Equal((2, 9, 1), (plan.ExecutedCount, plan.UnknownCount, plan.PendingCount));
     }

@@ -20,7 +20,7 @@ public sealed class CalendarPlanningSpec
 
     private static readonly DateTimeOffset Friday = new(2026, 3, 6, 0, 0, 0, TimeSpan.Zero);
 
-    // From 12:01 for one minute.
+    // A calendar that excludes the minute from 12:01 to 12:02.
     private static readonly CalendarDefinition OneMinuteWindow = new()
     {
         Name = Name,

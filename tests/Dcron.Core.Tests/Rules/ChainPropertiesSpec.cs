@@ -36,7 +36,8 @@ public sealed class ChainPropertiesSpec
             );
     }
 
-    // Two scheduled jobs, one at half the rate, and dependent jobs with any earlier jobs upstream.
+    // Builds two scheduled jobs, due every 10 s and every 20 s, and dependent jobs that may depend on any job created
+    // before them.
     private static Chain Build((int Parents, AfterOn On, AfterJoin Join)[] dependents)
     {
         var chain = new Chain();
@@ -121,7 +122,7 @@ public sealed class ChainPropertiesSpec
     {
         foreach (var job in chain.Jobs.Where(j => j.Pause is not null).Select(j => j.Name).ToList())
             chain.Ask(new JobCommand.Resume(job));
-        // Each round propagates results by at least one job.
+        // Each iteration moves the results at least one job further down the dependency graph.
         for (var i = 0; i < chain.Jobs.Count() || chain.Jobs.Any(j => !j.Open.IsEmpty); i++)
         {
             foreach (var open in chain.Jobs.SelectMany(j => j.Open).ToList())

@@ -90,7 +90,7 @@ public sealed class ChainsSpec
         }
     }
 
-    // The latest due time is caught up, and the earlier ones are skipped.
+    // After the outage, the root job catches up only its latest due time and skips the earlier ones.
     [Fact]
     public void A_due_time_missed_in_an_outage_is_recorded_for_downstream_jobs()
     {

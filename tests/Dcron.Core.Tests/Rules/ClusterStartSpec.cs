@@ -32,7 +32,7 @@ public sealed class ClusterStartSpec
         );
     }
 
-    // After a power failure, it takes a while to learn that the previous run was lost.
+    // After a power failure, the scheduler needs a while to learn that the previous run was lost.
     [Fact]
     public void A_non_overlapping_reboot_job_waits_for_the_previous_runs_result()
     {

@@ -36,7 +36,7 @@ public sealed class JitterPerNodeSpec
         Assert.All(offsets.CountBy(offset => (int)offset / 180), tenth => Assert.InRange(tenth.Value, 70, 130));
     }
 
-    // A node that changed its offset in an upgrade would run twice within one interval.
+    // If an upgrade changed a node's offset, that node would run the job twice within one interval.
     [Fact]
     public void Node_offsets_are_stable_across_releases() => Assert.Equal([1077, 1383, 596], ExpectedStarts(0));
 

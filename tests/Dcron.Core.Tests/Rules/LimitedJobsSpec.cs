@@ -200,7 +200,7 @@ public sealed class LimitedJobsSpec
         Assert.IsType<JobReply.Refused>(story.Run("m1"));
     }
 
-    // A slot would be wasted, because nothing is placed until the revocation is confirmed.
+    // Nothing is placed until the revocation is confirmed, so a slot granted before then would be wasted.
     [Fact]
     public void Requests_no_slot_during_a_revocation()
     {

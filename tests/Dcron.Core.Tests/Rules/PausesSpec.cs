@@ -237,7 +237,7 @@ public sealed class PausesSpec
             Assert.Equal(new JobLabel(name, value!), label);
     }
 
-    // The steps come in random order. A paused job must also start nothing.
+    // Applies pause and resume operations in random order, and also checks that a paused job starts nothing.
     [Fact]
     public void Is_paused_exactly_while_a_rule_or_its_own_pause_applies()
     {

@@ -124,7 +124,7 @@ public sealed class PlacementSpec
         Assert.InRange(counts.Max() - counts.Min(), 0, counts.Sum() / 20);
     }
 
-    // All placements between two load reports see the same idle node.
+    // Between two load reports, every placement sees the same node as idle.
     [Fact]
     public void Least_running_does_not_send_everything_to_one_idle_node()
     {

@@ -53,7 +53,7 @@ public sealed class RunawaySpec
         story.Put(Story.Definition("@every 60s"));
         for (var i = 1; i <= 5; i++)
             RunToSuccess(story, i);
-        // One more execution that no user requested, like one that an upstream job triggers.
+        // Inject a sixth execution that no user requested, like a run that an upstream job triggers.
         story.InjectExecution("x");
         story.Plan();
 
@@ -109,8 +109,8 @@ public sealed class RunawaySpec
             .Sample(
                 steps =>
                 {
-                    // The minimum threshold (150) is far below the default. It covers the hundred manual runs, and the
-                    // factor allows ten times the scheduled rate.
+                    // The minimum threshold (150) is far below the default, but still allows the hundred manual runs.
+                    // The factor (10) allows ten times the scheduled rate.
                     var story = new Story { Runaway = new RunawayLimits(10, 150) };
                     var job = Story.Definition("@every 1s") with
                     {

@@ -33,7 +33,7 @@ public sealed class OutputLinesSpec
     public void Finds_the_line_with_the_failure_cause(string output, string? cause) =>
         Assert.Equal(cause, OutputLines.FindCause(OutputLines.SplitAndSanitize(output)));
 
-    // Written in dbt's format, not captured from dbt.
+    // This sample output imitates dbt's format. It was not captured from a real dbt run.
     [Fact]
     public void Finds_the_database_message_above_the_summary_of_dbt() =>
         Assert.Equal(

@@ -79,7 +79,7 @@ public sealed class CrontabFlagsSpec
         Assert.Contains(message, note.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>These names date from before flags were supported, when the last two files were read as user
+    /// <summary>The expected names come from releases without flag support, which read the last two inputs as user
     /// crontabs.</summary>
     [Theory]
     [InlineData("0 3 * * * -n /bin/echo hello", "n-5a2a658d")]

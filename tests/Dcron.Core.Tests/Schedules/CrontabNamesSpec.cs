@@ -38,7 +38,7 @@ public sealed class CrontabNamesSpec
         string formerSlug
     )
     {
-        // The hash is that of release 0.2.0.
+        // The expected hash is computed as release 0.2.0 computed it.
         var twice = $"@daily {command}\n@daily {command}\n";
         var hash = $"{StableHash.Compute($"@daily\n\n{command}") >> 32:x8}";
 

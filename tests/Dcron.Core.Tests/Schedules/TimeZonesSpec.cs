@@ -11,7 +11,8 @@ public sealed class TimeZonesSpec
     public void The_bundled_data_covers_every_time_zone() =>
         Assert.DoesNotContain(TimeZones.Ids, id => TimeZones.GetBundledOffsetLookup(id) is null);
 
-    // Future offsets differ for any country that changed its rules between the two database versions.
+    // Only zones with stable rules are compared. If a country changed its rules between the two database versions, its
+    // future offsets differ.
     [Theory]
     [InlineData("Europe/Berlin")]
     [InlineData("Europe/London")]

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Fixtures;
 
-/// <summary>Sends through the first channel of a configuration, with a fake clock. No receipt may contain "hush", which
-/// is in every test secret.</summary>
+/// <summary>Sends alerts through the first channel of a configuration, with a fake clock. Asserts that no delivery
+/// receipt contains "hush", a word that is in every test secret.</summary>
 internal sealed class TestChannel : IDisposable
 {
     public static readonly Alert Failed = new(AlertKind.Failed, "load", FakeClient.Now, "exit code 3")

@@ -119,7 +119,8 @@ internal sealed class ApiContract
             _ => [],
         };
 
-    // Applies only to a schema that describes a whole value, not to a branch of allOf, anyOf or oneOf.
+    // Copies the schema and makes it reject undocumented properties. The restriction is added only to a schema that
+    // describes a whole value, not to a branch of allOf, anyOf or oneOf.
     private static JsonNode ForbidUnknownProperties(JsonNode schema, bool isWholeValue)
     {
         if (schema is not JsonObject from)

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A node's real copy of the managed channels, with a scheduler that only applies the rules. It starts with
-/// the channel <c>ops</c>.</summary>
+/// <summary>A channel client without actors. It applies the real channel rules and keeps the result in a real
+/// <see cref="ChannelCopy"/>. It starts with the channel <c>ops</c>.</summary>
 internal sealed class FakeChannels : IChannelClient, IDisposable
 {
     private static readonly Lazy<AlertSettings> Defaults = new(() => SettingsOf(""));
@@ -61,7 +61,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
         }
     }
 
-    // Called repeatedly: the DI container disposes this once per registered service.
+    // This method can be called repeatedly, because the DI container disposes the object once per registered service.
     public void Dispose()
     {
         if (System.IO.Directory.Exists(folder))

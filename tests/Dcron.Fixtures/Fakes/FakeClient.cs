@@ -43,7 +43,7 @@ internal sealed class FakeClient : IDcronClient
     /// <summary>If set, job commands return this reply and are not executed.</summary>
     public JobReply? Reply { get; set; }
 
-    /// <summary>Nodes that every change reports as unreached.</summary>
+    /// <summary>The nodes that each reply lists as not having confirmed the change.</summary>
     public IReadOnlyList<string> Unreached { get; set; } = [];
 
     public ConcurrentDictionary<ExecutionId, ExecutionView> Executions { get; } = new();
@@ -364,10 +364,11 @@ internal sealed class FakeClient : IDcronClient
         CancellationToken cancel
     ) => RespondAsync(() => jobs.ContainsKey(job) ? Plan : null);
 
-    /// <summary>Null if the node does not use etcd.</summary>
+    /// <summary>The health of the etcd store. Null if the node does not use etcd.</summary>
     public EtcdHealth? Store { get; set; }
 
-    /// <summary>Null if the node has no scheduler role.</summary>
+    /// <summary>The gate that decides which storage format may be written. Null if the node has no scheduler
+    /// role.</summary>
     public Dcron.Actors.Upgrades.FormatGate? Formats { get; set; }
 
     public ImmutableArray<HistoryHealth> Histories { get; set; } = [new(null, null, 0, 0)];
@@ -387,7 +388,7 @@ internal sealed class FakeClient : IDcronClient
 
     public int PartitionsDown { get; set; }
 
-    // Like the real client, this works without a scheduler.
+    // Like the real client, this method works without a scheduler.
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)
     {
         await Task.Yield();

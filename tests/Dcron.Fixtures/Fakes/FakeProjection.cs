@@ -10,7 +10,7 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
 {
     private long version;
 
-    /// <summary>Null while a scheduler is sending updates.</summary>
+    /// <summary>When the read model became stale. Null while a scheduler is sending updates.</summary>
     public DateTimeOffset? StaleSince { get; set; }
 
     /// <summary>Executions of deleted jobs that are still running.</summary>

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Fixtures;
 
-/// <summary>A token store without actors: the real rules and one node's copy.</summary>
+/// <summary>A token client without actors. It applies the real token rules and keeps the result in one node's
+/// <see cref="TokenCopy"/>.</summary>
 internal sealed class FakeTokens : ITokenClient
 {
     private readonly Lock gate = new();

@@ -8,7 +8,8 @@ namespace Dcron.Fixtures;
 /// <summary>Applies the real trust rules to a cluster of the nodes a and b, and discards every change.</summary>
 internal sealed class FakeTrust : ITrustClient
 {
-    // Lazy, because key creation fails under Wine, and an exception in this type initializer would end the process.
+    // The state is created lazily, because key creation fails under Wine, and an exception in this type initializer
+    // would end the process.
     private static readonly Lazy<TrustState> InitialState = new(() =>
         new(
             new ClusterTrust(

@@ -411,7 +411,8 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     [Fact]
     public async Task Trims_many_jobs_with_short_and_long_histories_in_one_step()
     {
-        // Run 0 is the newest. Every third job has a maximum age, and every fourth has skips.
+        // Each job's runs are numbered from 0, the newest. Every third job has a maximum age, and every fourth has
+        // skips.
         var jobs = Enumerable
             .Range(0, 45)
             .Select(i =>

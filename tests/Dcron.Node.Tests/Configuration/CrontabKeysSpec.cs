@@ -12,7 +12,8 @@ public sealed class CrontabKeysSpec : IDisposable
     [Fact]
     public void Watches_nothing_by_default() => Assert.False(loading.Load().Crontabs.WatchesAnyCrontab);
 
-    // On a cronie system, detecting the flavor would run crontab files that an existing node has always ignored.
+    // The flavor is not detected by default. On a cronie system, detection would make an existing node run crontab
+    // files that it has always ignored.
     [Fact]
     public void Defaults_to_the_Debian_cron_flavor()
     {

@@ -146,7 +146,7 @@ public sealed class HoconFileSpec : IDisposable
         Assert.Contains(problem, Assert.Single(loading.Problems()), StringComparison.Ordinal);
     }
 
-    // Releases up to 0.3.0 used Akka's parser.
+    // Releases up to 0.3.0 used Akka's parser, so existing files must keep their meaning.
     [Theory]
     [InlineData("a = x  y \t z # remark\nb : \"q\" r\"s\" // remark\nc = -1.5e3, d = true")]
     [InlineData("{ a { b = 1 }\n a.c = 2\n a = { d = 3 } }")]

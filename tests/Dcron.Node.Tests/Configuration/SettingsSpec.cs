@@ -5,7 +5,8 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class SettingsSpec
 {
-    // Akka treats "null" as no value, even in quotes, and trims every string.
+    // The generated strings are trimmed and never "null", because Akka trims every string and treats "null" as no
+    // value, even in quotes.
     private static readonly Gen<string> Text = Gen.OneOf(
             Gen.String[Gen.Char[' ', '~'], 0, 12],
             Gen.OneOf("", "a\nb\t\"c\"\\", "akka.tcp://dcron@h:1", "ü€", "${x}", "[1]", "#")

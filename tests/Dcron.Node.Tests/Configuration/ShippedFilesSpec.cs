@@ -7,8 +7,8 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class ShippedFilesSpec
 {
-    // Akka passes this whole section to a dispatcher. Akka's reference configuration lists the valid keys under another
-    // dispatcher.
+    // Akka passes the whole Dispatcher section to a dispatcher, but its reference configuration lists the valid keys
+    // only under DispatcherReference.
     private const string Dispatcher = "akka.remote.default-remote-dispatcher";
     private const string DispatcherReference = "akka.actor.default-fork-join-dispatcher";
 

@@ -10,7 +10,8 @@ public sealed class SeedFinderSpec
     [Fact]
     public async Task A_member_does_not_try_to_join_a_pod_that_has_not_responded()
     {
-        // A 0.1.0 scheduler node closes link connections, so a member joins it by its pod address.
+        // The listener simulates a scheduler node of release 0.1.0, which closes link connections. A member joins such
+        // a node by its pod address.
         using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Next());
         listener.Start();
         var old = $"{listener.LocalEndpoint}";

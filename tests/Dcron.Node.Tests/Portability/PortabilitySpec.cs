@@ -4,8 +4,8 @@ namespace Dcron.Node.Tests.Portability;
 
 public sealed class PortabilitySpec
 {
-    // Neither Debian nor conda-forge has macOS's bash 3.2, so this pattern matches bash 4 and 5 features and GNU-only
-    // options instead.
+    // Matches bash 4 and 5 features and GNU-only options. The scripts cannot be tested with macOS's bash 3.2 itself,
+    // because neither Debian nor conda-forge has it.
     private const string NotOnMacOs =
         @"\b(mapfile|readarray|coproc|EPOCH\w+|BASHPID|nproc|realpath|flock)\b|(declare|local) -[a-zA-Z]*[Angl]|\|&|&>>|;;?&"
         + @"|\$\{\w+(\[[^]]*\])?([,^]|@[A-Za-z])|\[-[0-9]+\]|\[\[ -v |wait -n|globstar|\{\w+\}[<>]|sed -i|readlink -f|grep -\w*P|stat -c";

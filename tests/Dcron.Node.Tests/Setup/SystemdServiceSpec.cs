@@ -63,7 +63,7 @@ public sealed class SystemdServiceSpec : IDisposable
         );
         Assert.DoesNotContain("journal.db", ListFiles(), StringComparison.Ordinal);
 
-        // An upgrade needs no option, and must remember cron's original state.
+        // An upgrade does not need the option to replace cron again, and must remember cron's original state.
         machine.Units.Clear();
         await ApplyAsync(await PlanAsync(replacesCron: false));
         Assert.Equal(

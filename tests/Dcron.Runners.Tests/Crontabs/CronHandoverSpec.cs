@@ -88,7 +88,7 @@ public sealed class CronHandoverSpec : IDisposable
         Assert.Equal(4, machine.Start().RebootJobsToStart.Length);
     }
 
-    // FileShare.None is an exclusive flock.
+    // Simulates a running cron by locking its PID file. On Unix, FileShare.None takes an exclusive flock.
     private FileStream StartCron()
     {
         var pidFile = new FileStream(

@@ -32,7 +32,8 @@ public sealed class MarkedLinesSpec
     public async Task A_final_error_appears_after_the_output_written_before_it(int lines)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the order is kept only on Unix");
-        // The order of the two readers is nondeterministic, so one run would prove little.
+        // Repeat the run, because the readers of standard output and standard error race, so one pass would prove
+        // little.
         for (var i = 0; i < 25; i++)
         {
             var run = Runs.Create(

@@ -355,7 +355,7 @@ public sealed class OutputFileSpec : IDisposable
         Assert.Equal(new OutputFileResult(Folder, LogFile, null), Assert.Single(ended.ToRunEnd().OutputFileResults!));
     }
 
-    // The first batch hangs on the disk, so the queue behind it stays full.
+    // The first write to the output file hangs on the simulated disk, so the queue of later writes stays full.
     private async Task UntilQueueIsFullAsync(Run run)
     {
         await Runs.Until(() => File.Exists(Path.Combine(node.Data, "hung")), "the disk hangs");

@@ -19,7 +19,8 @@ public sealed class CountedTimeoutsSpec
         await waiting;
     }
 
-    /// <summary>Like a system timer, its timer fires once after a pause, however many periods have passed.</summary>
+    /// <summary>A fake clock that simulates a process pause. Like system timers, its timers fire only once after the
+    /// pause, however many periods have passed.</summary>
     private sealed class PausableClock : FakeTimeProvider
     {
         private int ticksLeft = int.MaxValue;

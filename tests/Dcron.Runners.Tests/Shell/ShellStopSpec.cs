@@ -191,7 +191,8 @@ public sealed class ShellStopSpec : IDisposable
         Assert.Equal(0, LibC.kill(-session, LibC.SigKill));
     }
 
-    // Matches cron. Closing the read end of the pipe would kill the process with SIGPIPE.
+    // Cron allows this too. If the node closed the read end of the pipe, the background process would be killed by
+    // SIGPIPE.
     [Fact]
     public async Task A_background_process_can_keep_writing_after_the_attempt_ends()
     {

@@ -82,7 +82,7 @@ public sealed class ShimServerSpec
         }
     }
 
-    // The shim first reads the date when a command has ended.
+    // Throws on the first reading of the time, which the shim makes when a command has ended.
     private sealed class ClockThatFailsOnce : TimeProvider
     {
         private int readings;

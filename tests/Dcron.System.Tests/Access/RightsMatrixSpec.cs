@@ -39,8 +39,8 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
     [Fact]
     public void The_matrix_covers_every_route_pbm_command_and_client_method()
     {
-        // An unpublished build has a fallback route for files added after the build. It cannot carry access metadata,
-        // so it is refused.
+        // An unpublished build has a fallback route for files added after the build. That route cannot carry access
+        // metadata, so requests to it are refused and the matrix omits it.
         var endpoints = Endpoints.Where(endpoint => endpoint.RoutePattern.RawText != "{**path:file}").ToList();
         var routes =
             from endpoint in endpoints

@@ -12,7 +12,8 @@ internal sealed record RouteRow(AllowedCallers Who, string Request, string? Body
     public string Route => Request.EndsWith('}') ? Request : Request.Split('?')[0];
 }
 
-/// <summary>Every route and its allowed callers. <see cref="RightsMatrixSpec"/> keeps this order.</summary>
+/// <summary>Every route and its allowed callers. <see cref="RightsMatrixSpec"/> sends the requests in this
+/// order.</summary>
 internal static class RouteRows
 {
     private const string Job =

@@ -71,7 +71,8 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         await HandOverAsync(a);
         await CrashAsync(a);
         await b.KillAsync();
-        // The member sees this command end, but exits before any history has stored its output.
+        // The member executor sees this command end, but exits before any scheduler node has stored the command's
+        // output in the history.
         gates.Open("unreported");
         Assert.All((string[])["exclusive", "ticking", "killed", "member", "linked"], job =>
             Assert.True(gates.IsRunning(job), job)

@@ -2,8 +2,8 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.SystemTests.Adoption;
 
-/// <summary>A real executor as <c>dcrond join</c> sets it up, with the shortest return grace. Its scheduler runs in the
-/// test's process.</summary>
+/// <summary>Tests an executor that restarts after its return grace period, which is set to the minimum. The executor is
+/// a real process set up by <c>dcrond join</c>, and its scheduler runs in the test process.</summary>
 public sealed class LateReturnSpec : IAsyncDisposable
 {
     private readonly Gates gates = new(Directory.CreateTempSubdirectory("dcron-late-").FullName);

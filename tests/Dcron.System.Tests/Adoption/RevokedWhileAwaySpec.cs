@@ -31,7 +31,7 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
             () => $"{first.Log}\n===== worker\n{node.Log}"
         );
         await jobs.UntilLoggedAsync(node, "Connected to the active scheduler");
-        // Jobs that allow overlap are never fenced.
+        // The job allows overlap, so the shim does not terminate (fence) its command while the node is down.
         await jobs.RunAsync(
             "asked",
             Gates.Command("asked"),

@@ -252,7 +252,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         foreach (var file in files.Where((_, i) => i % 2 == 0))
             await File.WriteAllTextAsync(file, "another release", Encoding.ASCII, CancellationToken.None);
 
-        // These options need code that the warm-up has not loaded.
+        // These options need code that the shim did not load during its warm-up, before its files were replaced.
         var rich = new ShellWork
         {
             Command = $"{Gates.RecordStartScript("one")}; {Gates.WaitScript("one")}; (printf '\\200 '; cat) >&2",

@@ -39,7 +39,8 @@ internal sealed class ShimClient : IBootClock
     /// frozen.</summary>
     public FakeTimeProvider Clock { get; } = new();
 
-    /// <summary>How far messages are backdated. The shim counts the fence deadline from the last message.</summary>
+    /// <summary>How far the timestamps of messages to the shim are backdated. The shim measures the time until it
+    /// terminates (fences) commands from the last message.</summary>
     public TimeSpan Lag { get; set; }
 
     public ConcurrentQueue<string> Warnings { get; } = [];
@@ -49,7 +50,8 @@ internal sealed class ShimClient : IBootClock
 
     long IBootClock.Milliseconds => bootClock.Milliseconds - (long)Lag.TotalMilliseconds;
 
-    /// <summary>An adoptable attempt without timeout or fence. Its context is the job's name.</summary>
+    /// <summary>Creates an adoptable attempt that has no timeout and is never fenced. Its context is the job's
+    /// name.</summary>
     public static Run CreateRun(string job, ShellWork work)
     {
         // After a shim dies, its node searches the whole machine for attempts, so IDs must be unique per test.

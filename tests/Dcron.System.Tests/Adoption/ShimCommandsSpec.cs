@@ -110,7 +110,8 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         };
         var node = await machine.StartAsync();
 
-        // The probe's cgroup remains, because a plain directory with files cannot be removed.
+        // The command finds its own cgroup by its PID. Earlier attempt directories may remain, because a plain
+        // directory, unlike a cgroup, cannot be removed while it has files.
         var enter = $"own=$(grep -lx $$ {cgroup}/attempt-*/cgroup.procs) && cd $(dirname $own)";
         var command = node.Start("limited", $"{enter} && grep -h . memory.max cpu.max pids.max");
 

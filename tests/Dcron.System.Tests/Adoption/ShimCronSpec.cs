@@ -45,7 +45,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
         );
         File.SetUnixFileMode(Gates.PathOf("sendmail"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
-        // The wrapper's PATH may not contain dotnet.
+        // Pass on the test's PATH, because the PATH of the PAM wrapper may not contain dotnet.
         string[] TestProgram() => ["env", $"PATH={Environment.GetEnvironmentVariable("PATH")}", .. machine.Program];
     }
 

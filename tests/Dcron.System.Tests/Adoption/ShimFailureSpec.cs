@@ -286,7 +286,8 @@ public sealed class ShimFailureSpec : IAsyncDisposable
             return condition();
         });
 
-    /// <summary>Also runs the command <c>next</c>, which is requested after the shim froze.</summary>
+    /// <summary>Starts a command and freezes its shim with SIGSTOP. Then asserts that a second command, <c>next</c>,
+    /// still succeeds.</summary>
     private async Task<(ShimClient Node, FollowedCommand Command)> FreezeShimDuringCommandAsync()
     {
         var node = await machine.StartAsync();

@@ -134,7 +134,8 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         return node.CrashAsync();
     }
 
-    // The node confirms with the current time first, so the shim still starts its backdated commands.
+    // Starts a node whose later messages are backdated by the whole return grace period. It first confirms the adoption
+    // with the current time, so that the shim still starts the backdated commands.
     private async Task<ShimClient> StartWithBackdatedMessagesAsync()
     {
         var node = await machine.StartAsync();
@@ -146,7 +147,8 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     private string CommandPrintingBetweenGates() =>
         $"{Gates.RecordStartScript("job")}; {Gates.WaitScript("print")}; echo alive; {Gates.WaitScript("job")}";
 
-    // The shim sends the output of a running command right after it has checked the fence.
+    // The shim sends a command's output right after checking whether to fence it, so new output proves that the command
+    // passed that check.
     private async Task AssertSurvivesAsync(FollowedCommand command)
     {
         Gates.Open("print");

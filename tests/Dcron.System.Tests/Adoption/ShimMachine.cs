@@ -28,7 +28,8 @@ internal sealed class ShimMachine : IAsyncDisposable
 
     public TestShims Shims { get; } = new();
 
-    /// <summary>The shim's command line. Like the options and rules, it applies to the next client.</summary>
+    /// <summary>The shim's command line. Like the options and rules, a change takes effect for the next
+    /// <see cref="ShimClient"/> that is created.</summary>
     public string[] Program { get; set; } = ["dotnet", TestNode.Program, ShimProgram.Verb];
 
     public ShimOptions Options { get; set; }

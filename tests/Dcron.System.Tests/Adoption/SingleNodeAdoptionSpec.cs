@@ -22,7 +22,7 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc and setsid");
         gates = new Gates(Directory.CreateTempSubdirectory("dcron-adopt-").FullName);
-        // Longer than the maximum path of a Unix socket.
+        // The data directory's path exceeds the maximum length of a Unix socket path.
         data = gates.PathOf(new string('d', 110));
         File.WriteAllText(
             Path.Combine(Directory.CreateDirectory(Path.Combine(data, "secrets")).FullName, "token"),
@@ -199,8 +199,9 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         Assert.False(gates.IsRunning("doomed"));
     }
 
-    // A full disk removes the start ledger. The next process then cannot report for its predecessor, so the command's
-    // result has no recipient. The scheduler keeps waiting, because the predecessor's other work may have started.
+    // Deletes the start ledger (the node's record of started attempts), as happens on a full disk. The restarted node
+    // then cannot report the attempts of its previous process, including this command's result. The scheduler keeps
+    // waiting, because other attempts of that process may have started.
     private async Task CrashWithoutStartLedgerAsync()
     {
         await KillProcessGroupAsync();

@@ -158,7 +158,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
         await firing.GetByRole(AriaRole.Button, new() { Name = "Show all 100" }).ClickAsync();
         await Expect(firing.Locator(".told > li")).ToHaveCountAsync(100);
 
-        // This alert is too old to be among the 100 that are listed.
+        // The alert of export-0 is too old to be among the 100 that are listed, so only the filter finds it.
         await page.Page.GetByLabel("Filter by job, node, kind or cause").FillAsync("export-0");
         await Expect(firing.Locator(".told > li")).ToHaveCountAsync(1);
         await Expect(firing).ToContainTextAsync("export-0 failed");

@@ -6,8 +6,8 @@ using Npgsql;
 
 namespace Dcron.SystemTests.Alerts;
 
-/// <summary>Takes three nodes with one webhook through an outage, a failover and a restart. The other settings only
-/// shorten waits.</summary>
+/// <summary>Takes three nodes with one webhook through an outage, a failover and a restart. Apart from the webhook,
+/// their settings only shorten waits.</summary>
 public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
 {
     private readonly WebhookReceiver hook = new();

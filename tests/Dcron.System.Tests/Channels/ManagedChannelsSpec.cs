@@ -94,7 +94,8 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
             "akka.cluster.roles=[api]",
             $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{seed}\"]"
         );
-        // The response waits for all nodes. The credential must survive an update by a node that did not encrypt it.
+        // The command returns only after all nodes have the change. The credential must survive this update, although
+        // it comes from a node that did not encrypt the credential.
         Assert.Equal(
             "updated hook\n",
             await DcronAsync(api.Http, "channel set hook kinds=failed kinds=store-trouble kinds=no-scheduler")
@@ -160,7 +161,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         );
         Assert.False(Directory.Exists(Path.Combine(worker.Data, "channel-keys")));
         Assert.Equal("admin", (await first.JsonAsync("channel show hook")).GetProperty("updatedBy").GetString());
-        // A node that has not confirmed would be named on standard error.
+        // Standard error must be empty, because it would name any node that has not confirmed the change.
         Assert.Equal(new CliRun(0, "updated hook\n", ""), await first.DcronAsync("channel set hook repeat=1h"));
     }
 

@@ -21,7 +21,7 @@ public sealed class SecretMarkerSpec : IDisposable
         "{{\"k\":\"hunter2\"}}",
     ];
 
-    // K is the key, and V the quoted value.
+    // In these configuration lines, K is replaced with the setting's key and V with its quoted value.
     private static readonly string[] LineTemplates =
     [
         "K = V",

@@ -96,7 +96,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         Assert.Contains("database latin uses the encoding LATIN1", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("createdb -E UTF8 -T template0 latin_utf8", refusal.Message, StringComparison.Ordinal);
 
-        // A store that an earlier version created in this database only causes a warning.
+        // If an earlier version has already created a store in this database, the encoding causes only a warning.
         await using (var connection = new NpgsqlConnection(server.ConnectionString("latin")))
         {
             await connection.OpenAsync(TestContext.Current.CancellationToken);

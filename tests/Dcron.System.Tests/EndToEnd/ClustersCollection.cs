@@ -1,7 +1,7 @@
 namespace Dcron.SystemTests.EndToEnd;
 
-/// <summary>Runs most multi-process specs sequentially. The longest stay outside the collection, so that it does not
-/// finish last.</summary>
+/// <summary>Runs most multi-process specs sequentially. The slowest specs stay outside this collection, so that the
+/// collection does not finish last.</summary>
 [CollectionDefinition(Name)]
 public sealed class ClustersCollection
 {

@@ -25,7 +25,7 @@ public sealed class ContainerSpec : IAsyncDisposable
         Assert.Equal(3, (await WaitForResultAsync(await RunJobAsync("exit 3"))).GetProperty("exitCode").GetInt32());
         Assert.Equal(node, await FindNodePidAsync());
 
-        // Without adopt, SIGUSR2 is a graceful shutdown.
+        // Without adoption, SIGUSR2 causes a graceful shutdown.
         await SignalAsync("USR2", initPid);
         Assert.Equal(0, await WaitForExitCodeAsync());
     }

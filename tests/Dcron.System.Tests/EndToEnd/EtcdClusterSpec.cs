@@ -5,7 +5,7 @@ namespace Dcron.SystemTests.EndToEnd;
 [Collection(ClustersCollection.Name)]
 public sealed class EtcdClusterSpec : IAsyncDisposable
 {
-    // The default of dcron.scheduler.arm-ahead is 15 s.
+    // One delay is shorter and one is longer than the default dcron.scheduler.arm-ahead of 15 s.
     private static readonly TimeSpan WithinArmAhead = TimeSpan.FromSeconds(10),
         BeyondArmAhead = TimeSpan.FromSeconds(17);
 
@@ -113,7 +113,8 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
 
         await FailOverAsync(survivor, () => Task.WhenAll(scheduler.KillAsync(), second.KillAsync()));
 
-        // If the survivor is older than the second node, its term can begin before that node is removed.
+        // Wait for the removals: if the survivor joined the cluster before the second killed node, it can become the
+        // active scheduler before that node is removed.
         var removed = await Until.SeenAsync(
             "two more nodes are removed",
             () => GetDownedNodesAsync(survivor),

@@ -99,8 +99,8 @@ public sealed class FireCostSpec
         }
     }
 
-    // Waits for a minimum number of runs. Written counts the bytes passed to system calls, regardless of the file
-    // system.
+    // Waits until at least minFires runs have ended, and returns the counters. The Written value counts the bytes
+    // passed to write system calls, so it does not depend on the file system.
     private static async Task<(double Fires, double Allocated, double Written)> ReadCountersAsync(
         TestNode node,
         double minFires

@@ -8,8 +8,8 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
 
-    // Takes a minute, which is the trim interval. The clock is advanced so that the scheduler reviews edited jobs
-    // before the first trim.
+    // This test takes a minute, which is the trim interval. It advances the node's clock, so that the scheduler passes
+    // the edited retention limit to the history before the first trim.
     [Fact]
     public async Task Lowering_the_keep_limit_trims_the_history_of_a_paused_job()
     {

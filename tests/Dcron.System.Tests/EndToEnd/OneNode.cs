@@ -8,10 +8,11 @@ public sealed class OneNode : IAsyncLifetime
 {
     public const string Name = "only";
 
-    /// <summary>The product's default, for specs that wait for a request to time out.</summary>
+    /// <summary>Sets the client timeout to the product's default, for specs that wait for a request to time
+    /// out.</summary>
     public const string DefaultTimeoutSetting = "dcron.client.timeout=10s";
 
-    // Allows for a busy machine, but stays below the CLI's own timeout of 30 s.
+    // This timeout is long enough for a busy machine, but stays below the CLI's own timeout of 30 s.
     private const string LongTimeoutSetting = "dcron.client.timeout=25s";
 
     private readonly string[] settings;
@@ -30,7 +31,8 @@ public sealed class OneNode : IAsyncLifetime
     /// <summary>Environment variables for the node, in addition to those that it inherits.</summary>
     internal Dictionary<string, string> Environment { get; } = [];
 
-    /// <summary>Runs <c>dcron</c> as a separate process, to test the executable. In-process is much faster.</summary>
+    /// <summary>Whether to run <c>dcron</c> as a separate process, to test the executable. Running it in the test
+    /// process is much faster.</summary>
     internal bool StartsCliProcess { get; set; }
 
     public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("dcron-one-").FullName;

@@ -36,7 +36,8 @@ public sealed class OverlapSpec(OneNode node)
 
         string FileOf(string overlap) => Path.Combine(node.Directory, overlap);
 
-        // SIGTERM may arrive just before or just after the command writes "begin".
+        // The trap writes "end" only if the last line is "begin", because SIGTERM may arrive just before or just after
+        // the command writes "begin".
         static string Command(string file) =>
             $"trap 'if [ \"$(tail -n 1 {file})\" = begin ]; then echo end >> {file}; fi; exit 1' TERM; echo begin >> {file}; n=0; while [ $n -lt 17 ]; do sleep 0.1; n=$((n+1)); done; echo end >> {file}";
     }

@@ -99,7 +99,7 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
         var (active, standby, term) = await GetRolesAsync();
         var failed = await RestartSteps.FailUpstreamAsync(standby);
         await standby.UntilResponseContainsAsync("/api/alerts/status", "extract failed");
-        // Otherwise the dependent job could be lost with the node.
+        // Pause the dependent job, or its run could be lost with the node that is killed below.
         await PostAsync(standby, "/api/jobs/load/pause");
         Assert.True(await MarkSucceededAsync());
 

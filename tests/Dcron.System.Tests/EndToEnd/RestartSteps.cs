@@ -164,7 +164,8 @@ internal static class RestartSteps
         var labels = new { team = "repair" };
         string[] rerun = ["night", "1h", "--label", "team=repair", "--run-from", "head", "--yes"];
         await PutHeadAsync("@manually");
-        // No node has the tag, so the first due time blocks the second without a running process.
+        // No node has this tag, so the rerun of the first due time waits for a node. It blocks the second rerun without
+        // starting a process.
         await PutTailAsync(new { tags = new { gpu = "none" }, wait = "1h" });
         var due = "";
         for (var i = 1; i <= 2; i++)

@@ -47,7 +47,8 @@ public sealed class RunFile(string path)
         var first = lines.Min(l => l.Due);
         var last = lines.Max(l => l.Due);
         var ran = lines.Select(l => l.Due).ToHashSet();
-        // An attempt with an unknown result is resolved once its node returns, and recorded later.
+        // Poll the accounting, because an attempt with an unknown result is resolved only after its node returns, and
+        // is recorded later still.
         Dictionary<DateTimeOffset, JsonElement> accounting = [];
         await Until.TrueAsync(
             "every due time is settled",
@@ -61,7 +62,7 @@ public sealed class RunFile(string path)
             evidence
         );
 
-        // A pending due time may have run during the wait.
+        // Read the file again, because a pending due time may have run during the wait.
         lines = Read();
         ran.UnionWith(lines.Select(l => l.Due));
         var doubled = lines.GroupBy(l => l.Due).Where(g => g.Count() > 1).SelectMany(g => g).ToList();

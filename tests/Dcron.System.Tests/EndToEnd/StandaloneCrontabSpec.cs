@@ -8,8 +8,8 @@ namespace Dcron.SystemTests.EndToEnd;
 /// read-only directory.</summary>
 public sealed class StandaloneCrontabSpec : IAsyncDisposable
 {
-    // The bind mount lets the container's uid read the program, wherever the checkout is. An unpublished build would
-    // look for UI files in root's home.
+    // The bind mount lets the container's uid read the program, wherever the checkout is. Static web assets are
+    // disabled, because an unpublished build would look for them in root's home directory.
     private const string ContainerScript = """
         chmod 755 . && mkdir -m 1777 tmp program && mount --bind "$1" program && shift && export ASPNETCORE_STATICWEBASSETS=none &&
         exec setpriv --reuid 54321 --regid 54321 --clear-groups --pdeathsig KILL dotnet program/dcrond.dll "$@"

@@ -5,8 +5,8 @@ namespace Dcron.SystemTests.EndToEnd;
 /// <summary>Three real nodes (or two) with one store, on loopback.</summary>
 public sealed class ThreeNodes : IAsyncDisposable
 {
-    /// <summary>For specs that wait until a new scheduler has planned runs. Tests of guarantee P3 need the
-    /// default.</summary>
+    /// <summary>A short arm-ahead interval, for specs that wait until a new scheduler has planned runs. Specs that
+    /// check that a scheduler failure does not delay armed attempts (guarantee P3) need the default.</summary>
     public const string ShortArmAheadSetting = "dcron.scheduler.arm-ahead=3s";
 
     /// <summary>Longer than <see cref="ShortArmAheadSetting"/>: a run that is due this long after a fault was planned

@@ -47,7 +47,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         await UntilOutputAsync(boot, "begun\n");
         await UntilAsync("the once line runs", () => ReadRuns("shared").Count > 0);
 
-        // The file changes while the node is down, and the @reboot command outlives it.
+        // The crontab changes while the node is down, and the @reboot command keeps running after the node is killed.
         await x.KillAsync();
         DeployCrontab("x", "v2", "61 * * * * root true\n");
         x.Restart();

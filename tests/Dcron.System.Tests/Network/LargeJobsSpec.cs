@@ -83,7 +83,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
         );
         await SendAsync(scheduler, HttpMethod.Post, "/api/backup:create", new JsonObject());
 
-        // Pruning pages through all jobs at the scheduler.
+        // To prune, the scheduler must read all of the large jobs, page by page.
         var small = JsonNode.Parse("""[{"name": "small", "schedule": "@manually", "work": {"kind": "noop"}}]""")!;
         await SendAsync(member, HttpMethod.Post, "/api/jobs:apply?owner=b&prune=true", small);
         await UntilAsync("the member lists a new job", async () =>

@@ -119,7 +119,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         );
     }
 
-    // On resume, the node still holds overdue attempts, some of which have moved to another node.
+    // When the suspended node resumes, it still holds overdue attempts, some of which have moved to another node.
     private async Task SuspendUntilDownedAsync(TestNode node)
     {
         await node.SignalAsync("STOP");

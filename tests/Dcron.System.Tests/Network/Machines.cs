@@ -104,7 +104,8 @@ internal sealed partial class Machines : IAsyncDisposable
         using var space = File.OpenHandle($"/run/netns/{bridge}");
         Assert.Equal(0, SetNamespace(space, 0));
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        // Switch back, or threads started by this one would inherit the namespace.
+        // Switch this thread back to the host's network namespace, or threads that it starts would inherit the bridge's
+        // namespace.
         Assert.Equal(0, SetNamespace(host, 0));
         return socket;
     }

@@ -91,7 +91,8 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         Assert.DoesNotMatch(RejectionPattern, Logs());
     }
 
-    // etcd ignores libfaketime, so only the nodes could reject expired certificates, whether etcd's or each other's.
+    // Restarts all machines with their clocks advanced, as after a long downtime. etcd ignores libfaketime, so only the
+    // nodes see the certificates (etcd's and each other's) as expired.
     private async Task StartColdAsync(Machine[] all)
     {
         await Task.WhenAll(all.Select(Machines.KillAsync));

@@ -39,7 +39,8 @@ public sealed class TestDepsSpec : IDisposable
         await File.WriteAllTextAsync(calls, "", TestContext.Current.CancellationToken);
         var record =
             $"echo \"${{0##*/}} $*\" >>\"$CALLS\"; case \"$*\" in *'apt-get install'*) exit {installExitCode};; esac";
-        // grep succeeds, as it does for the policy file that the script has written.
+        // The grep stub succeeds, as the real grep does when it checks the policy-rc.d file that the script has
+        // written.
         foreach (
             var (name, body) in new[] { ("id", "echo 1000"), ("grep", "exit 0"), ("sudo", record), ("apt-get", record) }
         )

@@ -16,7 +16,7 @@ public sealed class ClientCertificateSpec(ClosedCluster cluster)
         (await person.GetAsync("/me")).AssertStatus(200, "a client certificate");
         person.Origin = null;
         (await person.PostAsync("/api/jobs/web-shop/resume")).AssertStatus(200);
-        // CORS allows localhost pages to call the Dkron API.
+        // CORS allows localhost pages to call the Dkron API, but the certificate must not authenticate such a request.
         person.Origin = "http://localhost:3000";
         (await person.PostAsync("/v1/jobs/web-shop/toggle")).AssertStatus(401);
     }

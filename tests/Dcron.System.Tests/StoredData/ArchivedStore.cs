@@ -31,7 +31,7 @@ internal class ArchivedStore : IAsyncDisposable
 
     public string ResponsesFile => Path.Combine(Folder, "answers.json");
 
-    /// <summary>The sockets that the writer's shims left behind.</summary>
+    /// <summary>The sockets left behind by the shims of the node that wrote the store.</summary>
     public IReadOnlyList<string> ShimSockets { get; private set; } = [];
 
     /// <summary>Values for <c>--config</c>, in addition to <c>single.conf</c>.</summary>
@@ -170,7 +170,7 @@ internal class ArchivedStore : IAsyncDisposable
 
         protected override async Task LoadAsync()
         {
-            // Lines with a backslash are for psql.
+            // Skip the lines that start with a backslash, which are psql commands rather than SQL.
             var statements = (await File.ReadAllLinesAsync(DumpFile)).Where(line => !line.StartsWith('\\'));
             await using var connection = new NpgsqlConnection(connectionString);
             await connection.OpenAsync();

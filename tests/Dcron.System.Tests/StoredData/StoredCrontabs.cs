@@ -16,7 +16,8 @@ internal static class StoredCrontabs
     /// content.</summary>
     private const string Crontab = "/tmp/dcron-stored-data.crontab";
 
-    // The writer runs offline on 2 June at 10:00, and the reader runs on 4 June.
+    // The node that writes the store runs without a scheduler on 2 June at 10:00. The node that reads the store runs on
+    // 4 June.
     private const string Lines = """
         MAILTO=""
         CRON_TZ=UTC
@@ -38,8 +39,8 @@ internal static class StoredCrontabs
 
     public static string[] Settings => [$"dcron.crontabs.system={Crontab}", "dcron.executor.orphans=adopt"];
 
-    /// <param name="lastWord">The argument of the unnamed line. After an edit, only <c>files.json</c> knows the name of
-    /// its job.</param>
+    /// <param name="lastWord">The word that the crontab's unnamed line echoes. After the word is edited, only
+    /// <c>files.json</c> links the line to its original job name.</param>
     public static void Deploy(string lastWord = "edited")
     {
         Assert.SkipUnless(
@@ -107,7 +108,8 @@ internal static class StoredCrontabs
     public static IEnumerable<string> ReadOutbox(ArchivedStore store) =>
         Directory.GetFiles(Path.Combine(store.DataDir, Folder, "outbox")).Select(File.ReadAllText);
 
-    /// <summary>Each assertion fails if the node ignores one of its files.</summary>
+    /// <summary>Asserts that the node uses each of its stored crontab files. If it ignores one, an assertion
+    /// fails.</summary>
     public static async Task AssertKeptAsync(TestNode node, ArchivedStore store, IReadOnlyList<string> names)
     {
         // The outbox has the result that no scheduler had recorded.
@@ -124,7 +126,7 @@ internal static class StoredCrontabs
         await StoredFormat3.UntilSkippedAsync(node, FindJobName(names, "running"), "its node was not running");
         Assert.Empty(await GetItemsAsync(node, $"/api/executions?job={FindJobName(names, "held")}"));
 
-        // The file files.json has the boot in which @reboot lines ran, and the identity of the edited line.
+        // files.json records the boot in which the @reboot lines ran, and the identity of the edited line.
         Assert.Single(await GetItemsAsync(node, $"/api/executions?job={FindJobName(names, "boot")}"));
         Assert.Equal(
             names.Order(StringComparer.Ordinal),

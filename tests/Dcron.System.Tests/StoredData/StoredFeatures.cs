@@ -9,8 +9,8 @@ internal static class StoredFeatures
 {
     public const int Partitions = 2;
 
-    /// <summary>The pauses in <see cref="DefineAsync"/> make each partition reach this many events exactly
-    /// once.</summary>
+    /// <summary>The snapshot interval. The pauses in <see cref="DefineAsync"/> write enough events that each partition
+    /// takes exactly one snapshot.</summary>
     public const int SnapshotAfterEvents = 1700;
 
     /// <summary>The job whose runs are stored as compressed history.</summary>
@@ -106,7 +106,8 @@ internal static class StoredFeatures
         await SendAsync(node, HttpMethod.Post, $"/api/jobs/{PackedJob}/pause", """{"reason":"enough"}""");
     }
 
-    /// <summary>Runs last, so that no snapshot covers the compressed entries.</summary>
+    /// <summary>Writes compressed journal entries by pausing the idle jobs. It must run last, so that no snapshot
+    /// covers those entries.</summary>
     public static async Task WriteFinalEntriesAsync(TestNode node)
     {
         await UntilAsync(node, "the failure is reported", async () =>

@@ -64,8 +64,8 @@ public sealed class StoredFolderSpec : IAsyncDisposable
     [InlineData("3", "0.3.0")]
     public async Task The_node_starts_with_its_certificates_and_restores_the_backup(string format, string release)
     {
-        // The backup was taken from that store. It lacks the key of the managed channels, which the operator has to
-        // copy.
+        // The backup was taken from the store in sqlite.zip. The backup lacks the key of the managed channels, which
+        // the operator has to copy.
         var source = Path.Combine(folder, "source");
         await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.ZipName), folder, Cancel);
         await ZipFile.ExtractToDirectoryAsync(PathOf(format, "sqlite.zip"), source, Cancel);

@@ -81,7 +81,7 @@ internal static class StoredFormat3
             "/api/alerts?job=silenced",
         ];
 
-    /// <summary>Runs first, so that the snapshots contain these jobs.</summary>
+    /// <summary>Creates the jobs. It must run first, so that the snapshots contain them.</summary>
     public static async Task DefineAsync(TestNode node)
     {
         foreach (var (name, document) in Definitions.Concat(StatefulJobs).Concat(ModifiedJobs))
@@ -102,8 +102,8 @@ internal static class StoredFormat3
             await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
     }
 
-    /// <summary>Runs last, so that no snapshot covers the mark-succeeded event and the edit is among the recent
-    /// changes.</summary>
+    /// <summary>Marks a run as succeeded and edits a job. It must run last, so that no snapshot covers the
+    /// mark-succeeded event and the edit is among the recent changes.</summary>
     public static async Task WriteFinalEntriesAsync(TestNode node)
     {
         await SendAsync(

@@ -210,7 +210,7 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         if (name.Contains('.'))
             names.AddDnsName(name);
         var own = CreateCertificate(name, Intermediate, [names.Build(), .. more]);
-        // With a byte order mark and CRLF, as Windows writes it.
+        // Write the root certificate with a byte order mark and CRLF line endings, as Windows does.
         File.WriteAllText(PathIn(machine, "root.pem"), "\uFEFF" + Pem.Export([Root]).ReplaceLineEndings("\r\n"));
         File.WriteAllText(PathIn(machine, "chain.pem"), Pem.Export([own, Intermediate]));
         File.WriteAllText(PathIn(machine, "key.pem"), own.GetECDsaPrivateKey()!.ExportECPrivateKeyPem());

@@ -21,7 +21,8 @@ internal sealed class DemoData(string directory, DateTimeOffset now)
     private const string ConnectionError =
         """psql: error: connection to server at "orders-db" failed: FATAL: remaining connection slots are reserved""";
 
-    // Name, schedule or upstream jobs, usual seconds, description. An upstream job comes before its dependent jobs.
+    // The columns are name, schedule or upstream jobs, typical duration in seconds, and description. An upstream job
+    // comes before its dependent jobs.
     private const string Table = """
         billing
         invoices | */15 * * * * | 40 | Write and send new invoices

@@ -58,7 +58,7 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
         context.SetDefaultTimeout((float)Patience.TotalMilliseconds);
         await context.AddInitScriptAsync(UiPage.RecordMouseEvents);
         await context.AddInitScriptAsync(UiPage.DisableTransitions);
-        // This first page keeps the process alive between tests.
+        // This first page stays open, to keep the context's browser process alive between tests.
         await (await context.NewPageAsync()).GotoAsync(new Uri(new Uri(node), "health/live").ToString());
         return context;
     }

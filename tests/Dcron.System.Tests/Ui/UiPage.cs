@@ -21,8 +21,8 @@ public sealed class UiPage : IAsyncDisposable
           addEventListener(type, e => mouseEvents.push(`${type} on ${e.target.tagName} ${e.target.textContent.slice(0, 40)}`), true);
         """;
 
-    /// <summary>Without this, axe would measure contrast while colours are still changing, and each click would wait
-    /// for an animation.</summary>
+    /// <summary>Disables CSS transitions. Otherwise axe would measure contrast while colours are still changing, and
+    /// each click would wait for an animation.</summary>
     internal const string DisableTransitions = """
         const still = new CSSStyleSheet();
         still.replaceSync('*, ::before, ::after { transition: none !important; animation-duration: 0s !important; animation-delay: 0s !important; }');
@@ -304,7 +304,8 @@ public sealed class UiPage : IAsyncDisposable
         );
     }
 
-    // Playwright reports only what it waited for. The runner shows this output when the test fails.
+    // Writes the console errors and the page's state to the test output, which the runner shows on failure.
+    // Playwright's own error says only what it waited for.
     private async Task WriteDiagnosticsAsync()
     {
         if (TestContext.Current.TestOutputHelper is not { } output)

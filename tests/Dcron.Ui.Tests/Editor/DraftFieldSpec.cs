@@ -8,7 +8,8 @@ using MudBlazor;
 
 namespace Dcron.Ui.Tests.Editor;
 
-/// <summary>A live update can render the form between a keystroke and the end of the debounce interval.</summary>
+/// <summary>Tests that typed text survives when a live update renders the form between a keystroke and the end of the
+/// debounce interval.</summary>
 public sealed class DraftFieldSpec
 {
     [Theory]
@@ -55,7 +56,8 @@ public sealed class DraftFieldSpec
 
             await components.Field.SetParametersAsync(parameters);
 
-            // MudTextField has reset its text: it raises no ValueChanged, and reports an empty text.
+            // The render has reset the text of MudTextField, so the field raises no ValueChanged and reports an empty
+            // text.
             if (then == "save")
                 draft.FlushPendingWrites();
             else if (then == "debounce")

@@ -10,7 +10,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Ui.Tests.Parts;
 
-/// <summary>This renderer does not dispose the component, just like a circuit whose browser has disconnected.</summary>
+/// <summary>Tests that a component unsubscribes without being disposed. The test's renderer does not dispose it, just
+/// like a circuit whose browser has disconnected.</summary>
 public sealed class LiveComponentSpec
 {
     [Theory]

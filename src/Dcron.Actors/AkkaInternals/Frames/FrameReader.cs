@@ -83,7 +83,8 @@ internal static class FrameReader
             ) => new Content.Routine("InitJoin"),
             (PubSubSerializerId, "A" or "B") => new Content.Routine("Subscriptions"),
 
-            // A proxy uses these messages to find the singleton and to detect its termination.
+            // A singleton proxy uses Identify and the watch messages below to find the singleton and to detect its
+            // termination.
             (MiscSerializerId, "ID")
                 when UnwrapInnerContent(content) is null or { Serializer: PrimitiveSerializerId } =>
                 new Content.Routine("Identify"),

@@ -16,7 +16,7 @@ internal sealed partial class LineLog(ILogger log)
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    // A blocked log pipe must not delay the result.
+    // Limits the wait for log writes, because a blocked log pipe must not delay the attempt's result.
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<AttemptId, Source> runningAttempts = [];
@@ -38,7 +38,8 @@ internal sealed partial class LineLog(ILogger log)
         };
     }
 
-    /// <summary>A container runtime may kill the process long before the drain ends, so log up front.</summary>
+    /// <summary>Logs the running jobs when the shutdown begins, because a container runtime may kill the process long
+    /// before the drain ends.</summary>
     public void LogRunningJobsAtShutdown()
     {
         foreach (var source in runningAttempts.Values)

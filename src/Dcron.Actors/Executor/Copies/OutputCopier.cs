@@ -66,7 +66,8 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         return note;
     }
 
-    // A streamed file is never rewritten, because even a crashed shim's partial file has more output than the history.
+    // A file that the shim streamed is never rewritten, because even the partial file of a crashed shim has more output
+    // than the history keeps.
     private static CopyResult GetStreamedResult(OutputCopy copy, IReadOnlyList<OutputFileResult> streamed) =>
         streamed.FirstOrDefault(file => file.Folder == copy.Folder) is { } written
             ? new(copy, written.FullPath, written.Failure)
@@ -115,7 +116,8 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
                 return CreateSuccessResult(copy);
             case OutputPlace.File:
                 cancel.ThrowIfCancellationRequested();
-                // Check the policy again, because the attempt may have been refused for this directory.
+                // Check the execution policy again, because the attempt may have been refused precisely because this
+                // directory is not allowed.
                 var resolveFile = () => OutputFile.ForAttempt(ended.Attempt, copy, allow);
                 var file = await BlockingCalls.RunAsync(job, clock, resolveFile, cancel);
                 return new(copy, file.FullPath, (await OutputFiles.WriteAsync(file, text, clock, cancel)).Failure);

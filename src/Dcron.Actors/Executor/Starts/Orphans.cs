@@ -69,7 +69,8 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
                 SendSignal(alive, LibC.SigKill);
         }
 
-        // Child processes may ignore SIGTERM. The process and session ids have not been reused yet.
+        // Kill any child processes that ignored SIGTERM. This is safe, because the process and session ids have not
+        // been reused yet.
         if (stop.IsCancellationRequested)
             SendSignal(alive, LibC.SigKill);
         return stop.IsCancellationRequested
@@ -77,9 +78,9 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
             : "the node's process crashed while it ran, and it went on to its end, how is not known";
     }
 
-    // A command ends with its first process, even if background processes remain. Termination includes those, because
-    // the first process may have died of a broken pipe when the node crashed. The process id is not reused while any of
-    // them remain.
+    // A command counts as ended when its first process ends, even if background processes remain. During termination,
+    // those processes count too, because the first process may have died of a broken pipe when the node crashed. The
+    // process id is not reused while any of them remain.
     private bool IsAlive(ProcessIdentity process, bool includeSession) =>
         includeSession
             ? Session.HasLiveLeaderOrMembers(process, Unix)

@@ -265,8 +265,8 @@ internal sealed class StartLedger : IDisposable
             isDiskFileOutdated = fallback.WriteWithFallback(path!, WriteCompactedFile) is not null;
     }
 
-    // The outdated file would hide later starts from a process that cannot find the fallback copy, as in a new
-    // container.
+    // Deletes the outdated ledger on the disk. A process that cannot find the fallback copy, as in a new container,
+    // would otherwise trust that file and miss the later starts.
     private void DeleteOutdatedFile()
     {
         try
@@ -310,8 +310,8 @@ internal sealed class StartLedger : IDisposable
     private static FileStream OpenForAppend(string to) =>
         new(to, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
 
-    // A file with a missing start would claim that the attempt never ran. Without a file, the next process treats it as
-    // unknown.
+    // Deletes the ledger after a failed write, because a ledger that lacks a start would claim that the attempt never
+    // ran. Without the file, the next process treats the attempt as in doubt.
     private void AbandonFile(Exception cause)
     {
         writeBuffer.Clear();

@@ -16,18 +16,18 @@ public interface IPackStore
     /// <summary>Reads the horizon, an upper bound on packed due times. Null if nothing was ever packed.</summary>
     Task<long?> ReadDueTimeUpperBoundAsync(CancellationToken cancel);
 
-    /// <summary>Advances the horizon, never backwards. Releases without pack support then refuse the store.</summary>
+    /// <summary>Raises the horizon, the upper bound on packed due times. It is never lowered. Once it is set, releases
+    /// without pack support refuse the store.</summary>
     Task RaiseDueTimeUpperBoundAsync(long horizon, CancellationToken cancel);
 
-    /// <summary>Lazily reads the packs that overlap a range, in descending order of
-    /// <see cref="Pack.LastDueTime"/>.</summary>
+    /// <summary>Lazily reads the packs of one shelf (see <see cref="Shelves"/>) that overlap a range, in descending
+    /// order of <see cref="Pack.LastDueTime"/>.</summary>
     IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, CancellationToken cancel);
 
-    /// <summary>
-    /// Writes <paramref name="fresh"/>, then deletes the rest of <paramref name="old"/>, each in list order. A pack
-    /// with the key of an old one overwrites it.
-    /// </summary>
-    /// <param name="old">Packs of one shelf, as they were read.</param>
+    /// <summary>Writes <paramref name="fresh"/>, then deletes the rest of <paramref name="old"/>, each in list order. A
+    /// pack with the key of an old one overwrites it.</summary>
+    /// <param name="old">The packs to replace, as they were read. All must have the same
+    /// <see cref="Pack.Shelf"/>.</param>
     /// <returns>False if another writer changed an old pack. The replacement may then be partial, as after an
     /// exception.</returns>
     Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel);

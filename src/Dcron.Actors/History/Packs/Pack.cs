@@ -25,18 +25,18 @@ public sealed record Pack(int Shelf, long FirstDueTime, long LastDueTime, long I
 /// marks. The numbers are part of the storage format.</summary>
 public static class Shelves
 {
-    /// <summary>A query for one job reads only one bucket, and a query for all jobs needs one request per
-    /// bucket.</summary>
+    /// <summary>This number is a trade-off: a query for one job reads only one bucket, but a query for all jobs needs
+    /// one request per bucket.</summary>
     public const int BucketCount = 256;
 
-    /// <summary>The shelf with the results of all jobs in arrival order, until there are enough to sort into
-    /// buckets.</summary>
+    /// <summary>The number of the pack group that serves as the log. It holds the results of all jobs in arrival order,
+    /// until there are enough to sort into buckets.</summary>
     public const int LogShelf = BucketCount;
 
     public const int Count = (2 * BucketCount) + 1;
 
     public static int BucketOf(JobId job) => job.GetPartition(BucketCount);
 
-    /// <summary>The shelf that records how far a bucket's jobs were trimmed.</summary>
+    /// <summary>Returns the number of the pack group that records how far a bucket's jobs were trimmed.</summary>
     public static int GetTrimMarkShelf(int bucket) => LogShelf + 1 + bucket;
 }

@@ -1,6 +1,7 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Builds packs from entries. A new pack starts when the shelf or slice changes, or one is full.</summary>
+/// <summary>Builds packs from entries. A new pack starts when the current one is full, or when an entry belongs to
+/// another <see cref="Pack.Shelf"/> or time slice.</summary>
 /// <param name="firstWriteOrder">The write order of the first pack. It is incremented for each further pack.</param>
 internal sealed class PackBuilder(long firstWriteOrder) : IDisposable
 {

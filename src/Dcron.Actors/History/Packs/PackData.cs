@@ -6,13 +6,15 @@ namespace Dcron.Actors.History.Packs;
 /// Brotli-compressed entries.</summary>
 internal static class PackData
 {
-    /// <summary>Fits in an etcd request even if incompressible, and mostly avoids the large object heap.</summary>
+    /// <summary>A pack of this size fits in an etcd request even if it is incompressible, and mostly stays off the
+    /// large object heap.</summary>
     public const int MaxUncompressedLength = 256 * 1024;
 
     private const byte FormatVersion = 1;
     private const int HeaderLength = 13;
 
-    /// <summary>Of two entries for one attempt, the higher order wins, or the later entry within a pack.</summary>
+    /// <summary>Returns the pack's write order. If an attempt has two entries, the one in the pack with the higher
+    /// write order wins. Within one pack, the later entry wins.</summary>
     public static long GetWriteOrder(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(GetValidatedData(pack)[1..]);
 
     public static int GetUncompressedLength(Pack pack) =>
@@ -39,7 +41,8 @@ internal static class PackData
         var compressed = GetValidatedData(pack)[HeaderLength..];
         if (!BrotliDecoder.TryDecompress(compressed, to, out var length) || length != GetUncompressedLength(pack))
             throw CreateCorruptionException(pack);
-        // Brotli has no checksum. Readers trust an entry's lengths, and a zero length would make them loop forever.
+        // Validate every entry, because Brotli has no checksum. Readers trust an entry's lengths, and a zero length
+        // would make them loop forever.
         for (var rest = to[..length]; !rest.IsEmpty; rest = rest[new PackEntry(rest, 0).Bytes.Length..])
             if (!PackEntry.IsWellFormed(rest))
                 throw CreateCorruptionException(pack);

@@ -34,8 +34,8 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
     public ReadOnlySpan<byte> NodeNameUtf8 =>
         Bytes.Slice(HeaderLength + JobNameUtf8.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
 
-    /// <summary>Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. The packs
-    /// must then record which one is later.</summary>
+    /// <summary>Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. If so, it
+    /// needs an entry in the packs, so that readers can tell which of the two was written later.</summary>
     public static bool MaySupersedePackedResult(AttemptRecord record) =>
         record
             is {

@@ -7,14 +7,16 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     /// <summary>About 100,000 results, or 400 per bucket.</summary>
     private const int FoldThresholdBytes = 3 * 1024 * 1024;
 
-    /// <summary>Reserves order values after each write for the packs that it is folded into.</summary>
+    /// <summary>The write order advances by this much per write. The values in between are reserved for the bucket
+    /// packs that the write is later sorted into.</summary>
     private const long WriteOrderStep = 1_024;
 
     private readonly Lock gate = new();
     private long writeOrder;
     private (int Packs, long Length) sizeSinceLastFold;
 
-    /// <summary>Counts only this node's writes. Other nodes trigger their own folds.</summary>
+    /// <summary>Whether the log should be sorted into buckets now. Only this node's writes count, because other nodes
+    /// trigger the sorting for their own writes.</summary>
     public bool IsFull =>
         sizeSinceLastFold.Packs >= IPackStore.MaxPacksPerReplace || sizeSinceLastFold.Length >= FoldThresholdBytes;
 

@@ -1,28 +1,31 @@
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Rewrites packs: folds the log, and applies retention policies and the size limit with the rows.</summary>
+/// <summary>Rewrites packs. It sorts the log into buckets (a fold), and applies retention policies and the size limit
+/// to packs and rows together.</summary>
 internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDisposable
 {
     private const int JobsPerTransaction = 20;
     private const int MaxSweepAttempts = 5;
 
-    /// <summary>A sweep that rewrites more of the log than this triggers a fold. Otherwise, with short retention, every
-    /// bucket's sweep would rewrite the whole log.</summary>
+    /// <summary>If trimming a bucket rewrites more of the log than this, the log is sorted into buckets. Otherwise,
+    /// with short retention, trimming each bucket would rewrite the whole log.</summary>
     private const int MaxRewrittenLogBytes = 64 * 1024;
 
-    // Trimming a job scans its bucket, which then gets a cooldown that limits trimming to 5% of a core. Below about 8
-    // million packed results, the cooldown ends before the next minute's plan.
+    // Trimming a job scans its whole bucket. The bucket then gets one second of cooldown per this many scanned bytes,
+    // which limits trimming to 5% of a core. Below about 8 million packed results, the cooldown ends before trimming is
+    // planned again a minute later.
     private const int SweptBytesPerSecond = 20_000;
     private const int MaxCooldownSeconds = 3_600;
 
-    // The old results that each job keeps when packs exceed the size limit. Each number is tried in turn until enough
-    // space is free.
+    // How many old results each job keeps when the packs exceed the size limit. Each number is tried in turn until
+    // enough space is free.
     private static readonly int[] EvictionKeepCounts = [10, 1, 0];
 
     private readonly long[] cooldownEnds = new long[Shelves.BucketCount];
     private readonly IPackStore packs = rows.Packs;
 
-    /// <summary>Serializes folds and sweeps, which would otherwise conflict and retry.</summary>
+    /// <summary>Serializes the sorting of the log and the trimming of buckets, which would otherwise conflict and
+    /// retry.</summary>
     private readonly SemaphoreSlim rewriteLock = new(1);
 
     public PackLog Log { get; } = new(rows.Packs, clock);
@@ -51,8 +54,8 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
             foreach (var chunk in newestExpired.Chunk(JobsPerTransaction))
                 unfinishedJobs.UnionWith(await rows.TrimThroughAsync(chunk, maxRows, cancel));
 
-            // Count skips in one query. Trimming rows job by job would usually find nothing, and cost more than
-            // everything else.
+            // Count the skips of all jobs in one query, to find the jobs whose rows need trimming. Trimming the rows of
+            // every job would usually find nothing, and would cost more than all the other steps.
             var skips = await rows.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
             bool HasExpiredSkips(SweptJob j) =>
                 skips.TryGetValue(j.Job, out var jobSkips)
@@ -107,7 +110,7 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
 
     private async Task SweepAllAsync(long dueThrough, Retention retention, CancellationToken cancel)
     {
-        // Fold first, or the log would be rewritten for each bucket.
+        // Sort the log into buckets first, or it would be rewritten once for each bucket.
         if (await packs.ReadAsync(Shelves.LogShelf, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
             await FoldLogAsync(cancel);
         for (var bucket = 0; bucket < Shelves.BucketCount; bucket++)

@@ -19,7 +19,7 @@ internal sealed class PackSweep(
     /// <summary>The jobs that had packed results.</summary>
     public IReadOnlyCollection<SweptJob> Jobs => sweptJobsByIndex.Values;
 
-    /// <summary>The uncompressed bytes scanned on the bucket's shelf.</summary>
+    /// <summary>The uncompressed bytes scanned in the bucket's own packs, excluding the log.</summary>
     public long ScannedBytes { get; private set; }
 
     /// <summary>The bytes of the log that were rewritten.</summary>

@@ -7,10 +7,12 @@ namespace Dcron.Actors.History.Packs;
 /// choose the record that an upsert would have kept.</summary>
 public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecutionStore, IAsyncDisposable
 {
-    /// <summary>Under high load, the horizon stays between one and two of these margins ahead of the results.</summary>
+    /// <summary>Under high load, the horizon (the stored upper bound on packed due times) is kept between one and two
+    /// times this margin ahead of the results.</summary>
     private const int HorizonMarginSeconds = 60;
 
-    // One write costs as much as several hundred packed results, so small writes wait while their senders batch.
+    // Writes with fewer results than this are throttled, which gives their senders time to build larger batches. The
+    // overhead of one write equals the cost of several hundred packed results.
     private const int SmallWriteThreshold = 1_000;
     private static readonly TimeSpan MinWriteInterval = TimeSpan.FromMilliseconds(100);
 
@@ -21,13 +23,15 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     private readonly IPackStore packs = rows.Packs;
     private readonly PackMaintenance maintenance = new(rows, clock);
 
-    /// <summary>The horizon as last read. Another node may have advanced it.</summary>
+    /// <summary>The upper bound on packed due times, as last read from the store. Another node may have raised it
+    /// since.</summary>
     private long knownHorizon = long.MinValue;
     private long? lastAppendTimestamp;
 
     public IRowStore Rows => rows;
 
-    /// <summary>If null, this instance never advances the horizon.</summary>
+    /// <summary>Decides when results are packed. If null, this instance never raises the stored upper bound on packed
+    /// due times.</summary>
     public PackingRule? Rule { get; set; }
 
     public bool HasPacks => knownHorizon != long.MinValue;
@@ -41,7 +45,8 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     {
         await rows.InitializeAsync(cancel);
 
-        // Read it again after a failure, because the store may have been restored from a backup.
+        // Initialization also runs after a failure. Read the stored bound each time, because the store may have been
+        // restored from a backup.
         knownHorizon = await packs.ReadDueTimeUpperBoundAsync(cancel) ?? long.MinValue;
     }
 
@@ -250,7 +255,8 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
                     .. (await rows.ListExecutionIdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode()),
                 ];
 
-            // The row query will count its part as a whole execution, so subtract that.
+            // If the execution also has rows, the row query counts them as a separate execution. Subtract that count,
+            // and add the merged execution instead.
             var mayHaveRow = hashes.Count > 0 && hashes.Contains(result.Id.GetHashCode());
             var inRows = mayHaveRow ? await rows.FindAsync(result.Id, cancel) : null;
             if (inRows is not null)

@@ -69,7 +69,8 @@ internal sealed class PackedResult
         return all.Values;
     }
 
-    // Few packed executions also have rows, and only until their job's next trim.
+    // Merges the packed results with the execution's rows, and omits the output. The extra read is rare: few packed
+    // executions also have rows, and only until their job's next trim.
     public async ValueTask<RecordedExecution> MergeWithoutOutputAsync(
         IRowStore rows,
         bool hasRows,

@@ -13,7 +13,8 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
     /// <returns>Complete executions in order, including every match through the batch's cursor.</returns>
     public async Task<Page<RecordedExecution>> ReadCandidatesAsync(ExecutionId? startAfter, CancellationToken cancel)
     {
-        // A match may have its node in a pack and its outcome in a row, or vice versa, so filter rows by only one.
+        // A matching execution may have the requested node in a pack and the requested outcome in a row, or vice versa.
+        // The row query therefore filters by only one of the two.
         var acceptsSuccess = query.Outcomes.IsEmpty || query.Outcomes.Contains(Outcome.Succeeded);
         var rowQuery = query with
         {

@@ -2,7 +2,8 @@ using System.Numerics;
 
 namespace Dcron.Actors.History.Packs;
 
-/// <summary>Keeps the newest executions, except attempts that are older than both cutoffs.</summary>
+/// <summary>A job's retention limits. The newest MaxExecutions executions are kept, except for attempts that were due
+/// before the due cutoff and also ended before the end cutoff.</summary>
 internal readonly record struct Retention(int MaxExecutions, long DueCutoffUnixSeconds, long EndCutoffUnixMs)
 {
     public static Retention FromPolicy(HistoryPolicy policy, DateTimeOffset now) =>
@@ -71,7 +72,8 @@ internal sealed class SweptJob(JobId job, Retention retention)
 
         CountRowsFrom(long.MinValue);
 
-        // Counts rows due at or after this time. True if its scheduled execution has a row.
+        // Counts the rows due at or after the given time against the retention count. Returns true if the execution
+        // scheduled for exactly that time has a row.
         bool CountRowsFrom(long due)
         {
             while (rows.TryPeek(out var row) && row.Due.ToUnixTimeSeconds() >= due)

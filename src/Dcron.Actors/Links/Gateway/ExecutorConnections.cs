@@ -229,7 +229,8 @@ internal sealed class ExecutorConnections(
 
     public void OnLivenessPortProbed(PortProbed probed)
     {
-        // If the executor has reconnected since the probe began, it was still alive.
+        // Ignore the probe if the port was not refused, or if the executor has reconnected since the probe began, which
+        // proves that it is alive.
         var caller = probed.Session;
         if (probed.RefusedSince is not { } since || !ReferenceEquals(caller.LinkRequest, probed.LinkRequest))
             return;

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Links.Gateway;
 /// <summary>A gateway's state for one linked executor process, across all its connections.</summary>
 internal sealed class ExecutorSession
 {
-    /// <summary>Further requests evict the oldest, which has long since timed out.</summary>
+    /// <summary>Beyond this limit, a new request evicts the oldest one, which has long since timed out.</summary>
     private const int MaxPendingRequests = 1000;
 
     private Dictionary<Lane, IActorRef>? requestersByLane;
@@ -25,7 +25,8 @@ internal sealed class ExecutorSession
     /// <summary>Null while the executor is disconnected.</summary>
     public LinkConnection? Connection { get; set; }
 
-    /// <summary>Whether the executor has received its ticket on the current connection.</summary>
+    /// <summary>Whether the executor has been told on the current connection that the executor registry has admitted
+    /// it.</summary>
     public bool IsAdmitted { get; set; }
 
     /// <summary>The sender to which the history replies.</summary>
@@ -38,7 +39,7 @@ internal sealed class ExecutorSession
 
     public TimeSpan? ClockOffset { get; set; }
 
-    /// <summary>Null if this node cannot reach the port.</summary>
+    /// <summary>The executor's <see cref="LivenessPort"/>. Null if this node cannot reach it.</summary>
     public IPEndPoint? VerifiedLivenessPort { get; set; }
 
     /// <summary>Proof that the process has ended, and when it was obtained, by the boot clock.</summary>
@@ -52,7 +53,8 @@ internal sealed class ExecutorSession
         Connection?.Send(question, lastRequestLane);
     }
 
-    /// <summary>Returns null if no request is waiting for this response.</summary>
+    /// <summary>Removes and returns the actor that waits for the response with this request id. Null if none is
+    /// waiting.</summary>
     public IActorRef? TakeRequester(Lane lane) =>
         requestersByLane is not null && requestersByLane.Remove(lane, out var asker) ? asker : null;
 }

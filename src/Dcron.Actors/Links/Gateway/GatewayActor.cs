@@ -83,7 +83,7 @@ internal sealed class GatewayActor : UntypedActor
     {
         switch (message)
         {
-            // From connections.
+            // Messages from the executors' connections.
             case ExecutorConnections.MessageReceived m:
                 OnMessageReceived(m);
                 break;
@@ -100,7 +100,7 @@ internal sealed class GatewayActor : UntypedActor
                 connections.OnLivenessPortProbed(m);
                 break;
 
-            // From the scheduler and from clients.
+            // Messages from the scheduler and from clients.
             case OrderBatch m:
                 connections.ForwardToExecutor(m.Recipient, m.Term, m, Sender);
                 break;
@@ -120,7 +120,7 @@ internal sealed class GatewayActor : UntypedActor
                 HandleDownNodes(m);
                 break;
 
-            // From this node.
+            // Messages from this node's own actors.
             case Pulse m:
                 leaseResponder.OnMembershipVerdict(m);
                 break;
@@ -235,7 +235,8 @@ internal sealed class GatewayActor : UntypedActor
                 hub.Tell(asked with { IsForwarded = true }, Sender);
     }
 
-    // A downed executor is reported repeatedly, even to the next scheduler, until it is persisted.
+    // Records the downed executors. Each is included in every report, even to the next scheduler, until the executor
+    // registry has persisted its removal.
     private void HandleDownNodes(DownNodes asked)
     {
         foreach (var name in asked.Nodes)

@@ -4,8 +4,8 @@ using Dcron.Actors.Protocol;
 namespace Dcron.Actors.Links.Gateway;
 
 /// <summary>Confirms the execution leases of linked executors.</summary>
-/// <remarks>The registry confirms the executor, and the membership table confirms this node, so one verdict serves all
-/// executors.</remarks>
+/// <remarks>A lease requires the executor to be in the executor registry, and this node to be in the membership table.
+/// The second check is the same for all executors, so they share its result.</remarks>
 internal sealed class LeaseResponder(
     Incarnation ownIncarnation,
     RegistryReplica replica,

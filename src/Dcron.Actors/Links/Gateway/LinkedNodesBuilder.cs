@@ -14,8 +14,8 @@ internal sealed class LinkedNodesBuilder(
 
     public LinkedNodes Build()
     {
-        // The list must fit in one message, and the registry's size includes only each node's original tags, not
-        // reloaded ones.
+        // Show reloaded tags only while there is room for them. The list must fit in one message, and the registry's
+        // size limit covers only each node's original tags.
         var room = ExecutorRegistry.MaxBytes - replica.Registry.EstimatedBytes;
         var views = new List<NodeView>(replica.Registry.AdmittedByName.Count);
         foreach (var node in replica.Registry.AdmittedByName.Values)

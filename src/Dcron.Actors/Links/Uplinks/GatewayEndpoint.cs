@@ -30,7 +30,8 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
 
     private IActorRef Scheduler => field ??= CreateLaneActorRef(Lane.Scheduler);
 
-    /// <summary>Returns the actor reference for the remote end of a lane.</summary>
+    /// <summary>Returns an actor reference that sends to the scheduler-side actor or client request that a
+    /// <see cref="Lane"/> value identifies.</summary>
     public IActorRef GetLaneActorRef(Lane lane) =>
         lane switch
         {

@@ -8,7 +8,8 @@ using Dcron.Actors.Remoting;
 namespace Dcron.Actors.Links.Uplinks;
 
 /// <summary>The executor's side of a link. It keeps a connection to every scheduler node and passes incoming messages
-/// to the executor. It holds the process's ticket, so the node shuts down if this actor crashes.</summary>
+/// to the executor. Only this actor holds the ticket that proves the process's admission to the cluster, so the node
+/// shuts down if the actor crashes.</summary>
 internal sealed class UplinkActor : UntypedActor
 {
     private const int WarnEverySeconds = 30;
@@ -162,7 +163,8 @@ internal sealed class UplinkActor : UntypedActor
             return;
         consecutiveDisconnects = 0;
         lastAdvertisedGateways = view.Hubs;
-        // A seed may be an alias or a load balancer. Use only a node's own address, so that it counts once.
+        // A seed address may be an alias or a load balancer. Keep only a connection to a scheduler node's advertised
+        // address, so that each node is counted once.
         if (isShuttingDown || view.Self != hub.Address)
         {
             hub.LastError = $"its advertised address is {view.Self}";
@@ -262,7 +264,8 @@ internal sealed class UplinkActor : UntypedActor
 
     private void OnAdmitted(GatewayEndpoint hub, long ticket)
     {
-        // A different ticket means that the node was downed in between, so its attempts may have run elsewhere.
+        // The ticket identifies one admission to the cluster. A different ticket means that this node was downed since
+        // its first admission, so its attempts may have run elsewhere.
         if (linkRequest.Node.Ticket != 0 && linkRequest.Node.Ticket != ticket)
         {
             ShutDownNode("it was removed from the cluster");

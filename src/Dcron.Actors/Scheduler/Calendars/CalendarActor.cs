@@ -145,7 +145,7 @@ internal sealed class CalendarActor(
 
     private void OnFormatDecided(FormatDecided decided)
     {
-        // After an actor restart, the requesting change is no longer in progress.
+        // Ignore a decision about a change that is no longer in progress, which can happen after this actor restarts.
         if (!decided.ReplyTo.Equals(currentRequester))
             return;
         if (decided.Refusal is { } refusal)
@@ -190,7 +190,8 @@ internal sealed class CalendarActor(
         pendingDeletion = null;
         if (asked.RefusalReason is { } refusal)
         {
-            // Resending the catalogue lets jobs use the calendar again.
+            // The partitions blocked new uses of the calendar during the deletion check. Resending the catalogue lifts
+            // that block.
             SendToAllPartitions();
             ReplyAndStartNextChange(new CalendarReply.Refused(refusal));
         }

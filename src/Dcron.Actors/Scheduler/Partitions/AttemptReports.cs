@@ -2,7 +2,8 @@ using Dcron.Actors.History;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Applies the executors' reports on attempts, and detects late, duplicate and foreign results.</summary>
+/// <summary>Applies the executors' reports on attempts. It detects late results, duplicates, and results from a process
+/// that does not own the attempt.</summary>
 internal sealed class AttemptReports(Partition partition)
 {
     private const int MaxUnknownAttempts = 1000;
@@ -43,7 +44,8 @@ internal sealed class AttemptReports(Partition partition)
         }
     }
 
-    // Fast path that bypasses the rules. On false, the rules continue from the current state.
+    // Handles a routine report without the general scheduling rules. If it returns false, the caller applies those
+    // rules to the job's current state.
     private bool TryHandleReportFast(PartitionRound round, Incarnation on, Report report)
     {
         var id = report.Attempt;
@@ -54,7 +56,8 @@ internal sealed class AttemptReports(Partition partition)
             case Report.Started started when job.IsAttemptArmedOn(on, id):
                 round.RecordAttemptStart(started);
                 break;
-            // A waiting job may be blocked by this attempt, so the rules must handle its result.
+            // If the job is waiting for a node, this attempt may be what blocks it, so the general scheduling rules
+            // must handle the result.
             case Report.Finished x
                 when !partition.JobsWaitingForNode.Contains(id.Execution.Job)
                     && job.TryRecordSuccess(on, id, x.Result, round.Context) is { } end:
@@ -144,7 +147,8 @@ internal sealed class AttemptReports(Partition partition)
         var result = report.Result;
         if (FindKnownResult(id) is { } known && known.Outcome != result.Outcome)
         {
-            // The executor writes the history itself.
+            // The executor sends its result to the history directly. The history keeps the more reliable result, so
+            // this only selects the log message.
             var correctsHistory = Evidence.ScoreReliability(result) >= Evidence.ScoreReliability(known);
             partition.Log.Warning(
                 correctsHistory
@@ -179,7 +183,7 @@ internal sealed class AttemptReports(Partition partition)
             return null;
         if (partition.Jobs.FindOpenAttempt(id) is { Result: { } result })
             return result;
-        // After a failover, only the job's recent outcomes remain.
+        // Presumed results do not survive a failover, so fall back to the job's recent outcomes.
         return job.Last.FirstOrDefault(l => l.Execution == id.Execution) is { Outcome: Outcome.Lost } last
             ? new AttemptResult(last.Outcome, null, last.Reason, null, last.At)
             : null;

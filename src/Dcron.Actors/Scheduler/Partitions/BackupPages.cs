@@ -5,7 +5,8 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Splits the state of a partition or of the alerts actor into backup pages.</summary>
 internal static class BackupPages
 {
-    // A page's jobs are restored at once, and must fit in the buffer of 1,000 messages kept for the next scheduler.
+    // A restore sends all jobs of a page at once. They must fit in the buffer that holds up to 1,000 messages during a
+    // failover.
     private const int MaxJobsPerPage = 500;
 
     private const int MaxInProgressExecutionsPerJob = 2000;

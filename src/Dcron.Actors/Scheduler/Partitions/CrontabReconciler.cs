@@ -53,7 +53,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 
     private void RegisterDeclaredLines(WatchingNode node)
     {
-        // If one other node had the line and deferred to an imported job, it must stop deferring.
+        // If exactly one node had this line so far, it may be leaving the line to an imported duplicate job. Make that
+        // node synchronize, because the line is no longer on only one machine.
         foreach (var line in node.Declaration.Lines)
         {
             if (ImportedLines.GetMatchKey(line.Job) is not { } key || table.FindOrdinaryJobsMatching(key).Count == 0)
@@ -74,7 +75,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         );
         foreach (var line in linesWithoutJob)
             round.SaveCrontabLineJob(line.Job, Instants.Earlier(line.Since, round.Now), GetOwnPause(round, node, line));
-        // The node's clock was reset, or its state was lost.
+        // Rewind the jobs whose cursor is ahead of the node. This happens if the node's clock was reset or its state
+        // was lost.
         var ownJobs = table.GetJobsOfNode(name).Where(id => IsPerNodeJobOf(name, id));
         foreach (var id in ownJobs.Where(id => ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest)).ToList())
             round.ApplyRuleToJob(id, decision => ClockResets.RewindTimestamps(decision, report.Clock));
@@ -107,8 +109,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         }
     }
 
-    // A node cannot distinguish a job's own pause from a drain or a pause rule. Exclude those two: they apply to a new
-    // job anyway, and must end with their cause.
+    // Returns the line's pause only if it was set on the job itself. The node reports drains and pause rules as pauses
+    // too, but those are not copied: they apply to a new job anyway, and must end when the drain or rule ends.
     private Pause? GetOwnPause(PartitionRound round, WatchingNode node, DeclaredLine line) =>
         line.Pause switch
         {
@@ -119,8 +121,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             var own => own,
         };
 
-    // Gaps can be found only in a complete report, which includes unfinished runs, and only for unchanged lines, whose
-    // schedule produced those runs.
+    // Finds due times for which the node reported neither a run nor a skip. This requires a complete report, which
+    // includes unfinished runs. It also requires an unchanged line, so that the runs match the job's schedule.
     private List<SkipRecord> FindUnreportedDueTimes(WatchingNode node, CrontabReport report)
     {
         if (!report.IsComplete)
@@ -216,7 +218,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             conflictingOnceLines.Add(id);
     }
 
-    // A node whose clock is slightly ahead may have run the next due time already, under the line's earlier name.
+    // Starts the job's schedule at the latest start time that its nodes report. A node whose clock is slightly ahead
+    // may already have run the next due time under the line's earlier name.
     private void CreateOnceJob(PartitionRound round, JobDefinition onceLine)
     {
         var declared = table
@@ -235,8 +238,8 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     private bool IsPerNodeJobOf(string node, JobId id) =>
         partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
 
-    /// <summary>Runs after the round's messages. Re-elects the active variant of conflicting once lines, and moves the
-    /// jobs of long-absent nodes to the trash.</summary>
+    /// <summary>Re-elects the active variant of conflicting <c>once</c> lines, and moves the jobs of long-absent nodes
+    /// to the trash. It runs after the <see cref="PartitionRound"/> has handled its messages.</summary>
     public void ReviewConflictsAndAbandonedJobs(PartitionRound round)
     {
         if (conflictingOnceLines.Count > 0)

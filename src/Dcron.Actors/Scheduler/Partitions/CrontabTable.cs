@@ -139,7 +139,8 @@ internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration
             .Inactive.Where(line => isJobInPartition(line.Job))
             .ToDictionary(line => line.Job, line => line.Cause);
 
-    /// <summary>As in <see cref="IOutcomeContext.GetClockSuspensionEnd"/>.</summary>
+    /// <summary>If the node's clock was set back, the time until which it runs no per-node lines. Otherwise null. See
+    /// <see cref="IOutcomeContext.GetClockSuspensionEnd"/>.</summary>
     public DateTimeOffset? SuspendedUntil { get; set; }
 
     public bool MustResetClock { get; set; }

@@ -86,7 +86,7 @@ internal sealed class DeletedJobs(TimeSpan retention)
     private IEnumerable<DeletedJob> OldestFirst =>
         deletionsByTime.Select(key => deletionsByName[key.Name].First(one => one.DeletedAt == key.At));
 
-    // Frees extra space, because each call has to read the labels of every entry.
+    // Evicts to well below the limit, so that it is rarely called: each call has to read the labels of every entry.
     private void EvictToSizeLimit()
     {
         var entries = OldestFirst.Select(job => (Job: job, Labels: job.ReadLabels())).ToList();

@@ -36,7 +36,8 @@ internal static class Effects
         QueueArmOrder(partition, job, open.Id, open.Trigger, planned);
     }
 
-    /// <summary>A fast-path attempt is never requested manually or delayed.</summary>
+    /// <summary>Queues the arm order for a fast-path attempt. Such an attempt is never manual or delayed, so the order
+    /// carries no run request and no earliest start time.</summary>
     public static void QueueFastPathArmOrder(Partition partition, JobState job, JobEvent.ExecutionPlanned e)
     {
         var armed = BuildArmedAttempt(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null);
@@ -72,7 +73,7 @@ internal static class Effects
                 break;
             case JobEvent.JoinSkipped x:
                 var skipped = new AttemptResult(Outcome.Skipped, null, x.Reason, null, x.At);
-                // A rerun of the skipped execution inherits these.
+                // Record the inputs, because a rerun of the skipped execution inherits them.
                 var inputs = InputInheritance.SelectDeclaredInputs(
                     job.Definition,
                     job.DependentInbox.FindJoin(x.Due, x.Suffix)?.Inputs
@@ -96,8 +97,8 @@ internal static class Effects
                     }
                 );
                 break;
-            // An executor persists only the attempts that it started. Its record of any other is lost if its process
-            // ends.
+            // The scheduler records attempts without a known start. An executor persists only the attempts that it
+            // started, so its record of an unstarted one is lost if its process ends.
             case JobEvent.AttemptFinished { Result.StartedAt: null } x:
                 var open = job.Find(x.Attempt.Execution)!;
                 var result = x.Result with { StartedAt = startedAt };
@@ -165,7 +166,8 @@ internal static class Effects
             );
     }
 
-    // The result is dropped before its dependent jobs received it, so the parent records the skip on their behalf.
+    // Records a skip for each dependent job. It is called when a parent's result is dropped from the full outbox before
+    // those jobs have received it.
     private static void RecordSkipForUndeliveredResult(Partition partition, JobEvent e, UndeliveredEnd end)
     {
         var reason =
@@ -268,7 +270,8 @@ internal static class Effects
     /// <summary>Sends or repeats the revocation order, with its number.</summary>
     public static void QueueDisarmOrder(Partition partition, OpenAttempt attempt)
     {
-        // The original number is lost in a failover, and any new one works.
+        // Revocation numbers are not persisted, so after a failover the revocation gets a new one. Any new number
+        // works.
         if (!partition.RevocationNumbers.TryGetValue(attempt.Id, out var revocation))
             partition.RevocationNumbers[attempt.Id] = revocation = partition.NextRevocationNumber();
         partition.Nodes.QueueOrder(attempt.On, new Order.Disarm(attempt.Id, revocation));

@@ -41,7 +41,8 @@ internal sealed class JobFeed(int partitionIndex)
             changedJobs.Add(job);
     }
 
-    /// <summary>Does nothing while the updates of fast-path jobs are deferred.</summary>
+    /// <summary>Marks a fast-path job as changed, unless there are so many fast-path jobs that their updates are sent
+    /// only on request.</summary>
     public void MarkFastPathJobChanged(JobId job)
     {
         if (deferredJobCount == 0)

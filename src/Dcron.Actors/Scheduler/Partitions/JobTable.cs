@@ -5,7 +5,8 @@ internal sealed class JobTable
 {
     private readonly Dictionary<JobId, JobState> jobs = [];
 
-    // The entries of these jobs in the jobs dictionary are stale and have no executions.
+    // The current state of the jobs on the fast path. Their entries in the jobs dictionary above are stale and have no
+    // executions.
     private readonly Dictionary<JobId, SteadyJob> fastPathJobs = [];
     private JobId[]? sortedJobIds;
 
@@ -35,8 +36,8 @@ internal sealed class JobTable
             .Values.Where(job => !job.Open.IsEmpty)
             .Concat(fastPathJobs.Values.Where(job => job.HasOpenExecutionDueBy(instant)).Select(job => job.State));
 
-    /// <summary>All jobs, except fast-path ones that are armed only within the period, because building their state is
-    /// expensive.</summary>
+    /// <summary>Returns all jobs, except fast-path jobs whose armed executions are all due within the given period and
+    /// that do not come from a crontab. Those are omitted because building their state is expensive.</summary>
     public IEnumerable<JobState> GetPossiblyLateJobs(DateTimeOffset from, DateTimeOffset through) =>
         SlowPathJobs.Concat(
             fastPathJobs

@@ -1,7 +1,8 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Finds the jobs on a node during one round. When many nodes change at once, as in a failover, it builds an
-/// index instead of scanning all jobs for each node. A permanent index would slow down every run.</summary>
+/// <summary>Finds the jobs on a node during one <see cref="PartitionRound"/>. When many nodes change at once, as in a
+/// failover, it builds an index instead of scanning all jobs for each node. A permanent index would slow down every
+/// run.</summary>
 internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
 {
     /// <summary>Building the index costs about this many scans.</summary>
@@ -10,8 +11,8 @@ internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
     private Dictionary<Incarnation, HashSet<JobId>>? jobsByProcess;
     private int lookupCount;
 
-    /// <summary>Jobs with an unfinished attempt on the process. Call it before this round's orders for that process are
-    /// dropped.</summary>
+    /// <summary>Returns the jobs with an unfinished attempt on the process. Call it before the orders that are buffered
+    /// for that process are dropped.</summary>
     public List<JobState> GetJobsOnProcess(Incarnation on)
     {
         if (++lookupCount <= ScansBeforeIndexing)

@@ -1,7 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>The executors known to a partition. Buffers the orders for each until the round that produced them is
-/// durable.</summary>
+/// <summary>The executors known to a partition. It buffers the orders for each executor until the events that produced
+/// them are durable.</summary>
 internal sealed class KnownNodes
 {
     private readonly Dictionary<Incarnation, ExecutorEntry> entries = [];
@@ -23,8 +23,8 @@ internal sealed class KnownNodes
     public void ExpectLedgersFrom(IEnumerable<Incarnation> processes) =>
         processesWithoutLedger = [.. processes.Where(process => !entries.ContainsKey(process))];
 
-    /// <summary>A superset of the jobs that this round placed on the process. Disarm orders count, because an attempt
-    /// planned and revoked in one decision is never armed.</summary>
+    /// <summary>Returns at least the jobs that the current <see cref="PartitionRound"/> placed on the process. Disarm
+    /// orders count, because an attempt that is planned and revoked in one decision gets no arm order.</summary>
     public IEnumerable<JobId> GetJobsWithPendingOrders(Incarnation on)
     {
         foreach (var order in entries.GetValueOrDefault(on)?.PendingOrders ?? [])
@@ -115,10 +115,12 @@ internal sealed class KnownNodes
     public bool IsSuccessorOf(Incarnation on, Incarnation earlier) =>
         entries.TryGetValue(on, out var entry) && entry.Predecessors.Contains(earlier);
 
-    /// <summary>The process responsible for this one's attempts: its successor, or else itself.</summary>
+    /// <summary>Returns the process that is responsible for the given process's attempts: its successor if it has one,
+    /// or else the given process itself.</summary>
     public Incarnation GetResponsibleProcess(Incarnation on)
     {
-        // A dead process may still be known when its successor answers, and its ledger may even arrive last.
+        // Choose the successor that has no successor itself. A dead process may still be known here, and its ledger may
+        // even have arrived last.
         var successor = entriesByPredecessor.GetValueOrDefault(on)?.FindLast(e => !HasSuccessor(e.Node.Incarnation));
         return successor?.Node.Incarnation ?? on;
     }
@@ -146,7 +148,8 @@ internal sealed class KnownNodes
                 continue;
             foreach (var entry in named)
             {
-                // Attempts placed in the meantime are included in this report or the next.
+                // Reset the local count: the attempts placed since the previous load report are included in this report
+                // or the next.
                 entry.PlacedSinceLoadReport = 0;
                 entry.Node = entry.Node with
                 {
@@ -253,7 +256,8 @@ internal sealed class KnownNodes
         public long Session { get; } = session;
         public bool IsEligible { get; set; } = true;
 
-        /// <summary>Says why the executor is not eligible.</summary>
+        /// <summary>The executor's availability status, which gives the reason if it is not eligible for new
+        /// work.</summary>
         public NodeStanding Availability { get; set; } = NodeStanding.Able;
         public List<Order> PendingOrders { get; } = [];
     }

@@ -1,16 +1,18 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Applies the arrivals, ledgers, drains and departures of executors during one round.</summary>
+/// <summary>Applies the arrivals, ledgers, drains and departures of executors during one
+/// <see cref="PartitionRound"/>.</summary>
 internal sealed class NodeChanges(Partition partition, PartitionRound round)
 {
-    /// <summary>While more executors than this have yet to report, jobs waiting for a node are retried every second
-    /// instead of in every round.</summary>
+    /// <summary>While more executors than this have yet to send their ledger, jobs that wait for a node are retried
+    /// once per second instead of in every <see cref="PartitionRound"/>.</summary>
     private const int MaxMissingLedgersForEagerPlanning = 50;
 
     private readonly JobsByNode jobsByNode = new(partition.Jobs, partition.Nodes);
     private bool hasNewNodes;
 
-    /// <summary>Plans the waiting jobs if this round brought new nodes.</summary>
+    /// <summary>Plans the jobs that wait for a node, if new nodes became ready in the current
+    /// <see cref="PartitionRound"/>.</summary>
     public void PlanWaitingJobs()
     {
         if (!hasNewNodes)
@@ -55,7 +57,8 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
                     partition.AttemptStartTimes[attempt.Id] = at;
                     partition.JobFeed.MarkChanged(job.Name);
                     Effects.QueueKillOrderIfKilled(partition, job.Find(attempt.Id.Execution)!, attempt);
-                    // The predecessor cannot answer the revocation, and the job is not planned until it is answered.
+                    // Treat the revocation as refused. The node's previous process can no longer answer it, and the job
+                    // is not planned until there is an answer.
                     if (attempt.Phase == AttemptPhase.Revoking)
                         round.ApplyRuleToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
                 }
@@ -139,7 +142,7 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
         }
     }
 
-    // Runs for every ledger, because the tags may have changed while no scheduler was active.
+    // This check runs for every ledger, because the node's tags may have changed while no scheduler was active.
     private void RevokeAttemptsWithMismatchedTags(NodeInfo node, List<JobState> jobsOnNode)
     {
         const string reason = "its node no longer has the target's tags";
@@ -160,7 +163,7 @@ internal sealed class NodeChanges(Partition partition, PartitionRound round)
 
     public void HandleNodeLeaving(NodeLeaving leaving)
     {
-        // Only an undrained node counts as stopping: the absence of a drained one is expected.
+        // Do not record a drained node as stopping, because its absence is expected.
         if (partition.Nodes.FindNodeIfNotDrained(leaving.Process) is { } node)
             partition.StoppedNodes.MarkStopping(node, round.Now);
         MakeUnavailable(leaving.Process, NodeStanding.Draining);

@@ -7,7 +7,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 {
     private readonly StallTimes stallThresholds = new(partition.Settings.StallThreshold);
 
-    // Most jobs are rarely due, and evaluating each schedule in each pass would keep an idle node busy.
+    // Caches each job's next due time. Most jobs are rarely due, and evaluating every schedule in every pass would keep
+    // an idle node busy.
     private readonly Dictionary<
         JobId,
         (DateTimeOffset Cursor, DateTimeOffset UpdatedAt, DateTimeOffset? Due)
@@ -22,7 +23,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
     public IReadOnlyCollection<JobId> JobsWithProblems => confirmedProblems.Keys;
 
-    /// <summary>As in <see cref="Core.Alerts.JobAlertFacts.IsProblemDetectionComplete"/>.</summary>
+    /// <summary>False shortly after a failover, when an ongoing problem may not have been detected yet. See
+    /// <see cref="Core.Alerts.JobAlertFacts.IsProblemDetectionComplete"/>.</summary>
     public bool IsWarmUpOver { get; private set; }
 
     /// <summary>Checks the job again, so that its view shows at once that a problem is resolved.</summary>

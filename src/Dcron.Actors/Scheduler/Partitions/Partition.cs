@@ -19,8 +19,8 @@ internal sealed class Partition(
 
     public int Index { get; } = index;
 
-    /// <summary>Sequence number of its first journal entry in this term. Identifies messages meant for an earlier
-    /// start, which are ignored.</summary>
+    /// <summary>The sequence number of the partition's first journal entry since it started. It is used to recognize
+    /// and ignore messages that were meant for the partition before a restart.</summary>
     public long StartSequenceNr { get; set; }
 
     public DcronSettings Settings { get; } = settings;

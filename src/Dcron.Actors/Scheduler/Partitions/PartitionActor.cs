@@ -85,7 +85,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         base.PostStop();
     }
 
-    // The round would wait forever for a rejected entry, so restart from the journal.
+    // The partition would wait forever for a rejected entry to be persisted, so restart it from the journal.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
         Context
@@ -261,7 +261,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
         RequestRound();
     }
 
-    // Messages already in the mailbox precede StartRound, and so join the same round.
+    // Messages that are already in the mailbox precede StartRound, so they are handled in the same batch and share one
+    // journal write.
     private void RequestRound()
     {
         var isReady = hasEnteredTerm && hasReceivedDependents && !isAwaitingMembershipCheck && !isAwaitingPauseRules;
@@ -350,7 +351,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private void CompleteRound(PartitionRound round)
     {
-        // Send these before the replies: a client may follow up at once with a request that depends on them.
+        // Send the scheduler's messages before the replies to clients: a client may follow up at once with a request
+        // that depends on those messages.
         foreach (var message in round.MessagesToScheduler)
             scheduler.Tell(message);
         var updates = round.SendOrdersAndReplies(Self);

@@ -29,7 +29,7 @@ internal sealed class PartitionAdoption(
     public void UpdateReturnGraces(NodeReady ready, List<JobState> affectedJobs)
     {
         var self = ready.Node.Incarnation;
-        // The ledger of a dead process may arrive after that of its successor.
+        // Ignore the ledger of a dead process, which may arrive after the ledger of its successor.
         if (nodes.HasSuccessor(self))
             return;
         var hasWork = affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, self));
@@ -43,8 +43,8 @@ internal sealed class PartitionAdoption(
         }
     }
 
-    // An operator declared that these nodes will not return. Skip eligible ones: they have returned, or will adopt
-    // their commands after a restart.
+    // Ends the wait for nodes that an operator has marked as down. Nodes that are eligible for work are skipped: they
+    // have returned, or will adopt their commands after a restart.
     public void HandleDownNodes(PartitionRound round, DownNodes down)
     {
         foreach (var record in ReturnGraces.FindByNodes(down.Nodes))
@@ -54,8 +54,8 @@ internal sealed class PartitionAdoption(
             if (awaitedProcesses.IsAwaited(record.Process))
                 graceLog.LogNodeDowned(log, record);
             ReturnGraces.CancelGracePeriod(record);
-            // With the grace withdrawn, the successor's departure no longer resolves this process's attempts, so
-            // resolve them now.
+            // This process's commands were adopted by a successor. Without the grace period, the successor's departure
+            // no longer resolves their attempts, so resolve them now.
             if (record.Supervisor != record.Process)
                 round.NodeChanges.HandleNodeGone(new NodeGone(record.Process));
             awaitedProcesses.ExpireWait(record.Process, round.Now);
@@ -92,8 +92,9 @@ internal sealed class PartitionAdoption(
         ReturnGraces.RemoveProcess(gone.Process);
     }
 
-    // Null unless a wait is expiring. A node that returns at once records a more exact reason, which a record with a
-    // start time could overwrite (see Evidence).
+    // Returns the start time of an attempt that is lost because the wait for its node is expiring. Returns null in all
+    // other cases: a node that returns at once records a more exact reason, and the history could prefer a record with
+    // a start time to that one (see Evidence).
     public DateTimeOffset? GetStartTimeOfExpiredAttempt(JobEvent e, Dictionary<AttemptId, DateTimeOffset> started) =>
         isEndingWait && e is JobEvent.AttemptFinished lost && started.TryGetValue(lost.Attempt, out var at) ? at : null;
 

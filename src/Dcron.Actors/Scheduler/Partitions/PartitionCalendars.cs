@@ -7,7 +7,7 @@ internal sealed class PartitionCalendars(Partition partition)
 {
     private const int MaxListedJobs = 5;
 
-    // Jobs may not start using this calendar.
+    // While a calendar's deletion is pending, no job may start using that calendar.
     private CalendarId? calendarBeingDeleted;
 
     public void HandleCalendarsUpdate(PartitionRound round, CalendarsUpdate update)
@@ -15,7 +15,8 @@ internal sealed class PartitionCalendars(Partition partition)
         calendarBeingDeleted = null;
         if (update.Catalogue.Version > partition.Jobs.Calendars.Version)
             ApplyCalendars(round, update);
-        // Wait on a repeated update too: the revocations of the first one may still be unconfirmed.
+        // Wait for revocations even if the update is a repeat, because those of the original update may still be
+        // unconfirmed.
         var revoking = partition.Jobs.All.Where(job => job.IsRevoking).Select(job => job.Name).ToList();
         round.QueueReply(_ =>
             partition.HeldReplies.HoldUntilRevocationsConfirmed(

@@ -23,7 +23,8 @@ internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine
         UpstreamProbes.Track(id, job, now);
     }
 
-    /// <summary>Tells the scheduler which parents the job has after a command that holds a reservation.</summary>
+    /// <summary>Reports the job's resulting parents to the scheduler, which reserved the job's dependencies before it
+    /// routed the command.</summary>
     public void CompleteReservation(PartitionRound round, RoutedCommand asked)
     {
         var id = asked.Command.Job;
@@ -36,7 +37,8 @@ internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine
         // Do not acknowledge for a quarantined job, so that the results are resent until it is updated.
         if (quarantine.GetQuarantineReason(results.Dependent) is not null)
             return;
-        // Acknowledge for a job that no longer exists, but not for one whose rules throw.
+        // If the job no longer exists, acknowledge the results. If the job's scheduling rules throw, do not acknowledge
+        // them.
         var acknowledge = jobs.Find(results.Dependent) is null;
         if (!acknowledge)
         {

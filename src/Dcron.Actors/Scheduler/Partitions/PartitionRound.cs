@@ -3,9 +3,10 @@ using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>One round of a partition. It handles all queued messages with the pure rules, and collects the events to
-/// persist and the messages to send. Nothing is sent before <see cref="SendOrdersAndReplies"/>, which the actor calls
-/// once the events are durable. A partition has one round at a time.</summary>
+/// <summary>A round is one batch of a partition's work. It handles all queued messages with the pure scheduling rules,
+/// and collects the events to persist and the messages to send. Nothing is sent before
+/// <see cref="SendOrdersAndReplies"/>, which the actor calls once the events are durable. A partition has one round at
+/// a time.</summary>
 internal sealed class PartitionRound
 {
     private static readonly TimeSpan RebootJobGraceMargin = TimeSpan.FromSeconds(5);
@@ -37,12 +38,12 @@ internal sealed class PartitionRound
 
     public List<JobEvent> Events { get; } = [];
 
-    /// <summary>Persisted after the events. If it is lost, the calendars are resent, and applying them again is
-    /// idempotent.</summary>
+    /// <summary>The calendar changes to persist after the events. If that write is lost, the calendars are resent, and
+    /// applying them again is idempotent.</summary>
     public CalendarEntry? CalendarChanges { get; private set; }
 
-    /// <summary>Rules to persist, or null if unchanged. They follow the events, so that a partial write causes the
-    /// rules to be applied again.</summary>
+    /// <summary>The pause rules to persist, or null if they are unchanged. They are written after the events, so that a
+    /// partial write causes the rules to be applied again.</summary>
     public PauseRules? NewPauseRules { get; private set; }
 
     /// <summary>Messages for the scheduler, or for other partitions through it, to send once the events are
@@ -202,7 +203,8 @@ internal sealed class PartitionRound
         DecideAndCommit(id, _ => JobDecisions.ClusterStarted(job, Context, GetGrace()));
     }
 
-    /// <summary>Creates or updates the job. A line that reappears gets its pause back.</summary>
+    /// <summary>Creates or updates the job of a crontab line. If the line was removed and has reappeared, its job is
+    /// restored from the trash with its pause.</summary>
     public void SaveCrontabLineJob(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
     {
         var job = partition.Jobs.Find(line.Name);
@@ -335,8 +337,8 @@ internal sealed class PartitionRound
             RefreshContext();
         }
 
-        // Only affected jobs: this runs in every term, and deciding on all of 100,000 jobs would take a quarter of a
-        // restart.
+        // Evaluate only the jobs that a pause can affect. This runs in every term, and with 100,000 jobs, evaluating
+        // all of them would take a quarter of the restart time.
         var affected = partition.Jobs.All.Where(j =>
             j.Pause is not null || partition.PauseRules.FindFor(j.Definition) is not null
         );
@@ -361,7 +363,8 @@ internal sealed class PartitionRound
         return decision;
     }
 
-    // Fast path that bypasses the rules. On false, the rules continue from the current state.
+    // Plans a routine run without the general scheduling rules. If it returns false, the caller applies those rules to
+    // the job's current state.
     private bool TryPlanFast(JobId id)
     {
         if (Context.IsAwaitingExecutorReports)

@@ -1,9 +1,10 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Applies slot grants and concurrency limits, and reports each round's changes in slot usage.</summary>
+/// <summary>Applies slot grants and concurrency limits, and reports the changes in slot usage after each
+/// <see cref="PartitionRound"/>.</summary>
 internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantine quarantine, JobFeed feed)
 {
-    // These three fields are reset in each round.
+    // These three fields are reset in each PartitionRound.
     private readonly List<JobSlots> slotUsageChanges = [];
     private long lastAppliedGrant;
     private bool needsFullReport;
@@ -17,7 +18,8 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
         needsFullReport = false;
     }
 
-    /// <summary>The report of the current round. Null if there is nothing to report.</summary>
+    /// <summary>Builds the slot usage report of the current <see cref="PartitionRound"/>. Null if there is nothing to
+    /// report.</summary>
     public SlotsReported? BuildReport(int partition, long startSequenceNr)
     {
         if (needsFullReport)
@@ -69,7 +71,8 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
         {
             jobs.LeaveFastPath(job.Name);
             feed.MarkChanged(job.Name);
-            // Attempts that were armed ahead hold no slot, and would start beyond a new limit.
+            // Revoke the job's armed attempts if a new limit applies to it. They hold no slot under that limit, so they
+            // could exceed it.
             var isNewlyLimited = after.GetLimitNames(job.Definition).Except(before.GetLimitNames(job.Definition)).Any();
             round.ApplyRuleToJob(job.Name, decision =>
             {

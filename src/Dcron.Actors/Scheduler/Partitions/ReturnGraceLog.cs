@@ -37,7 +37,8 @@ internal sealed class ReturnGraceLog
             );
     }
 
-    // Keyed by supervisor, because the commands that a process had adopted are awaited together with its own.
+    // Messages are deduplicated by the supervising process, because the commands that a process had adopted are awaited
+    // together with its own.
     private bool TryMarkAsLogged(AdoptingProcess process, bool hasEnded)
     {
         lock (gate)

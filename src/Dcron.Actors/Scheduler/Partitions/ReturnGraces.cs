@@ -8,7 +8,8 @@ internal sealed class ReturnGraces
     private readonly Dictionary<Incarnation, AdoptingProcess> recordsByProcess = [];
     private readonly Dictionary<Incarnation, AdoptingProcess> unsavedRecords = [];
 
-    // An index into the known processes, to avoid a full scan for each of thousands of departing executors.
+    // The processes whose commands a successor has adopted. This index avoids a scan of all records for each of
+    // thousands of departing executors.
     private readonly HashSet<Incarnation> inheritedProcesses = [];
 
     /// <summary>True if an unsaved change affects open attempts, and so cannot wait for the next events.</summary>
@@ -49,7 +50,8 @@ internal sealed class ReturnGraces
     /// attempts has no effect.</summary>
     public void RemoveProcess(Incarnation process)
     {
-        // Keep an unsaved cancellation, whose process has already been removed from the records.
+        // Drop the unsaved change only if the process still had a record. A cancelled grace period has no record any
+        // more, but the cancellation must still be saved.
         if (recordsByProcess.Remove(process))
             unsavedRecords.Remove(process);
         inheritedProcesses.Remove(process);

@@ -27,7 +27,7 @@ public sealed partial class AlertSender(
         var channel = settings.Policy.FindChannel(delivery.Channel);
         if (channel is null || (channel.DigestSchedule is null) == message.Alerts.IsEmpty)
             return new Receipt(DeliveryState.Failed, "the channel is no longer configured on the sending node");
-        // Retried, so that it is delivered once the channel is repaired.
+        // Report a retryable state, so that the notification is delivered once the channel is repaired.
         if (settings.ErrorsByChannel.TryGetValue(channel.Name, out var problem))
             return new Receipt(DeliveryState.Sending, $"the channel is broken: {problem}");
         try

@@ -122,7 +122,8 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
 
     private TimeSpan? GetRetryAfterDelay(HttpResponseMessage answer)
     {
-        // A date is relative to the receiver's clock, which may differ from this node's.
+        // A Retry-After date refers to the receiver's clock, which may differ from this node's, so compare it with the
+        // response's Date header.
         var wait = answer.Headers.RetryAfter?.Delta
             ?? (answer.Headers.RetryAfter?.Date - (answer.Headers.Date ?? clock.GetUtcNow()));
         return wait < TimeSpan.Zero ? TimeSpan.Zero : wait;

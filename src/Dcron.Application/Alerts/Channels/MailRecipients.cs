@@ -34,7 +34,8 @@ internal sealed class MailRecipients
         return new(DeliveryState.Delivered, detail) { DeferredRecipients = [.. deferred] };
     }
 
-    /// <summary>No recipient got the message, so it can be retried as a whole.</summary>
+    /// <summary>Creates the receipt for a message that no recipient accepted. The whole message is retried, unless
+    /// every rejection is permanent.</summary>
     public Receipt CreateAllRejectedReceipt() =>
         new(
             rejections.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending,

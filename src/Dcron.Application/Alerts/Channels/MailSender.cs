@@ -81,7 +81,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
             && !name.StartsWith("localhost.", StringComparison.OrdinalIgnoreCase);
         return isQualified ? name : Literal(local);
 
-        // Rebuilt from its bytes, because a literal has no scope id.
+        // An IPv6 address is rebuilt from its bytes to drop the scope ID, which an SMTP address literal cannot contain.
         static string Literal(IPAddress address) =>
             address.AddressFamily == AddressFamily.InterNetwork || address.IsIPv4MappedToIPv6
                 ? $"[{address.MapToIPv4()}]"
@@ -116,7 +116,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
         using var client = new Client(recipients, replies)
         {
             LocalDomain = GetHeloName(smtp.HeloName, Dns.GetHostName(), ((IPEndPoint)socket.LocalEndPoint!).Address),
-            // MailKit's own limit of two minutes per read would end the wait for the confirmation.
+            // Raise MailKit's default timeout of two minutes per read, which would cut short the wait for the server to
+            // confirm the message.
             Timeout = (int)(2 * DataConfirmationTimeout).TotalMilliseconds,
             // As with HTTPS: an unreachable revocation list must not block an alert about the network.
             CheckCertificateRevocation = false,
@@ -150,7 +151,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
                 && replies.LastErrorReply is { } refusal
             )
         {
-            // The token may have been revoked, or issued before a permission was granted.
+            // Discard the cached OAuth token, because it may have been revoked, or issued before a permission was
+            // granted.
             if (token is not null)
                 oauthTokens.Invalidate();
             throw new AuthenticationException(refusal, e);

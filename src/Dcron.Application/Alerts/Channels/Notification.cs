@@ -14,18 +14,19 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
     /// <summary>The time zone in which times are shown.</summary>
     public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
 
-    /// <summary>Further sections are summarized in one. The default suits a chat message.</summary>
+    /// <summary>The most sections to show. Any further ones are summarized in a single section. The default suits a
+    /// chat message.</summary>
     public int MaxSections { get; init; } = 6;
 
     public int MaxNamesPerField { get; init; } = ShortListMaxNames;
 
-    /// <summary>In characters.</summary>
+    /// <summary>The maximum length of a field, in characters.</summary>
     public int MaxFieldLength { get; init; } = int.MaxValue;
 
-    /// <summary>In characters, per alert.</summary>
+    /// <summary>The maximum length of each alert's job output, in characters.</summary>
     public int MaxOutputLength { get; init; } = int.MaxValue;
 
-    /// <summary>The maximum length of <see cref="GetHighestImpactAlerts"/>.</summary>
+    /// <summary>The most alerts that <see cref="GetHighestImpactAlerts"/> returns.</summary>
     public int MaxAlerts { get; init; } = int.MaxValue;
 
     public string Title => Message.Delivery.Title;
@@ -49,7 +50,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
 
     public string? GetPageUrl(string page) => PublicUrl is null ? null : $"{PublicUrl.AbsoluteUri.TrimEnd('/')}/{page}";
 
-    /// <summary>In chronological order.</summary>
+    /// <summary>Returns the alerts with the highest impact, in chronological order.</summary>
     public IReadOnlyList<Alert> GetHighestImpactAlerts()
     {
         var alerts = OrderByImpact().SelectMany(same => same);
@@ -65,7 +66,8 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
     private static IEnumerable<string> GetDownstreamJobs(List<Alert> same) =>
         same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject));
 
-    // Decides only what is omitted. Display order stays, so a job's latest state comes last.
+    // This order only decides which alerts are omitted. The remaining ones are shown in their original order, so that a
+    // job's latest state comes last.
     private IEnumerable<List<Alert>> OrderByImpact() =>
         alertsByReason.OrderByDescending(same => (IsProblem(same[0]), GetDownstreamJobs(same).Count()));
 
@@ -98,7 +100,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
         var first = same[0];
         var many = same.Count > 1;
 
-        // A long list must not push the cause off the screen.
+        // A long list of affected jobs goes after the other fields, so that it does not push the cause off the screen.
         var affected = many ? FormatNames(same.Select(alert => alert.Subject)) : "";
         var isLong = Math.Min(same.Count, MaxNamesPerField) > ShortListMaxNames;
         var nodes = same.Select(alert => alert.Node).Where(node => node.Length > 0);
@@ -110,7 +112,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
             ("Node", first.IsAboutJob ? FormatNames(nodes) : ""),
             ("Downstream", FormatNames(GetDownstreamJobs(same))),
             ("Description", ValueIfShared(alert => alert.Description)),
-            // A truncated link would be broken.
+            // Omit a runbook link that is too long, because a truncated link would be broken.
             (RunbookFieldName, first.Runbook.Length <= MaxFieldLength ? ValueIfShared(alert => alert.Runbook) : ""),
             ("Affected", isLong ? affected : ""),
             ("Output from", many && GetOutputTail(first).Length > 0 ? first.Subject : ""),

@@ -118,7 +118,7 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         }
     }
 
-    // Not a record, which would print the token.
+    // This is a class, because a record's ToString would print the token.
     private sealed class Token(OAuthSettings settings, string value, long requestedAt, TimeSpan usableFor)
     {
         public OAuthSettings Settings => settings;

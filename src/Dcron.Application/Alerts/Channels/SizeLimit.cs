@@ -20,7 +20,8 @@ internal static class SizeLimit
         return body;
     }
 
-    // Drops output first, as the link leads to it, and the failed jobs and causes last.
+    // Returns ever shorter versions. Job output is dropped first, because the notification links to it. The failed jobs
+    // and their causes are shortened last.
     private static IEnumerable<Notification> GetShorterVersions(Notification next)
     {
         foreach (var length in OutputLengthsToTry)

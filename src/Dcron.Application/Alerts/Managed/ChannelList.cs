@@ -41,7 +41,8 @@ public sealed class ChannelList(
         var before = channelReplica.Current.Value.Channels;
         var shown = await alerts.AskAsync(new ShowAlerts([], "", "", 0), cancel);
         var managed = channelReplica.Current.Value.Channels;
-        // The active scheduler's configuration files apply, and they may differ from this node's.
+        // Take the file-defined channels from the active scheduler's answer, because its configuration files apply and
+        // may differ from this node's.
         var inFiles = shown
             .Channels.Where(view =>
                 directory.FileSettings.Policy.FindChannel(view.Name) is not null

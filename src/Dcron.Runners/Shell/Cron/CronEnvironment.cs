@@ -40,7 +40,8 @@ internal static class CronEnvironment
         {
             Shell = work.Environment.GetValueOrDefault("SHELL") is { Length: > 0 } shell ? shell : work.Shell,
             WorkingDirectory = string.IsNullOrEmpty(home) ? defaultDirectory : home,
-            // The node's own user may have no name.
+            // A line that inherits the node's environment runs as the node's own user. Null selects that user, who may
+            // have no name.
             User = cron.InheritsEnvironment ? null : work.User,
         };
     }

@@ -9,7 +9,8 @@ internal static class MailDelivery
     /// output.</summary>
     public static readonly TimeSpan MaxResultDelay = TimeSpan.FromSeconds(5);
 
-    /// <summary>Long, because some sendmail programs have no queue and talk directly to a slow server.</summary>
+    /// <summary>The timeout is long, because some sendmail programs have no queue and talk directly to a slow
+    /// server.</summary>
     public static readonly TimeSpan SendmailTimeout = TimeSpan.FromMinutes(10);
 
     private const int MaxErrorBytes = 1024;

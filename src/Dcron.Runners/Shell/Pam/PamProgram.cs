@@ -19,8 +19,8 @@ public static unsafe class PamProgram
     /// under a low nofile limit.</summary>
     internal const int LastReservedDescriptor = 15;
 
-    /// <summary>Set by the shim. Without it, <see cref="ChannelDescriptor"/> is one of the runtime's
-    /// descriptors.</summary>
+    /// <summary>The shim sets this variable when it starts the wrapper. If it is missing,
+    /// <see cref="ChannelDescriptor"/> is not a channel to a shim but one of the runtime's own descriptors.</summary>
     internal const string MarkerVariableName = "DCRON_PAM_WRAPPER";
 
     /// <summary>Must run on the main thread, the only one that pam_loginuid can modify. Returns only if the process was
@@ -90,7 +90,7 @@ public static unsafe class PamProgram
         limit[0] = Math.Min(limit[1], usualFiles);
         NativeFunction.FromLibC("setrlimit").Call(noFile, (nint)limit);
 
-        // Inheritable capabilities would survive the change of user.
+        // Clear the inheritable capabilities, because they would survive the change of user.
         var header = stackalloc int[] { capabilitiesV3, 0 };
         var sets = stackalloc int[6];
         if (NativeFunction.FromLibC("capget").Call((nint)header, (nint)sets) != 0)

@@ -91,7 +91,7 @@ internal enum PamReport
     /// <summary>The value is the command's wait status, and the data is its <see cref="Rusage"/>.</summary>
     CommandExited = 3,
 
-    // The data of a failure is the message of PAM or of the C library.
+    // The kinds from here on are failures. Their data is the error message of PAM or of the C library.
     NotInstalled = 10,
     AccountDenied = 11,
     SessionFailed = 12,

@@ -12,7 +12,7 @@ namespace Dcron.Runners.Shell.Pam;
 /// and never allocate or throw. That also makes them safe in the forked child.</remarks>
 internal sealed unsafe class PamSession
 {
-    // Bypasses ReadyToRun code, which binds its calls lazily.
+    // These options make a method bypass its ReadyToRun code, which would bind its calls lazily.
     private const MethodImplOptions Precompiled =
         MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining;
 
@@ -58,7 +58,7 @@ internal sealed unsafe class PamSession
     // The PAM_TTY value, which rules in access.conf and time.conf match.
     private readonly nint ttyName = Marshal.StringToCoTaskMemUTF8("cron");
 
-    // Has no callback, because prompts cannot be answered.
+    // The PAM conversation structure. It has no callback, because nobody can answer prompts.
     private readonly nint conversation = (nint)NativeMemory.AllocZeroed(2, (nuint)sizeof(nint));
 
     private readonly nint* arguments,
@@ -129,7 +129,8 @@ internal sealed unsafe class PamSession
         if (service != 0)
             Open();
 
-        // A signal to all of the service's processes must not prevent closing the session.
+        // Ignore signals, so that a signal sent to all of the service's processes cannot end this process before it
+        // closes the session.
         for (var number = 1; number <= LibC.SigTerm; number++)
             signal.Call(number, SigIgn);
         signal.Call(SigChld, SigDfl);

@@ -46,7 +46,8 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         }
     }
 
-    // No runtime thread may be running when the wrapper forks, and the child must not share its code pages.
+    // Disables runtime features that are unsafe with fork. No runtime thread may be running when the wrapper forks, and
+    // the child must not share the wrapper's code pages.
     private static Dictionary<string, string> MakeEnvironment()
     {
         var variables = new Dictionary<string, string>
@@ -57,7 +58,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         string[] off = ["gcServer", "gcConcurrent", "TieredCompilation", "EnableDiagnostics", "EnableWriteXorExecute"];
         foreach (var feature in off)
             variables["DOTNET_" + feature] = "0";
-        // The node may need these to find its runtime.
+        // The wrapper may need these variables to find the .NET runtime.
         string[] roots = ["DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64"];
         foreach (var name in roots.Concat(["DOTNET_ROLL_FORWARD", "LD_LIBRARY_PATH"]))
         {
@@ -70,7 +71,8 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
 
     private async Task<ChildProcess> OpenSessionAsync(CancellationToken stop)
     {
-        // A module may hang, for example on a directory server.
+        // Kill the wrapper on a stop request, because a PAM module may hang, for example while it waits for a directory
+        // server.
         await using var stopping = stop.Register(process.Kill);
         await channel
             .WriteAsync(request.Encode(launch), CancellationToken.None)
@@ -117,7 +119,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         }
         else
         {
-            // Without the wrapper, the command's exit cannot be detected.
+            // The wrapper has died. Kill the command, because its exit can no longer be detected.
             command.Kill();
             command.ReportExit(new ChildExit(null, LibC.SigKill), null);
         }

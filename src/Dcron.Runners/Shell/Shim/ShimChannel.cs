@@ -9,7 +9,7 @@ internal sealed class ShimChannel
 {
     private const int BufferSize = 16 * 1024;
 
-    // Detects stray text on the channel, whose first four bytes decode to a larger length.
+    // This limit detects stray text on the channel, because any four bytes of text decode to a larger frame length.
     private const int MaxFrameBytes = 500 * 1024 * 1024;
 
     private readonly object gate = new();

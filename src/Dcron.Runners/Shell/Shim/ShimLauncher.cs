@@ -14,7 +14,8 @@ internal sealed class ShimLauncher(
     Action<string> onShimCrashed
 )
 {
-    // The node's runtime settings favor throughput. A shim needs little CPU, and several may run at once.
+    // These settings save memory, because a shim needs little CPU and several shims may run at once. The node's own
+    // runtime settings favor throughput instead.
     private static readonly Dictionary<string, string> LowMemoryRuntimeSettings = new()
     {
         ["DOTNET_gcServer"] = "0",
@@ -63,7 +64,8 @@ internal sealed class ShimLauncher(
         var environment = new NodeEnvironment(Environment.GetEnvironmentVariables()).CopyAll();
         foreach (var (name, value) in LowMemoryRuntimeSettings)
             environment[name] = value;
-        // A monitoring agent's output would corrupt the channel.
+        // Disable startup hooks, because a monitoring agent that they load could write to standard output and corrupt
+        // the channel.
         environment.Remove("DOTNET_STARTUP_HOOKS");
         var launch = new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "")
         {
@@ -120,7 +122,7 @@ internal sealed class ShimLauncher(
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            // The shim reports why it cannot listen.
+            // Use the original folder anyway. The shim then reports why it cannot listen there.
             return folder;
         }
     }

@@ -79,7 +79,8 @@ public static class ShimProgram
             "Microsoft.Win32.Primitives",
             "System.Threading.ThreadPool",
         ];
-        // Load their dependencies too, because the set that the warm-up loads depends on timing and messages.
+        // Also load the dependencies of these assemblies, because which of them the warm-up command loads depends on
+        // timing and on the messages sent.
         var pending = new Stack<Assembly>([typeof(IMessage).Assembly, .. needed.Select(name => Assembly.Load(name))]);
         var seen = new HashSet<Assembly>();
         while (pending.TryPop(out var library))

@@ -13,7 +13,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    // A node detaches just before it terminates its shim, but the shim may notice the detach only after the signal.
+    // A termination signal still counts if the node detaches within this time. A node detaches just before it sends the
+    // signal, but the shim may notice the two in the opposite order.
     private static readonly TimeSpan DetachWindow = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
@@ -58,14 +59,16 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         listener?.Dispose();
         if (File.Exists(socketFile?.Path))
             socketFile.Remove();
-        // A daemon that a command left behind would die of SIGPIPE without a reader.
+        // Keep reading until all output pipes are closed. Otherwise a daemon that a command left behind would die of
+        // SIGPIPE.
         Task closed;
         lock (gate)
             closed = Task.WhenAll(outputClosedTasks);
         while (!isTerminated && !closed.Wait(PollInterval)) { }
     }
 
-    // A cgroup with processes cannot have child cgroups, and a reload may enable limits at any time.
+    // Moves this process into a child cgroup of its scope. A cgroup with processes cannot have per-attempt child
+    // cgroups, and a reload may enable limits at any time.
     private void MoveOutOfScopeRootCgroup()
     {
         try
@@ -205,8 +208,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         tickTimer ??= clock.CreateTimer(_ => EnforceDeadlinesAndSendUpdates(), null, never, never);
         if (!isTicking)
             ScheduleTick();
-        // This process may have been frozen since the start request was sent, and the scheduler may have abandoned the
-        // attempt.
+        // Check the fence deadlines before starting. This process may have been frozen since the start request was
+        // sent, and the scheduler may have abandoned the attempt.
         command.EnforceFence(lastHeartbeatAt, bootClock.Milliseconds, initMessage.Node);
         // Starting a process blocks its thread, indefinitely on a hung file system.
         _ = Task.Run(() => RunCommandAsync(command, start));
@@ -255,7 +258,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         var now = bootClock.Milliseconds;
         lock (gate)
         {
-            // Check the backlog once per tick. Otherwise one verbose command would keep all later ones from reporting.
+            // Check the backlog once per tick and not once per command. Otherwise one verbose command would keep all
+            // later commands from reporting.
             var listening = nodeChannel is { HasBacklog: false } ? nodeChannel : null;
             foreach (var command in runningCommands.ToList())
             {

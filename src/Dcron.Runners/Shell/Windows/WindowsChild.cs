@@ -31,7 +31,8 @@ internal sealed class WindowsChild : ChildProcess
 
     public static new WindowsChild Start(Launch launch)
     {
-        // The pipe ends for stdin, stdout and, if its lines must be marked, stderr.
+        // The node's and the child's ends of the pipes for stdin and stdout. Stderr gets its own pipe only if its lines
+        // must be marked.
         List<PipeStream> ours = [],
             theirs = [];
         try

@@ -267,7 +267,7 @@ public sealed class StartLedgerSpec : IDisposable
         return successors[^1];
     }
 
-    // A copy has the content that a crash would leave behind, without the lock.
+    // Opens a copy of the ledger file. The copy has the content that a crash would leave behind, and is not locked.
     private StartLedger OpenAfterSimulatedCrash()
     {
         System.IO.File.Copy(LedgerPath, LedgerPath + ".left");

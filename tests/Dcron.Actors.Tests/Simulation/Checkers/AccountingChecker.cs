@@ -23,7 +23,7 @@ internal sealed class AccountingChecker(JournalReader journal)
         foreach (var (definition, created, after, through) in GetDefinitionPeriods(events, name, last))
         {
             // An execution that ended before the job was recreated belongs to the old job, even if its due time was
-            // still ahead. The new job does not repeat that due time if it knows of it.
+            // still in the future. If the new job knows of that execution, it does not repeat the due time.
             var ended = GetEndedDueTimes(events.Skip(created));
             var before = GetEndedDueTimes(events.Take(created));
             var skips = events.OfType<JobEvent.DueTimesSkipped>().ToList();

@@ -51,8 +51,8 @@ internal sealed class AdoptionChecker(JournalReader journal)
         {
             if (!expectedOutcomes.TryGetValue(e.Attempt, out var outcome))
                 continue;
-            // A withdrawn execution is planned again with the same IDs, including the ID of an attempt that was skipped
-            // before its due time.
+            // Ignore a skip if the same attempt ID ends again later. A withdrawn execution is planned again with the
+            // same IDs, including the ID of an attempt that was skipped before its due time.
             if (
                 e.Result is { Outcome: Outcome.Skipped, StartedAt: null }
                 && ends.Skip(index + 1).Any(later => later.Attempt == e.Attempt)

@@ -28,11 +28,12 @@ internal sealed class CalendarChecker(JournalReader journal, AttemptChecker atte
         var execution = attempt.Id.Execution;
         if (confirmedAt is not { } from || execution.Due <= from || execution.Suffix != "")
             return;
-        // A node whose clock is ahead may have started the execution before the reply, and its retries are then
-        // allowed.
+        // Allow the retries of an execution that has already started. A node whose clock is ahead may have started it
+        // before the calendar update was confirmed.
         if (attempts.HasStarted(execution))
             return;
-        // An edit may have put the job under a blackout after the due time.
+        // It is enough that one definition since planning allows the due time, because an edit may have put the job
+        // under a blackout after that time.
         Require(
             journal
                 .GetDefinitionsSincePlanning(execution)

@@ -22,8 +22,8 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
     public void RecordStopped(AttemptId id) => runningAttempts.Remove(id);
 
     /// <summary>Whether the queue of a waiting attempt is moving: since the given time, an execution of its job or an
-    /// earlier one under the same limit has ended. An execution takes at most three attempts plus their retry
-    /// delays.</summary>
+    /// earlier execution under the same limit has ended. The caller must allow enough time for one execution, which
+    /// takes at most three attempts plus their retry delays.</summary>
     public bool IsQueueMoving(OpenAttempt waiting, DateTimeOffset since) =>
         journal
             .Events.OfType<JobEvent.ExecutionEnded>()
@@ -90,7 +90,8 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
     private bool IsForced(ExecutionId id) =>
         journal.Events.Any(e => e is JobEvent.ExecutionPlanned { IgnoresOverlapPolicy: true } x && x.Execution == id);
 
-    // An edit that allows overlap also allows it with attempts that have not been revoked yet.
+    // Whether the attempt's revision and all later ones forbid overlap. An edit that allows overlap also applies to
+    // older attempts that have not been revoked yet.
     private bool ForbidsOverlap(ArmedAttempt attempt)
     {
         var puts = journal.Events.OfType<JobEvent.Put>().Where(e => e.Job == attempt.Id.Execution.Job).ToList();

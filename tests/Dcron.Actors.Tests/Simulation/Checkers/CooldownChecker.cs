@@ -16,7 +16,8 @@ internal sealed class CooldownChecker(JournalReader journal)
         foreach (var events in journal.Events.GroupBy(e => e.Job))
         {
             JobState? job = null;
-            // The scheduler may ignore a run that was killed before the job had a cooldown.
+            // latestEnd is the end of the latest run, and certainEnd is the latest end that the scheduler must honour.
+            // They differ because the scheduler may ignore a run that was killed before the job had a cooldown.
             var certainEnd = (DateTimeOffset?)null;
             var latestEnd = (DateTimeOffset?)null;
             foreach (var e in events)

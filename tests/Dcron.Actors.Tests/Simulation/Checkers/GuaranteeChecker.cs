@@ -35,7 +35,7 @@ internal sealed class GuaranteeChecker
 
     public void RecordReply(JobCommand command, JobReply reply)
     {
-        // Only a command that reached every node guarantees anything.
+        // The guarantees apply only to commands that every node has confirmed.
         if (reply is not JobReply.Accepted { Unreached.Count: 0 } accepted)
             return;
         revisions.RecordConfirmation(command, accepted);
@@ -46,7 +46,7 @@ internal sealed class GuaranteeChecker
     {
         revisions.CheckStart(attempt, now);
         Pauses.CheckStart(attempt, now);
-        // This check exempts executions that have started, so it must come before the start is recorded.
+        // The calendar check exempts executions that have started, so it must run before the start is recorded.
         Calendars.CheckStart(attempt);
         attempts.CheckAndRecordStart(attempt.Id, node);
         Concurrency.CheckAndRecordStart(attempt, now);

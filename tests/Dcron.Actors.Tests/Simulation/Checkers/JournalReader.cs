@@ -11,7 +11,8 @@ internal sealed class JournalReader(List<PartitionEvents> entries)
 {
     public IEnumerable<JobEvent> Events => entries.SelectMany(entry => entry.Events);
 
-    /// <summary>Includes lost attempts, which may still run on an unreachable node.</summary>
+    /// <summary>Whether the journal has a result for the attempt. A lost attempt counts as finished, although it may
+    /// still run on an unreachable node.</summary>
     public bool HasFinished(AttemptId id) => Events.Any(e => e is JobEvent.AttemptFinished x && x.Attempt == id);
 
     public JobDefinition GetDefinition(ArmedAttempt attempt) =>

@@ -21,7 +21,8 @@ internal sealed class PauseChecker(JournalReader journal)
             pendingPauses.Add(command);
         if (command is not (JobCommand.Resume or JobCommand.Delete))
             return;
-        // A pause that is confirmed after a later resume or delete was sent guarantees nothing.
+        // Forget the job's pauses, including unconfirmed ones: once a resume or delete has been sent, their
+        // confirmation no longer guarantees that the job is paused.
         pausedJobs.Remove(command.Job);
         pendingPauses.RemoveWhere(p => p.Job == command.Job);
     }

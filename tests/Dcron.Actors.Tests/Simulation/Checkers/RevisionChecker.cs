@@ -68,7 +68,8 @@ internal sealed class RevisionChecker(JournalReader journal)
         return Math.Max(least, puts.Count == 0 ? long.MaxValue : puts.Min());
     }
 
-    // Reads the journal because the reply to a deletion may be lost. A recreated job restarts at revision 1.
+    // Whether the job was deleted and recreated since its last confirmed save, which restarts it at revision 1. The
+    // journal is used because the reply to a deletion may be lost.
     private bool WasRecreated(JobId job)
     {
         if (!confirmedPutIndex.TryGetValue(job, out var at))

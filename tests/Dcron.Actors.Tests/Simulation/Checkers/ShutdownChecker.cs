@@ -8,7 +8,7 @@ namespace Dcron.Actors.Tests.Simulation.Checkers;
 /// <summary>Guarantee: a graceful shutdown affects a job no worse than a crash does.</summary>
 internal sealed class ShutdownChecker(JournalReader journal)
 {
-    // From is null until the scheduler has learned of the shutdown.
+    // The graceful shutdowns and their periods. The From field is null until the scheduler has learned of the shutdown.
     private readonly List<(Incarnation On, DateTimeOffset? From, DateTimeOffset Until)> shutdowns = [];
 
     /// <summary>Records that a working node begins a graceful shutdown, which ends by the given time.</summary>

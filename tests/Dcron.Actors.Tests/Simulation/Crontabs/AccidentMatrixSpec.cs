@@ -212,7 +212,8 @@ public sealed class AccidentMatrixSpec
         );
     }
 
-    // Only every second health check reads all jobs.
+    // Health checks alternate between scanning all jobs and only those with known problems. The test cases start with
+    // each kind of check.
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
@@ -323,8 +324,8 @@ public sealed class AccidentMatrixSpec
         machine.Start();
     }
 
-    /// <param name="Cluster">Expected substring of the cluster job's alert, or <see cref="Ran"/>. The next two
-    /// parameters do the same for the lines.</param>
+    /// <param name="Cluster">Expected substring of the cluster job's alert, or <see cref="Ran"/>. Plain and Once hold
+    /// the same expectation for the per-node line and the <c>once</c> line.</param>
     private sealed record FaultCase(Action<Machine> Inject, string Cluster, string Plain, string Once)
     {
         /// <summary>Expected substring of the finding's remedy, which <see cref="Remedy"/> carries out.</summary>

@@ -27,7 +27,7 @@ internal sealed class CrontabWorld : IDisposable
 
     public SimulatedScheduler Scheduler { get; private set; }
 
-    /// <summary>Applies to the next scheduler. Null allows every storage format.</summary>
+    /// <summary>The storage format gate that the next scheduler uses, or null to allow every format.</summary>
     public FormatGate? Formats { get; set; }
 
     public List<Machine> Machines { get; } = [];
@@ -38,7 +38,8 @@ internal sealed class CrontabWorld : IDisposable
 
     public IEnumerable<JobEvent> Events => journal.SelectMany(entry => entry.Events);
 
-    /// <summary>Null unless a spec sets it, because health checks slow the simulation down.</summary>
+    /// <summary>Runs the health checks. It is null unless a spec sets it, because health checks slow the simulation
+    /// down.</summary>
     public HealthObserver? Health { get; set; }
 
     public long NextNumber() => ++number;
@@ -114,7 +115,9 @@ internal sealed class CrontabWorld : IDisposable
         return Assert.Single(replies);
     }
 
-    /// <param name="written">Whether the last round is persisted, without its side effects.</param>
+    /// <summary>Replaces the scheduler with one in the next term.</summary>
+    /// <param name="written">Whether the old scheduler first persists its pending decisions, without sending their
+    /// orders and replies.</param>
     /// <param name="restored">Whether the store is replaced by an empty one.</param>
     public void FailOver(bool written = false, bool restored = false)
     {

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Tests.Simulation.Crontabs;
 /// disk.</summary>
 internal sealed class Machine(string name, CrontabWorld world)
 {
-    /// <summary>Small, so that a backlog needs several reports.</summary>
+    /// <summary>The limit is small so that a backlog needs several reports.</summary>
     private const int EntriesPerReport = 8;
 
     private readonly List<object> inbox = [];
@@ -63,7 +63,8 @@ internal sealed class Machine(string name, CrontabWorld world)
     /// <summary>Whether results of per-node lines are dropped before they reach the outbox.</summary>
     public bool LosesResults { get; set; }
 
-    /// <summary>Cleared by the next start, like <see cref="AreExecutorsFrozen"/>.</summary>
+    /// <summary>Injected fault: the local planner does nothing. The next process start clears this flag and
+    /// <see cref="AreExecutorsFrozen"/>.</summary>
     public bool IsPlannerFrozen { get; set; }
 
     public bool AreExecutorsFrozen { get; set; }
@@ -93,7 +94,8 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public bool LosesNextAnswer { get; set; }
 
-    /// <summary>The next round that changes anything is saved, but the process dies before it acts.</summary>
+    /// <summary>Injected fault: the process dies right after it next saves a change, before it acts on that
+    /// change.</summary>
     public bool CrashesAfterSaving { get; set; }
 
     public IReadOnlyList<string> Problems => process?.Sync.Problems ?? [];
@@ -154,7 +156,7 @@ internal sealed class Machine(string name, CrontabWorld world)
         Connect();
     }
 
-    /// <summary>Answers the hello of the active scheduler.</summary>
+    /// <summary>Connects to the active scheduler, if the machine is up and online.</summary>
     public void Connect()
     {
         if (!IsUp || !IsOnline)

@@ -84,7 +84,7 @@ public sealed class DebSpec
         await machine.RunScriptAsync(ImportCommand);
         await UntilNextTickAsync(machine);
 
-        // Like unattended-upgrades, which runs from cron.daily.
+        // Upgrade the package from a Dcron job, as unattended-upgrades does from cron.daily.
         Assert.Matches("This upgrade runs as a Dcron job", await machine.RunScriptAsync("dcron job run apt --follow"));
         await AssertReloadAppliesTagsAsync(machine, "cat /run/dcrond.pid");
         await AssertJobAndDaemonSurviveAsync(machine, "service dcrond restart", "cat /run/dcrond.pid");

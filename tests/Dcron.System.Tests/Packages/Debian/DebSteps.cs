@@ -130,13 +130,14 @@ internal static class DebSteps
         await machine.RunScriptAsync(
             $"dpkg --verify dcron; test /proc/$({NodePidCommand})/exe -ef /usr/lib/dcron/unpacked/dcrond"
         );
-        // The daemon's shim still runs the previous version.
+        // Two versions are installed, because the shim of the daemon that a job left behind still runs the previous
+        // one.
         Assert.Equal("2", await machine.RunScriptAsync(CountVersionsCommand));
         await machine.RunFailingScriptAsync("readlink /proc/[0-9]*/exe | grep deleted");
         await UntilNextTickAsync(machine);
     }
 
-    // Like unattended-upgrades, which runs from cron.daily.
+    // Upgrades the package from a Dcron job, as unattended-upgrades does from cron.daily.
     public static async Task AssertUpgradeFromOwnJobAsync(Sandbox machine)
     {
         var node = await machine.RunScriptAsync(NodePidCommand);
@@ -157,7 +158,8 @@ internal static class DebSteps
 
         Assert.NotEqual(node, await machine.RunScriptAsync($"touch /root/go; {pidCommand}"));
         await AssertLongJobResultAsync(machine, execution);
-        // The daemon writes to the job's output pipe before each touch.
+        // The daemon writes to the job's output pipe before each time it touches /root/alive, so a new file proves that
+        // the pipe still works.
         await machine.RunScriptAsync("rm /root/alive");
         await machine.UntilAsync("test -e /root/alive");
     }
@@ -208,7 +210,8 @@ internal static class DebSteps
         Assert.Equal("exited 0", await machine.RunScriptAsync("cat /root/exit"));
     }
 
-    // Like an older release, sleep has no SIGUSR2 handler. The start that follows fails, because no node is set up.
+    // A copy of sleep stands in for an older release, because neither has a SIGUSR2 handler. The restart stops it and
+    // then fails to start dcrond, because no node is set up.
     public static async Task AssertInitScriptDoesNotKillOlderReleaseAsync(Sandbox machine) =>
         Assert.Matches(
             "(?s)too old to reload.*ended by TERM$",

@@ -30,7 +30,7 @@ public sealed class ImageSpec
             $"{layout.Folder}:{image["RepoTags"]![0]}",
             bundle
         ).OutputAsync();
-        // A container engine provides this file.
+        // Write /etc/hosts, which a container engine would provide but runc does not.
         await File.WriteAllTextAsync(Path.Combine(bundle, "rootfs/etc/hosts"), "127.0.0.1 localhost\n");
 
         await RunCrontabAsync(bundle, health, (string)config["StopSignal"]!);

@@ -98,7 +98,8 @@ public sealed class ToolSpec
             </Project>
             """
         );
-        // With no other source, the restore also proves that the package has no dependencies.
+        // The built packages are the only NuGet source, so the restore also proves that the package has no
+        // dependencies.
         await ConsumerProject.DotnetAsync(
             scratch,
             "build",

@@ -41,8 +41,8 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         await PutJobsAsync();
         await Task.WhenAll(StartAsync(b, old, NoApi), StartAsync(c, old, NoApi));
 
-        // A node with no armed attempts stops at once, even while its first assignment is being persisted. That attempt
-        // is Lost if the node exits first.
+        // Wait until b and c have each run a job. A node without armed attempts stops at once, even while its first
+        // assignment is being persisted, and that attempt would then be recorded as Lost.
         await Task.WhenAll(ticks.UntilNextRunAsync(null, b), ticks.UntilNextRunAsync(null, c));
         var from = Ticks.Now + 1;
 
@@ -140,8 +140,8 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         await a.SendAsync(HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
     }
 
-    // A short arm-ahead makes each scheduler plan runs. Frequent snapshots make each release read the other's
-    // snapshots.
+    // With a short arm-ahead interval, every scheduler has to plan runs itself. Frequent snapshots make each release
+    // read the other's snapshots.
     private Task StartAsync(Machine machine, string release, params string[] settings) =>
         machine.StartAsync(
             release,

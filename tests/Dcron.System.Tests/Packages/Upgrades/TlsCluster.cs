@@ -6,8 +6,8 @@ namespace Dcron.SystemTests.Packages.Upgrades;
 /// jobs of <see cref="Ticks"/>.</summary>
 internal sealed class TlsCluster : IAsyncDisposable
 {
-    // A short arm-ahead makes each scheduler plan runs. Frequent snapshots and history compression make each release
-    // read the other's data.
+    // With a short arm-ahead interval, every scheduler has to plan runs itself. Frequent snapshots and history
+    // compression make each release read the other's data.
     private static readonly string[] Settings =
     [
         "dcron.scheduler.arm-ahead=3s",
@@ -19,8 +19,8 @@ internal sealed class TlsCluster : IAsyncDisposable
     private readonly Store? etcd;
     private int manualRuns;
 
-    /// <param name="etcd">An external etcd, which saves one scheduler node. If null, the nodes run managed etcd and
-    /// need three voters for a quorum.</param>
+    /// <param name="etcd">An external etcd, with which two scheduler nodes suffice. If null, three scheduler nodes run
+    /// managed etcd, so that it keeps its quorum while one is down.</param>
     public TlsCluster(Store? etcd)
     {
         this.etcd = etcd;

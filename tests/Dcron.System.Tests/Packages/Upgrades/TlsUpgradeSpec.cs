@@ -48,7 +48,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         var acrossUpgrade = await StartCommandsAsync("upgrade");
         var from = Ticks.Now + 1;
 
-        // This order makes each release schedule for the other release's API nodes and executors.
+        // In this order, each release's scheduler serves API nodes and executors of the other release.
         await RestartWithReleaseAsync(today, cluster.Worker, last);
         await cluster.AssertWorksAsync(scheduler: first, first, last);
         await last.UntilDoctorReportsAsync($"{OldRelease.Third.Version} on a", "Storage format 3");

@@ -10,8 +10,9 @@ internal static class PowerShell
     public static Dictionary<string, string?> OfflineVariables =>
         new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
 
-    /// <summary>Installs PowerShell under Wine. Its package has no .NET runtime, so it uses Dcron's.</summary>
-    /// <returns>The environment variables that a job needs to run it.</returns>
+    /// <summary>Installs PowerShell under Wine. The PowerShell package has no .NET runtime, so the runtime bundled with
+    /// Dcron is used.</summary>
+    /// <returns>The environment variables that a job needs to run PowerShell.</returns>
     public static Dictionary<string, string?> Install(Wine wine, string to)
     {
         var own = Path.GetDirectoryName(Directory.GetFiles(Folder, "pwsh.exe", SearchOption.AllDirectories).Single())!;

@@ -9,7 +9,8 @@ internal sealed class WindowsServiceSteps(WindowsNode node)
     public async Task<string> CrashDuringJobAsync()
     {
         var orphan = await node.StartJobAsync(new { command = "tree.cmd orphan" });
-        // The node reads output only after it has recorded the process in the start ledger.
+        // Output proves that the process is recorded in the node's start ledger, because the node reads output only
+        // after recording the start.
         await Until.SeenAsync(
             "its output",
             () => node.Api.SendAsync(HttpMethod.Get, $"/api/executions/{orphan}/output"),

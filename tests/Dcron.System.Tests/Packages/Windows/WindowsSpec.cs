@@ -80,7 +80,7 @@ public sealed class WindowsSpec : IClassFixture<WindowsNode>
     [Fact]
     public async Task CLI_imports_a_crontab_in_the_local_zone_then_edits_and_runs_the_job()
     {
-        // UTF-16, as the > operator of Windows PowerShell writes it.
+        // Write the file in UTF-16, as the > operator of Windows PowerShell does.
         File.WriteAllText(node.Wine.PathOf($@"{Wine.Home}\crontab.txt"), "0 3 1 1 * echo Grüße\r\n", Encoding.Unicode);
         await node.CliCommand("crontab", "import", @".\crontab.txt").OutputAsync();
         var job = (await node.Api.GetAsync("/api/jobs"))["items"]!

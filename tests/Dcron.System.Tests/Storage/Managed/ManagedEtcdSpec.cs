@@ -95,7 +95,7 @@ public sealed class ManagedEtcdSpec
         });
         Assert.Equal(EtcdFault.NoSpace, full.Fault);
 
-        // The plugin compacts like this every five minutes.
+        // Compact etcd, as the persistence plugin does every five minutes.
         await node.Client.CallAsync("Compact", (e, o) =>
             e.Kv.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, o)
         );

@@ -49,7 +49,7 @@ public sealed class StoreMembersSpec
             )
         );
 
-        // Node b's client was opened when node a was the only member.
+        // Node b's client was opened when node a was the only member, but must keep working after node a stops.
         await a.StopAsync();
         await b.PutAsync("of three");
         Assert.Contains(

@@ -197,8 +197,8 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         Assert.False(history.ShouldPostponeTrimming(Backup));
     }
 
-    // A new field must be packed, or PackEntry.IsPlain must require a row for results that have it. RecordBatches must
-    // carry it too.
+    // When a field is added, either PackEntry must store it, or PackEntry.IsPackable must return false for results that
+    // have it. RecordBatches must serialize the field too.
     [Fact]
     public void Packing_accounts_for_every_record_field() =>
         Assert.Equal(

@@ -13,7 +13,7 @@ namespace Dcron.SystemTests.Storage.Packs;
 /// query results.</summary>
 internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistory[] nodes)
 {
-    // The first two jobs share a bucket. "a" and "a-1" sort differently in SQL and etcd.
+    // The first two jobs hash to the same bucket of packs. The names "a" and "a-1" sort differently in SQL and etcd.
     private static readonly JobId[] Jobs =
     [
         Backup,
@@ -73,8 +73,8 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
 
     private T Pick<T>(params T[] choices) => choices[random.Next(choices.Length)];
 
-    // Few distinct values, so that records collide. They advance with the step, across time slices and the packing
-    // horizon.
+    // Returns one of a few distinct due times, so that records collide. The times advance with the test's step counter,
+    // so they cross the packs' time slices and the latest packed due time.
     private DateTimeOffset RandomDueTime() => Noon.AddSeconds((50 * ((step / 3) - random.Next(7))) + random.Next(2));
 
     private DateTimeOffset RandomInstant() => RandomDueTime().AddMilliseconds(Pick(0, 0, -1, 500, 1_500));

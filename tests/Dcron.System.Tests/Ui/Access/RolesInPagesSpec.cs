@@ -53,7 +53,8 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     [Fact]
     public async Task Each_caller_receives_only_permitted_data_and_controls()
     {
-        // This page keeps the unscoped subscriptions active while the other callers browse.
+        // The administrator's page keeps subscriptions to all jobs active while the other callers browse, so that a
+        // leak between callers would show.
         await using var all = await cluster.OpenAsync("", cluster.AdminToken);
         await all.WaitForTextAsync("db-payroll");
         await using var page = await cluster.OpenAsync();
