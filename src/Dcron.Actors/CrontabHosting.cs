@@ -29,7 +29,7 @@ public static class CrontabHosting
     ) =>
         builder
             .AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
-            .AddHocon(Draining.CreateShutdownConfig(settings), HoconAddMode.Prepend)
+            .AddHocon(ShutdownDrain.CreateShutdownConfig(settings), HoconAddMode.Prepend)
             .WithActors(
                 (system, registry) =>
                 {

@@ -42,7 +42,7 @@ public static class DcronHosting
     ) =>
         builder
             .AddHocon(DcronSerialization.BuildConfig(), HoconAddMode.Prepend)
-            .AddHocon(Draining.CreateShutdownConfig(settings), HoconAddMode.Prepend)
+            .AddHocon(ShutdownDrain.CreateShutdownConfig(settings), HoconAddMode.Prepend)
             .WithActors(
                 (system, registry) =>
                 {
@@ -57,14 +57,14 @@ public static class DcronHosting
                         : StartMembership(system, settings, contact, members, clock);
                     if (membership is not null)
                         registry.Register<MembershipActor>(membership);
-                    Func<IEnumerable<string>> seeds = () => contact.FindSeeds();
+                    Func<IEnumerable<string>> seeds = () => contact.RefreshSeeds();
                     if (!Cluster.Get(system).SelfRoles.Contains(NodeRoles.Scheduler))
                         system.ActorOf(
                             Props.Create(() => new EvictionDetector(seeds, clock)),
                             ClusterPeers.MembershipName
                         );
                     var directory = Props.Create(() => new NodeDirectoryActor(clock, membership));
-                    registry.Register<NodeDirectoryActor>(system.ActorOf(directory, ClusterPeers.DirectoryName));
+                    registry.Register<NodeDirectoryActor>(system.ActorOf(directory, ClusterPeers.NodeDirectoryName));
                     system.ActorOf(Props.Create(() => new ProfileAnnouncer(clock)), "profile");
                     var probe = settings.FastCrashDetection ? new PortProbe(clock) : null;
                     system.ActorOf(Props.Create(() => new CrashDetector(probe, clock)), ClusterPeers.CrashDetectorName);
@@ -82,7 +82,12 @@ public static class DcronHosting
         builder.WithActors(
             (system, _) =>
             {
-                store.Rule = PackingRule.ForCluster(system, settings.HistoryCompressionThreshold, formats, clock);
+                store.PackingRule = PackingRule.ForCluster(
+                    system,
+                    settings.HistoryCompressionThreshold,
+                    formats,
+                    clock
+                );
                 var props = Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge));
                 system.ActorOf(props, ClusterPeers.HistoryName);
             }
@@ -114,8 +119,8 @@ public static class DcronHosting
             {
                 var self = new Incarnation(Cluster.Get(system).SelfUniqueAddress.Uid);
                 var executor = StartExecutor(system, settings, self, new ClusterPeers(system), traces, clock, crontabs);
-                Draining.RegisterStopTimeReport(system, executor, stoppedBy =>
-                    Draining.ReportStopAsync(system, self, stoppedBy)
+                ShutdownDrain.RegisterStopTimeReport(system, executor, stoppedBy =>
+                    ShutdownDrain.ReportStopAsync(system, self, stoppedBy)
                 );
             }
         );
@@ -193,7 +198,13 @@ public static class DcronHosting
         var self = new ListedNode(incarnation, settings.NodeName, ClusterMembers.AddressOf(cluster.SelfAddress));
         var mayPause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause");
         var createId = () => Guid.NewGuid().ToString("n");
-        var coordinator = new MembershipCoordinator(self, settings.ClusterName, contact.FindSeeds(), createId, mayPause)
+        var coordinator = new MembershipCoordinator(
+            self,
+            settings.ClusterName,
+            contact.RefreshSeeds(),
+            createId,
+            mayPause
+        )
         {
             ChecksRevocations = contact.Trust is not null,
         };
@@ -251,14 +262,14 @@ public static class DcronHosting
         var shims = settings.ShimCommandLine.IsEmpty ? null : OpenShims(system, settings, incarnation, clock);
         var runners = RunnerSet.CreateWithAllRunners(rules, connectors, shims);
         starts.Dispose();
-        var reloadedRunners = ReloadedSettings.For(system).Runners;
+        var reloadedRunners = ReloadedSettings.For(system).RunnerOptions;
         reloadedRunners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : CreateRules(reloaded));
         _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimitBytes, clock));
         var props = Props.Create(() =>
             new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)
         );
         var executor = system.ActorOf(props, ClusterPeers.ExecutorName);
-        Draining.RegisterShutdownTask(system, executor, settings, clock);
+        ShutdownDrain.RegisterShutdownTask(system, executor, settings, clock);
         return executor;
 
         NodeRules CreateRules(RunnerOptions options) =>

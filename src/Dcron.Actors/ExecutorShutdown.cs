@@ -4,7 +4,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors;
 
-/// <summary>Shortens the <see cref="Draining"/> of an actor system's executor, for reasons that only the process
+/// <summary>Shortens the <see cref="ShutdownDrain"/> of an actor system's executor, for reasons that only the process
 /// knows.</summary>
 public static class ExecutorShutdown
 {
@@ -58,7 +58,7 @@ public static class ExecutorShutdown
     }
 
     private static CoordinatedShutdown.Reason GetShutdownReason(bool isRestart) =>
-        isRestart ? Restarting.Instance : CoordinatedShutdown.ClrExitReason.Instance;
+        isRestart ? RestartShutdownReason.Instance : CoordinatedShutdown.ClrExitReason.Instance;
 
     private static ActorSelection SelectExecutor(ActorSystem system) =>
         system.ActorSelection($"/user/{ClusterPeers.ExecutorName}");

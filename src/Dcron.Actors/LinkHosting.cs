@@ -41,7 +41,7 @@ public static class LinkHosting
     ) =>
         builder
             .AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
-            .AddHocon(Draining.CreateShutdownConfig(settings), HoconAddMode.Prepend)
+            .AddHocon(ShutdownDrain.CreateShutdownConfig(settings), HoconAddMode.Prepend)
             .WithActors(
                 (system, registry) =>
                 {
@@ -60,10 +60,10 @@ public static class LinkHosting
                         node.Crontabs
                     );
                     Action<CoordinatedShutdown.Reason> shutDown = reason => _ = shutdown.Run(reason);
-                    var served = new Uplink(executor, peers, node.OnReady, shutDown, node.ApplyTrust);
+                    var served = new UplinkDependencies(executor, peers, node.OnReady, shutDown, node.ApplyTrust);
                     var call = new LinkCall(self, 0, port.PortNumber);
                     var uplink = system.ActorOf(Props.Create<UplinkActor>(node.Contact, call, served, clock), "uplink");
-                    Draining.RegisterStopTimeReport(system, executor, stoppedBy =>
+                    ShutdownDrain.RegisterStopTimeReport(system, executor, stoppedBy =>
                         uplink.Ask<Done>(new LinkShutdown(stoppedBy))
                     );
                     // Certificate reports reach the scheduler through the uplink.
@@ -84,7 +84,7 @@ public static class LinkHosting
         for (var (hangUps, reportedAt) = (0, clock.GetTimestamp()); ; await Task.Delay(RetryInterval, clock, stop))
         {
             List<GatewayConnectResult> answers = [];
-            await foreach (var asked in Task.WhenEach(contact.FindSeeds().Select(AskAsync).ToList()))
+            await foreach (var asked in Task.WhenEach(contact.RefreshSeeds().Select(AskAsync).ToList()))
             {
                 var answer = await asked;
                 answers.Add(answer);
@@ -122,7 +122,7 @@ public static class LinkHosting
         ImmutableSortedDictionary<string, string> tags
     ) =>
         new(
-            new Incarnation(Random.Shared.NextInt64(LinkedNode.MinProcessId, long.MaxValue)),
+            new Incarnation(Random.Shared.NextInt64(LinkedNode.MinIncarnationId, long.MaxValue)),
             settings.NodeName,
             Address: "",
             tags,

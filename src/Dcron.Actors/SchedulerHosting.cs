@@ -51,12 +51,12 @@ public static class SchedulerHosting
 
     public static AkkaConfigurationBuilder WithAlerts(
         this AkkaConfigurationBuilder builder,
-        Alerting alerting,
-        ChannelCopy channels
+        AlertDependencies alerting,
+        ChannelReplica channels
     ) =>
         builder
             .WithFeature(ChannelActor.Feature)
-            .WithFeature(ChannelGate.WrapAlertsFeature(AlertActor.CreateFeature(alerting), channels));
+            .WithFeature(AlertStartupGate.WrapAlertsFeature(AlertActor.CreateFeature(alerting), channels));
 
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);

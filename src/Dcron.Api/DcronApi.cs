@@ -20,7 +20,7 @@ public static class DcronApi
         services.AddSingleton(settings ?? ApiSettings.Loopback);
         services.TryAddSingleton(new UpdateRing(Guid.NewGuid().ToString("n")[..8]));
         services.AddDcronApplication();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, Proxies>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, TrustedProxyStartupFilter>());
         services.AddSingleton<AuthenticationFailures>().AddSingleton<RequestAuthentication>();
         services.TryAddSingleton<LogRing>();
         services.AddScoped(OpsApi.CreateConsole);

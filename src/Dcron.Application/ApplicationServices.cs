@@ -30,7 +30,7 @@ public static class ApplicationServices
             .AddScoped<IJobProjection, GuardedProjection>()
             .AddScoped(scope => ResolveFromCallerView(scope, view => view.Timeline))
             .AddScoped(scope => ResolveFromCallerView(scope, view => view.WarningProvider))
-            .AddScoped<ExecutionList>()
+            .AddScoped<ExecutionListReader>()
             .AddScoped<JobService>()
             .AddScoped<BackfillService>()
             .AddScoped<ChangeRecorder>()
@@ -47,7 +47,7 @@ public static class ApplicationServices
             .AddScoped<SilenceService>()
             .AddScoped<BackupService>()
             .AddScoped<AuditReader>()
-            .AddScoped<DkronJobs>()
+            .AddScoped<DkronJobService>()
             .AddScoped<DkronImporter>();
 
     // These services cache calendars and nodes, so they are shared across requests.

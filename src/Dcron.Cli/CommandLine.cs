@@ -86,15 +86,15 @@ internal static class CommandLine
         var options = new GlobalOptions(terminal);
         var root = new RootCommand(Description)
         {
-            options.Endpoint,
-            options.Context,
-            options.Output,
-            options.Timeout,
+            options.EndpointOption,
+            options.ContextOption,
+            options.OutputFormatOption,
+            options.RequestTimeoutOption,
             JobCommands.Build(options),
             JobRun.Build(options),
             LogsVerb.Build(options),
             StatusVerb.Build(options),
-            JobWhy.Build(options),
+            JobWhyVerb.Build(options),
             ChangeCommands.Build(options),
             CalendarCommands.Build(options),
             CrontabCommands.Build(options),

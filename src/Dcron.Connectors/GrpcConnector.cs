@@ -26,16 +26,16 @@ public sealed class GrpcConnector : IConnector
         {
             AllowAutoRedirect = false,
             UseProxy = false,
-            ConnectTimeout = Connections.ConnectTimeout,
+            ConnectTimeout = ConnectionSettings.ConnectTimeout,
         };
-        handler.SslOptions.RemoteCertificateValidationCallback = Connections.CreateCertificateValidator(work);
+        handler.SslOptions.RemoteCertificateValidationCallback = ConnectionSettings.CreateCertificateValidator(work);
         var address = url.GetLeftPart(UriPartial.Authority);
         using var channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions { HttpHandler = handler });
         var options = new CallOptions(CreateMetadata(work), cancellationToken: stop);
-        var calls = new RawCalls(channel.CreateCallInvoker(), options);
+        var calls = new RawGrpcClient(channel.CreateCallInvoker(), options);
         var service = url.Segments[1].TrimEnd('/');
-        var anyTypes = requests.SelectMany(WellKnown.FindAnyTypeNames);
-        var (method, types) = await new ServerSchema(calls).FindMethodAsync(service, url.Segments[2], anyTypes);
+        var anyTypes = requests.SelectMany(WellKnownTypeRegistry.FindAnyTypeNames);
+        var (method, types) = await new GrpcReflectionClient(calls).FindMethodAsync(service, url.Segments[2], anyTypes);
 
         var answers = new ProtobufToJson(types);
         var status = await calls.CallAsync(

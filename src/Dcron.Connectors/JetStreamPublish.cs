@@ -36,12 +36,12 @@ internal static class JetStreamPublish
         try
         {
             var reading = replies.Msgs.ReadAsync(stop).AsTask();
-            reply = await reading.WaitAsync(Connections.ConnectTimeout, TimeProvider.System, stop);
+            reply = await reading.WaitAsync(ConnectionSettings.ConnectTimeout, TimeProvider.System, stop);
         }
         catch (TimeoutException)
         {
             throw NotConfirmed(
-                $"no stream acknowledged the message within {Connections.ConnectTimeout.TotalSeconds} s"
+                $"no stream acknowledged the message within {ConnectionSettings.ConnectTimeout.TotalSeconds} s"
             );
         }
 

@@ -69,18 +69,18 @@ public sealed class KafkaConnector : IConnector
         var config = new ProducerConfig
         {
             BootstrapServers = string.Join(',', servers.Select(server => $"{server.Host}:{server.Port}")),
-            ClientId = Connections.ClientName,
+            ClientId = ConnectionSettings.ClientName,
             Acks = Acks.All,
             // Prevents duplicates from the library's own retries.
             EnableIdempotence = true,
             LingerMs = 0,
-            MessageTimeoutMs = (int)Connections.ConnectTimeout.TotalMilliseconds,
+            MessageTimeoutMs = (int)ConnectionSettings.ConnectTimeout.TotalMilliseconds,
             EnableMetricsPush = false,
         };
         config.Set("partitioner", $"{work.Text("partitioner")}_random");
         var transport = ServerUrls.HasTls(servers[0]) ? "ssl" : "plaintext";
         config.Set("security.protocol", user is null ? transport : $"sasl_{transport}");
-        if (Connections.LoadCaCertificates(work) is { } authorities)
+        if (ConnectionSettings.LoadCaCertificates(work) is { } authorities)
             config.SslCaPem = authorities.ExportCertificatePems();
         if (work.Flag("tls.skipVerify"))
             config.EnableSslCertificateVerification = false;

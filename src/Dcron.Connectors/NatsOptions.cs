@@ -16,7 +16,7 @@ internal static class NatsOptions
     /// <exception cref="ConnectorException">The CA file, the credentials or the seed are not usable.</exception>
     public static NatsOpts Create(ConnectorWork work)
     {
-        var trust = Connections.CreateCertificateValidator(work);
+        var trust = ConnectionSettings.CreateCertificateValidator(work);
         var tls = trust is null
             ? NatsTlsOpts.Default
             : new NatsTlsOpts
@@ -30,7 +30,7 @@ internal static class NatsOptions
         return new NatsOpts
         {
             Url = string.Join(',', work.Servers().Select(server => server.AbsoluteUri)),
-            Name = Connections.ClientName,
+            Name = ConnectionSettings.ClientName,
             AuthOpts = CreateAuthOptions(work),
             TlsOpts = work.Flag("tlsHandshakeFirst") ? tls with { Mode = TlsMode.Implicit } : tls,
             WebSocketOpts = new NatsWebSocketOpts
@@ -42,9 +42,9 @@ internal static class NatsOptions
                     return default;
                 },
             },
-            ConnectTimeout = Connections.ConnectTimeout / work.Servers().Count,
-            RequestTimeout = Connections.ConnectTimeout,
-            CommandTimeout = Connections.ConnectTimeout,
+            ConnectTimeout = ConnectionSettings.ConnectTimeout / work.Servers().Count,
+            RequestTimeout = ConnectionSettings.ConnectTimeout,
+            CommandTimeout = ConnectionSettings.ConnectTimeout,
         };
     }
 

@@ -29,7 +29,7 @@ public sealed class RabbitMqConnector : IConnector
         IConnection? connection = null;
         try
         {
-            connection = await factory.CreateConnectionAsync(Connections.ClientName, stop);
+            connection = await factory.CreateConnectionAsync(ConnectionSettings.ClientName, stop);
             connection.ConnectionBlockedAsync += (_, blocked) =>
             {
                 writeLine($"The broker is blocking publishers: {blocked.Reason}");
@@ -123,12 +123,12 @@ public sealed class RabbitMqConnector : IConnector
             Password = work.Text("password") ?? ConnectionFactory.DefaultPass,
             Ssl = new SslOption(server.IdnHost, enabled: ServerUrls.HasTls(server))
             {
-                CertificateValidationCallback = Connections.CreateCertificateValidator(work),
+                CertificateValidationCallback = ConnectionSettings.CreateCertificateValidator(work),
             },
             AutomaticRecoveryEnabled = false,
-            RequestedConnectionTimeout = Connections.ConnectTimeout,
-            HandshakeContinuationTimeout = Connections.ConnectTimeout,
-            ContinuationTimeout = Connections.ConnectTimeout,
+            RequestedConnectionTimeout = ConnectionSettings.ConnectTimeout,
+            HandshakeContinuationTimeout = ConnectionSettings.ConnectTimeout,
+            ContinuationTimeout = ConnectionSettings.ConnectTimeout,
         };
     }
 }

@@ -11,7 +11,7 @@ namespace Dcron.Node;
 internal sealed record NodeCommandLine(
     string[] ConfigFilePaths,
     string[] SettingOverrides,
-    bool PrintConfig,
+    bool ShouldPrintConfig,
     NodeExitCode? ExitCode
 )
 {
@@ -49,16 +49,19 @@ internal sealed record NodeCommandLine(
         if (
             result.GetValue(optional) is { } missing
             && first is []
-            && GetMissingConfigFileError(missing, options.GetSettings(result), environment) is { } unset
+            && GetMissingConfigFileError(missing, options.GetSettingOverrides(result), environment) is { } unset
         )
         {
             await console.Error.WriteLineAsync($"dcrond: {unset}");
             return new NodeCommandLine([], [], false, NodeExitCode.ConfigurationError);
         }
 
-        var crontab = NodeOptions.ToSetArguments(CrontabKeys.FileKey, result.GetValue(syntax.CrontabOption));
+        var crontab = NodeOptions.ToSetArguments(
+            CrontabKeys.StandaloneCrontabKey,
+            result.GetValue(syntax.CrontabOption)
+        );
         var webhooks = syntax.WebhookFlags.SelectMany(hook => hook.ToSettings(result));
-        string[] settings = [.. options.GetSettings(result), .. crontab, .. webhooks];
+        string[] settings = [.. options.GetSettingOverrides(result), .. crontab, .. webhooks];
         string[] files = [.. first, .. options.GetConfigFiles(result)];
         return new NodeCommandLine(files, settings, result.GetValue(syntax.PrintConfigOption), null);
     }
@@ -69,8 +72,8 @@ internal sealed record NodeCommandLine(
     {
         try
         {
-            var dataDir = ConfigLayers.ResolveDataDir(NodeConfig.ReadOverlays(settings, environment));
-            return NodeFile.ExistsIn(dataDir)
+            var dataDir = ConfigLayers.ResolveDataDir(NodeConfig.ReadEnvironmentAndOptions(settings, environment));
+            return NodeConfigFile.ExistsIn(dataDir)
                 ? null
                 : $"{file} does not exist, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
                     + $"with --data-dir {NodeDraft.QuoteIfNeeded(dataDir)}. If you ran it without that option, move the contents of its ./data directory there.";

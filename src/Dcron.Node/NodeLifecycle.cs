@@ -16,13 +16,13 @@ namespace Dcron.Node;
 /// <summary>
 /// Runs a node until shutdown or a fatal error. It builds a new host whenever the node rejoins its cluster.
 /// </summary>
-/// <param name="isRestart">Whether a new process follows the stop.</param>
+/// <param name="isRestartRequested">Whether a new process follows the stop.</param>
 /// <param name="onStarted">Called when the ports and the store are open.</param>
 internal sealed class NodeLifecycle(
     Reloader reloader,
     ILogger log,
     LogRing logBuffer,
-    Func<bool> isRestart,
+    Func<bool> isRestartRequested,
     Action? onStarted,
     CancellationToken stopToken
 )
@@ -55,7 +55,7 @@ internal sealed class NodeLifecycle(
             await using var local = await CrontabHost.StartAsync(config, reloader, log);
             if (!config.IsFallback)
                 reloader.SaveLastValidSettings(config);
-            if (config.NameSourceHost is { } host && host.ResolveHostName(config.DataDir) != host.HostName)
+            if (config.HostUsedForName is { } host && host.ResolveHostName(config.DataDir) != host.HostName)
                 log.Information(
                     "The host is now named {Host:l}. This node keeps its name, unless you set dcron.node.name",
                     host.HostName
@@ -76,11 +76,11 @@ internal sealed class NodeLifecycle(
                 log.Fatal(e, "dcrond is exiting: {Reason}", e.Message);
             else
                 log.Fatal("dcrond cannot start: {Reason}", start.Message);
-            return start?.Code ?? NodeExitCode.InternalError;
+            return start?.ExitCode ?? NodeExitCode.InternalError;
         }
         finally
         {
-            await CloseProbesAsync();
+            await CloseProbePortAsync();
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class NodeLifecycle(
         finally
         {
             var timeLeft = config.DrainTimeout - TimeProvider.System.GetElapsedTime(stopBegan.Value);
-            await local.DrainAsync(isRestart(), timeLeft);
+            await local.DrainAsync(isRestartRequested(), timeLeft);
         }
     }
 
@@ -144,7 +144,7 @@ internal sealed class NodeLifecycle(
             // Do not report a revoked node as a failure. The revocation is intended, and the alert would never be
             // resolved.
             if (TrustAgent.GetRevocationMessage(config) is null)
-                await reporting.ReportClusterFailureAsync(config, failure.Code, failure.Message);
+                await reporting.ReportClusterFailureAsync(config, failure.ExitCode, failure.Message);
             if (TimeProvider.System.GetElapsedTime(began) > UptimeToResetBackoff)
                 failures = 1;
             var seconds = Math.Min(failures, MaxRetryDelaySeconds);
@@ -168,25 +168,25 @@ internal sealed class NodeLifecycle(
         }
         catch (StartException)
         {
-            await OpenProbesAsync(fallback).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await OpenProbePortAsync(fallback).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
 
         // Close the standalone host and the probe port, because the valid settings may use other addresses and
         // certificates.
         await reporting.DisposeAsync();
-        await CloseProbesAsync();
-        return valid with { ShimProgram = fallback.ShimProgram };
+        await CloseProbePortAsync();
+        return valid with { ShimCommandLine = fallback.ShimCommandLine };
     }
 
     // The probe port stays open between join attempts. Otherwise a failed liveness probe would kill the crontab lines.
-    private async Task OpenProbesAsync(NodeConfig config)
+    private async Task OpenProbePortAsync(NodeConfig config)
     {
         if (config.Hocon.GetInt(NodePorts.ProbePortKey) > 0)
             probePort ??= await ProbePort.OpenAsync(config);
     }
 
-    private async Task CloseProbesAsync()
+    private async Task CloseProbePortAsync()
     {
         if (probePort is not null)
             await probePort.DisposeAsync();
@@ -206,7 +206,7 @@ internal sealed class NodeLifecycle(
 
     private async Task<NodeExitCode> RunInClusterAsync(NodeConfig config, NodeCrontabs? crontabs)
     {
-        await OpenProbesAsync(config);
+        await OpenProbePortAsync(config);
         using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
         NodePorts.EnsureBindable(config, standaloneHost is { HoldsHttpPort: true });
         if (TrustAgent.GetRevocationMessage(config) is not null)
@@ -219,8 +219,8 @@ internal sealed class NodeLifecycle(
         SqliteFolder.MarkIfJournalLost(config.Storage);
         var revocations = Revocations.From(config.Storage);
         await using var etcd = await ManagedEtcd.StartAsync(config.Storage, revocations, log, TimeProvider.System);
-        config = config.WithStorage(PostgreSqlStart.WithNamedSessions(config.Storage));
-        await using var abandoned = new AbandonedTransactions(config.Storage, log);
+        config = config.WithStorage(PostgreSqlStartup.WithNamedSessions(config.Storage));
+        await using var abandoned = new AbandonedTransactionMonitor(config.Storage, log);
         var check = () => StoreCheck.RunAsync(config.Storage, CancellationToken.None);
         var checking = etcd?.RunWhenAvailableAsync(check, stopToken) ?? check();
         const string noEtcd = "It is waiting for the managed etcd. Run 'dcrond store status'.";
@@ -228,7 +228,7 @@ internal sealed class NodeLifecycle(
             await ReportIfSlowAsync(checking, config, NodeExitCode.StoreUnavailable, noEtcd);
         foreach (var warning in await checking)
             log.Warning("{Warning}", warning);
-        config = config.WithStorage(await PostgreSqlStart.SkipExistingTableCreationAsync(config.Storage, stopToken));
+        config = config.WithStorage(await PostgreSqlStartup.SkipExistingTableCreationAsync(config.Storage, stopToken));
         using var sqlite = SqliteFolder.HoldJournalOpen(config.Storage);
         await using var pods = config.DiscoversSeeds ? KubernetesPods.Open(config.Hocon) : null;
         if (pods is not null)
@@ -248,7 +248,7 @@ internal sealed class NodeLifecycle(
             var (reason, cause, refusal) = await RunHostAsync(config, crontabs);
             var revoked = TrustAgent.GetRevocationMessage(config) ?? refusal;
             if (reason is CoordinatedShutdown.ClusterDowningReason)
-                revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.QueryTimeout);
+                revoked ??= await RevocationChecker.AskIfRevokedAsync(config, RevocationChecker.QueryTimeout);
             if (revoked is not null)
             {
                 config.TrustFiles?.SaveRevocation();
@@ -257,7 +257,7 @@ internal sealed class NodeLifecycle(
                 return NodeExitCode.ConfigurationError;
             }
 
-            if (reason is not Rejoining || stopToken.IsCancellationRequested)
+            if (reason is not RejoinShutdownReason || stopToken.IsCancellationRequested)
                 return ReportExit(reason, cause, config, log);
             log.Information("Rejoining the cluster");
         }
@@ -293,7 +293,7 @@ internal sealed class NodeLifecycle(
     {
         if (config.SeedFinder is { } finder)
             await finder.WaitForFirstSeedAsync(stopToken);
-        var isLinked = await LinkedHost.ShouldLinkAsync(config, log, stopToken);
+        var isLinked = await LinkedHost.ShouldRunAsLinkedExecutorAsync(config, log, stopToken);
         if (standaloneHost is not null)
             await standaloneHost.DisposeAsync();
         using var host = reloader.BuildHost(config, current =>
@@ -319,7 +319,7 @@ internal sealed class NodeLifecycle(
         var cause = ShutdownCause.For(system);
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var readiness = host.Services.GetRequiredService<Readiness>();
-        var revocation = RevocationNotice.WatchForRevocationUntilJoinedAsync(
+        var revocation = RevocationChecker.WatchForRevocationUntilJoinedAsync(
             config,
             system,
             () => readiness.IsReady,
@@ -330,9 +330,9 @@ internal sealed class NodeLifecycle(
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         var schedulesAndExecutes = config.HasRole(NodeRoles.Scheduler) && config.HasRole(NodeRoles.Executor);
         if (shutdown.ShutdownReason is null && schedulesAndExecutes && await IsStoreFailingAsync(host))
-            await ExecutorShutdown.SkipDrainIfIdleAsync(system, crontabs, isRestart(), TimeProvider.System);
-        if (isRestart())
-            _ = shutdown.Run(Restarting.Instance);
+            await ExecutorShutdown.SkipDrainIfIdleAsync(system, crontabs, isRestartRequested(), TimeProvider.System);
+        if (isRestartRequested())
+            _ = shutdown.Run(RestartShutdownReason.Instance);
         // A downed node waits only briefly for open HTTP requests. They would otherwise wait for an unreachable
         // scheduler and delay the restart that the cluster is waiting for.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
@@ -362,7 +362,7 @@ internal sealed class NodeLifecycle(
             case CoordinatedShutdown.ClusterDowningReason:
                 cause ??=
                     "this node was removed from the cluster (it was unreachable, or on the minority side of a network partition)";
-                var advice = RevocationNotice.GetRejoinAdvice(config);
+                var advice = RevocationChecker.GetRejoinAdvice(config);
                 log.Error("{End:l}: {Cause:l}. {Advice:l}", DescribeExit(config), cause, advice);
                 return NodeExitCode.Downed;
             case CoordinatedShutdown.ClusterJoinUnsuccessfulReason:

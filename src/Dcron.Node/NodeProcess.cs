@@ -22,7 +22,7 @@ internal static class NodeProcess
         Func<NodeConfig> load,
         Func<NodeConfig> start,
         ReloadSignals? hangUps,
-        Supervision? service
+        WindowsServiceHooks? service
     )
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
@@ -48,12 +48,12 @@ internal static class NodeProcess
         using var signals = new StopSignals(log, mayRestart, service?.StopToken ?? default);
         hangUps?.SetReloadHandler(reloader.Reload, log);
         if (!OperatingSystem.IsWindows())
-            config = config with { ShimProgram = ShimProgram.CommandLine };
+            config = config with { ShimCommandLine = ShimProgram.CommandLine };
         var node = new NodeLifecycle(
             reloader,
             log,
             ring,
-            () => signals.IsRestart,
+            () => signals.IsRestartRequested,
             service?.OnStarted,
             signals.StoppingToken
         );

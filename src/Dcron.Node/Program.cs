@@ -16,17 +16,17 @@ if (OperatingSystem.IsLinux() && CrontabProgram.IsInvokedAsCrontab())
 if (OperatingSystem.IsLinux() && args is [PamProgram.SubcommandName])
     return PamProgram.Run();
 if (!OperatingSystem.IsWindows())
-    return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
+    return args is [ShimProgram.SubcommandName] ? ShimProgram.Run() : await RunAsync(args, null);
 
 // JSON is UTF-8, whatever the code page of the console.
 if (Console.IsOutputRedirected)
     Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
 
 // A manually installed service lacks the folder option, so also ask Windows whether this process is a service.
-var isService = args is [NodeService.FolderOption, ..] || WindowsServiceHelpers.IsWindowsService();
+var isService = args is [NodeService.WorkingDirectoryOption, ..] || WindowsServiceHelpers.IsWindowsService();
 return isService ? new NodeService(args, RunAsync).RunUntilStopped() : await RunAsync(args, null);
 
-static async Task<int> RunAsync(string[] args, Supervision? service)
+static async Task<int> RunAsync(string[] args, WindowsServiceHooks? service)
 {
     // Register first, because SIGHUP would kill a node that is still reading its configuration. Subcommands such as
     // init keep the default action.
@@ -44,7 +44,7 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     NodeConfig config;
     try
     {
-        config = call.PrintConfig ? load() : start();
+        config = call.ShouldPrintConfig ? load() : start();
     }
     catch (ConfigException e)
     {
@@ -57,7 +57,7 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
         return (int)NodeExitCode.ConfigurationError;
     }
 
-    if (call.PrintConfig)
+    if (call.ShouldPrintConfig)
     {
         Console.Write(config.MaskedHocon);
         foreach (var warning in config.Warnings)
@@ -65,8 +65,8 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
         return (int)NodeExitCode.Ok;
     }
 
-    if (!FirstProcess.IsCurrentProcess)
+    if (!ContainerInit.IsRunningAsPid1)
         return (int)await NodeProcess.RunAsync(config, load, start, hangUps, service);
     var adopts = DcronSettings.FromConfig(config.Hocon).OrphanedCommandPolicy == OrphanPolicy.Adopt;
-    return await FirstProcess.RunNodeAsync(args, adopts);
+    return await ContainerInit.RunNodeAsync(args, adopts);
 }

@@ -29,7 +29,7 @@ internal sealed class StopSignals : IDisposable
     public CancellationToken StoppingToken => stopSource.Token;
 
     /// <summary>The stop came from SIGUSR2, so a new process is about to replace this one.</summary>
-    public bool IsRestart { get; private set; }
+    public bool IsRestartRequested { get; private set; }
 
     public void Dispose()
     {
@@ -49,7 +49,7 @@ internal sealed class StopSignals : IDisposable
         signal.Cancel = true;
         if (stopSource.IsCancellationRequested || !mayRestart())
             return;
-        IsRestart = !stopSource.IsCancellationRequested;
+        IsRestartRequested = !stopSource.IsCancellationRequested;
         stopSource.Cancel();
     }
 

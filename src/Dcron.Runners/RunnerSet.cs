@@ -35,7 +35,7 @@ public sealed class RunnerSet
             new NoopRunner(),
             new ShellRunner(shims),
             new HttpRunner(),
-            new ForeignRunner(),
+            new UnsupportedWorkRunner(),
             .. connectors.Select(c => new ConnectorRunner(c)),
         ])
         {
@@ -90,8 +90,11 @@ public sealed class RunnerSet
     // Missing connectors are reported as a policy refusal, so that a retry goes to another node.
     private string WhyNoRunner(Run run, string kind) =>
         run.Attempt.Work is ConnectorWork
-            ? NotAllowed.FormatReason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
-            : $"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
+            ? NotAllowedResults.FormatReason(
+                run.NodeName,
+                $"{kind} work needs the connectors; {ConnectorTag.InstallHint}"
+            )
+            : $"Node {run.NodeName} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
 
     // Set-up runs on another thread because reading files may block. Most HTTP requests reference no files and skip it.
     private static bool NeedsSetUp(ArmedAttempt attempt) =>
@@ -135,7 +138,8 @@ public sealed class RunnerSet
             if (run.CronLaunch is { MayUseSecrets: false })
                 return run.Attempt.Work;
             return SecretReferences.Resolve(run.Attempt.Work, name =>
-                secrets.GetValueOrDefault(name) ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.Node))
+                secrets.GetValueOrDefault(name)
+                ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.NodeName))
             );
         }
     }
@@ -199,7 +203,7 @@ public sealed class RunnerSet
         RunEnd.Failed(
             fault switch
             {
-                NotAllowedException => NotAllowed.FormatReason(run.Node, fault.Message),
+                NotAllowedException => NotAllowedResults.FormatReason(run.NodeName, fault.Message),
                 CannotStartException => $"not started: {fault.Message}",
                 _ => $"The runner of '{run.Attempt.Work.Kind}' failed with {fault.GetType().Name}: {fault.Message}",
             }

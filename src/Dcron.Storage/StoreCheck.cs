@@ -32,14 +32,14 @@ public static class StoreCheck
     )
     {
         var warnings = new HashSet<string>();
-        if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true })
+        if (config.SqlJournal is { IsSqlite: true } || config.SqlHistory is { IsSqlite: true })
             CreateDataDirectory(config.DataDir);
         // Skip a managed etcd: startup has already waited for it, and it can be repaired only while the node runs.
         if (config.Etcd is { ManagedSettings: null } etcd)
             await CheckEtcdAsync(etcd, cancel);
-        if (config.Journal is { } journal && await CheckDatabaseAsync(journal, "journal", cancel) is { } ofJournal)
+        if (config.SqlJournal is { } journal && await CheckDatabaseAsync(journal, "journal", cancel) is { } ofJournal)
             warnings.Add(ofJournal);
-        if (config.History is { } history && await CheckDatabaseAsync(history, "history", cancel) is { } ofHistory)
+        if (config.SqlHistory is { } history && await CheckDatabaseAsync(history, "history", cancel) is { } ofHistory)
             warnings.Add(ofHistory);
         return warnings;
     }
@@ -114,11 +114,11 @@ public static class StoreCheck
     }
 
     // An unreachable member does not prevent the start, as long as the others serve requests.
-    private static async Task CheckEtcdAsync(EtcdStore etcd, CancellationToken cancel)
+    private static async Task CheckEtcdAsync(EtcdStoreOptions etcd, CancellationToken cancel)
     {
         await WaitForEtcdAsync(etcd.Settings, cancel);
         var health = await EtcdHealth.CheckAsync(etcd.Settings, cancel);
-        var what = etcd.HasJournal ? "journal" : "history";
+        var what = etcd.StoresJournal ? "journal" : "history";
         if (health.Condition == EtcdCondition.Unhealthy)
             throw StoreError($"The {what} in etcd cannot be used. {health.Description}");
     }
@@ -154,7 +154,7 @@ public static class StoreCheck
         }
     }
 
-    private static async Task<string?> CheckDatabaseAsync(SqlStore store, string what, CancellationToken cancel)
+    private static async Task<string?> CheckDatabaseAsync(SqlStoreOptions store, string what, CancellationToken cancel)
     {
         try
         {
@@ -208,7 +208,7 @@ public static class StoreCheck
         }
     }
 
-    private static string GetSqlitePath(SqlStore store) =>
+    private static string GetSqlitePath(SqlStoreOptions store) =>
         new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
 
     // Enables WAL mode, which persists in the file. The synchronous pragma is per connection, so its default must be at

@@ -72,13 +72,13 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
 
     private void CheckPreconditions()
     {
-        if (!config.IsScheduler || config.Journal is { IsSqlite: true })
+        if (!config.IsScheduler || config.SqlJournal is { IsSqlite: true })
         {
             throw new StartException(
                 NodeExitCode.ConfigurationError,
                 $"""
                 These settings do not specify a target store. Give the node the scheduler role and one of the following, then run the copy again:
-                  managed etcd    {ManagedEtcdKeys.RunKey} = on
+                  managed etcd    {ManagedEtcdKeys.EnabledKey} = on
                   external etcd   include "etcd.conf", and akka.persistence.etcd.endpoints
                   PostgreSQL      include "postgresql.conf", and dcron.postgresql.connection-string
                 """

@@ -38,9 +38,9 @@ public static class DcronUi
             .AddSingleton<SharedViews>()
             .AddSingleton<SignInRoutes>()
             .AddScoped<ChangePrompt>()
-            .AddScoped<CircuitCaller>()
-            .AddScoped<CircuitHandler>(page => page.GetRequiredService<CircuitCaller>())
-            .AddScoped<CircuitHandler, OrderedCircuit>()
+            .AddScoped<CircuitCallerBinder>()
+            .AddScoped<CircuitHandler>(page => page.GetRequiredService<CircuitCallerBinder>())
+            .AddScoped<CircuitHandler, OrderedCircuitHandler>()
             .AddScoped(SharedViews.ForScope)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Cluster)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Summaries)
@@ -68,7 +68,7 @@ public static class DcronUi
 
     public static WebApplication MapDcronUi(this WebApplication app)
     {
-        app.Use(CircuitCaller.AttachCallerAsync);
+        app.Use(CircuitCallerBinder.AttachCallerAsync);
         app.UseAntiforgery();
         app.Use(
             (http, next) =>

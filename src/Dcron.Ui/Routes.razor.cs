@@ -30,7 +30,7 @@ public sealed partial class Routes : IDisposable
         if (!RendererInfo.IsInteractive)
             return;
         Circuit.CallerChanged = () => _ = InvokeAsync(EndSessionAsync);
-        sessionEndRegistration = CallerContext.CredentialsExpired.Register(() =>
+        sessionEndRegistration = CallerContext.CredentialsExpiredToken.Register(() =>
             _ = Task.Run(() => InvokeAsync(EndSessionAsync), CancellationToken.None)
         );
     }
@@ -57,10 +57,10 @@ public sealed partial class Routes : IDisposable
     // whether or not the browser responds.
     private async Task EndSessionAsync()
     {
-        var told = NotifyBrowserAsync();
+        var notifying = NotifyBrowserAsync();
         hasSessionEnded = true;
         StateHasChanged();
-        await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await notifying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // Fails if the browser is disconnected.
         async Task NotifyBrowserAsync() => await Script.InvokeVoidAsync("dcron.ended", CancellationToken.None);

@@ -129,7 +129,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
     public async Task Uses_cached_tokens_for_ten_minutes_without_a_scheduler()
     {
         Tokens.IsUnavailable = true;
-        Tokens.Clock.Advance(TokenCopy.MaxAge - TimeSpan.FromSeconds(1));
+        Tokens.Clock.Advance(TokenReplica.MaxAge - TimeSpan.FromSeconds(1));
         Assert.Equal(200, (await GetAsync("/api/jobs", Bearer(validToken.Text))).Status);
 
         Tokens.Clock.Advance(TimeSpan.FromSeconds(1));
@@ -144,11 +144,11 @@ public sealed class BadTokensSpec : IAsyncLifetime
         access.SetCaller(Tokens.Copy.Tokens.Find(validToken.Id)!.Caller, "127.0.0.1", "ui");
         Tokens.Clock.Advance(TimeSpan.FromMinutes(59));
         await Tokens.RefreshAsync(default);
-        Assert.False(access.CredentialsExpired.IsCancellationRequested);
+        Assert.False(access.CredentialsExpiredToken.IsCancellationRequested);
 
         Tokens.Clock.Advance(TimeSpan.FromMinutes(1));
 
-        Assert.True(access.CredentialsExpired.IsCancellationRequested);
+        Assert.True(access.CredentialsExpiredToken.IsCancellationRequested);
         Assert.True(Assert.Throws<RefusalException>(() => access.RequirePermission(Right.See)).IsUnauthenticated);
     }
 

@@ -4,7 +4,7 @@ namespace Dcron.Api.Tests;
 
 public sealed class BrowserGuardSpec : ApiSpec
 {
-    private protected override ApiSettings Settings => new("cron.example.org", AllowInsecure: false);
+    private protected override ApiSettings Settings => new("cron.example.org", AllowAnyHost: false);
 
     [Theory]
     [InlineData("localhost")]
@@ -62,7 +62,7 @@ public sealed class BrowserGuardSpec : ApiSpec
     [Fact]
     public async Task Insecure_mode_accepts_any_host_name_but_still_rejects_other_origins()
     {
-        await using var open = await ApiHost.StartAsync(Settings with { AllowInsecure = true });
+        await using var open = await ApiHost.StartAsync(Settings with { AllowAnyHost = true });
 
         var named = await open.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request =>
             request.Headers.Host = "any.example"

@@ -242,7 +242,7 @@ public sealed class FindingsApiSpec : ApiSpec
     private static void ArrangeQuorumLoss(FakeClient client)
     {
         client.Fault = new SchedulerUnavailableException("No scheduler answered.");
-        client.Store = StoreReport.NoQuorum(new SavedMembership(["a", "b", "c"], 3, null)).CombineWith(null);
+        client.Store = StoreReport.ForLostQuorum(new SavedMembership(["a", "b", "c"], 3, null)).CombineWith(null);
     }
 
     private static void ArrangeAwaitedAttempt(FakeClient client)

@@ -200,7 +200,7 @@ public sealed class HealthApiSpec : ApiSpec
         Assert.Equal((200, ""), (answer.Status, answer.Text));
     }
 
-    private sealed class UnreachableStore : IFormatMark
+    private sealed class UnreachableStore : IStoreFormatMarker
     {
         public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) =>
             throw new StoreUnavailableException("Connection refused.");

@@ -181,7 +181,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Reset_clock_is_sent_only_to_the_jobs_that_a_wrong_clock_has_stopped()
+    public async Task The_reset_clock_command_resets_only_jobs_that_were_stopped_by_a_clock_set_back()
     {
         StoreNativeJob("fine");
         Client.SetJob(

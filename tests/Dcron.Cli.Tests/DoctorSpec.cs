@@ -8,7 +8,7 @@ public sealed class DoctorSpec
         """{"check":"versions","code":"ok","severity":"ok","subject":"cluster","cause":"9.0.0 on all nodes"}""";
 
     [Fact]
-    public async Task Shows_an_unknown_finding_and_warns_of_the_version_mismatch()
+    public async Task Shows_an_unknown_finding_from_a_newer_server_and_warns_of_the_version_mismatch()
     {
         const string Unknown =
             """{"check":"moon","code":"full","severity":"dire","subject":"job/j","cause":"it howls","remedy":"Wait."}""";

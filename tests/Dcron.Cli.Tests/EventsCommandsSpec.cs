@@ -39,7 +39,7 @@ public sealed class EventsCommandsSpec
     }
 
     [Fact]
-    public async Task Tail_resumes_before_an_event_that_was_cut_off()
+    public async Task Tail_reconnects_from_the_last_complete_event_when_the_stream_ends_mid_event()
     {
         var responses = new Queue<string>([
             Stream[..^20],

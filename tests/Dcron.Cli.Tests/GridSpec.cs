@@ -40,7 +40,7 @@ public sealed class GridSpec
     {
         var output = CliRun.CreateWriter();
         var grid = new Grid("Door", "Thing");
-        grid.Add("api", "job/a");
+        grid.AddRow("api", "job/a");
 
         grid.Print(Terminal(output, 80) with { OutIsTerminal = isTerminal });
 
@@ -67,7 +67,7 @@ public sealed class GridSpec
     {
         var output = CliRun.CreateWriter();
         var grid = new Grid("Name", "Status");
-        grid.Add("a", "up");
+        grid.AddRow("a", "up");
         grid.Print(Terminal(output, 80) with { UsesColours = true });
 
         Assert.Equal(
@@ -81,7 +81,7 @@ public sealed class GridSpec
         var output = CliRun.CreateWriter();
         var grid = new Grid("Job", "Reason");
         foreach (var row in rows)
-            grid.Add(row.Split('|'));
+            grid.AddRow(row.Split('|'));
         grid.Print(Terminal(output, width));
         return output.ToString();
     }

@@ -141,7 +141,7 @@ public sealed class ConnectorWorkSpec
             .CreateWithAllRunners()
             .RunAsync(Attempt.CreateRun(Job(Nats), new OutputBuffer()), default);
 
-        Assert.Equal($"not allowed on node n1: nats work needs the connectors; {ConnectorTag.Remedy}", end.Reason);
+        Assert.Equal($"not allowed on node n1: nats work needs the connectors; {ConnectorTag.InstallHint}", end.Reason);
     }
 
     private static JobDefinition Job(string work)

@@ -100,7 +100,14 @@ internal sealed class InProcessNode : INodeRun
             .WriteTo.Sink(new Sink(lines))
             .CreateLogger();
         reloader = new Reloader(config, load, levels, log);
-        lifecycle = new NodeLifecycle(reloader, log, ring, isRestart: () => false, onStarted: null, stop.Token);
+        lifecycle = new NodeLifecycle(
+            reloader,
+            log,
+            ring,
+            isRestartRequested: () => false,
+            onStarted: null,
+            stop.Token
+        );
         return await lifecycle.RunAsync(config);
     }
 

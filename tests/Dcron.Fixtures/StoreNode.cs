@@ -155,7 +155,7 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
         );
 
     public Task RecoverAsync(string? snapshot = null, bool agrees = true) =>
-        new Recovery(Config.Storage, TextWriter.Null, this)
+        new QuorumRecovery(Config.Storage, TextWriter.Null, this)
             .RunAsync(snapshot, _ => agrees, default)
             .WaitAsync(Patience, System);
 

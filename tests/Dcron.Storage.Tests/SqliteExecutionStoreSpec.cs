@@ -10,7 +10,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-history-").FullName;
 
     protected override Task<IExecutionStore> OpenAsync() =>
-        Task.FromResult<IExecutionStore>(SqlExecutionStore.OnSqlite(folder));
+        Task.FromResult<IExecutionStore>(SqlExecutionStore.CreateForSqlite(folder));
 
     public override async ValueTask DisposeAsync()
     {
@@ -100,7 +100,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
             await command.ExecuteNonQueryAsync();
         }
 
-        await using var store = SqlExecutionStore.OnSqlite(old);
+        await using var store = SqlExecutionStore.CreateForSqlite(old);
         await store.InitializeAsync(CancellationToken.None);
         await store.WriteAsync(
             [Records.Attempt(Records.Noon.AddMinutes(1)) with { PlannedAt = Records.Noon }],
@@ -154,7 +154,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
 
     private static async Task<StoreUnavailableException> AssertInitializeFailsAsync(string folder)
     {
-        await using var store = SqlExecutionStore.OnSqlite(folder);
+        await using var store = SqlExecutionStore.CreateForSqlite(folder);
         return await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(CancellationToken.None));
     }
 }

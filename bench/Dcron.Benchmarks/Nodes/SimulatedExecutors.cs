@@ -99,7 +99,7 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
                     new ExecutorActor(settings, self.Process, peers, runners, clock, new BootClock(), null, null)
                 )
             );
-            var uplink = new Uplink(
+            var uplink = new UplinkDependencies(
                 executor,
                 peers,
                 () => RecordHello(number),

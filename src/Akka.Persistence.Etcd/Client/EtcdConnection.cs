@@ -14,7 +14,7 @@ public sealed class EtcdConnection : IDisposable
     private readonly EtcdSettings settings;
     private readonly TimeProvider time;
     private readonly EndpointList endpoints;
-    private readonly EtcdToken token;
+    private readonly AuthTokenCache tokenCache;
     private EtcdEndpoint currentEndpoint;
 
     /// <summary>Creates the client. The first call opens the connection.</summary>
@@ -23,7 +23,7 @@ public sealed class EtcdConnection : IDisposable
         this.settings = settings;
         this.time = time;
         endpoints = new EndpointList(settings);
-        token = new EtcdToken(settings);
+        tokenCache = new AuthTokenCache(settings);
         // All Akka nodes have the same endpoint list, so start at a random endpoint to spread the load.
         currentEndpoint = Random.Shared.GetItems(endpoints.Current, 1)[0];
     }
@@ -101,7 +101,7 @@ public sealed class EtcdConnection : IDisposable
             try
             {
                 var until = GetDeadline(isCutShort ? left : settings.AttemptTimeout);
-                headers = await token.GetHeadersAsync(endpoint, until, stop);
+                headers = await tokenCache.GetHeadersAsync(endpoint, until, stop);
                 using var call = start(endpoint, new CallOptions(headers, until, stop));
                 return await call.ResponseAsync;
             }
@@ -109,7 +109,7 @@ public sealed class EtcdConnection : IDisposable
             {
                 var isStaleToken = settings.HasCredentials && headers is not null && EtcdFaults.IsStaleToken(e);
                 if (isStaleToken)
-                    token.Invalidate(headers);
+                    tokenCache.Invalidate(headers);
                 else if (EtcdFaults.IsTransient(e))
                     Suspect(endpoint);
                 else
@@ -150,14 +150,14 @@ public sealed class EtcdConnection : IDisposable
             Metadata? headers = null;
             try
             {
-                headers = await token.GetHeadersAsync(endpoint, until, stop);
+                headers = await tokenCache.GetHeadersAsync(endpoint, until, stop);
                 using var call = start(endpoint, new CallOptions(headers, until, stop));
                 return (await call.ResponseAsync, null);
             }
             catch (RpcException e)
                 when (!isRepeated && headers is not null && settings.HasCredentials && EtcdFaults.IsStaleToken(e))
             {
-                token.Invalidate(headers);
+                tokenCache.Invalidate(headers);
             }
             catch (RpcException e)
             {
@@ -208,7 +208,10 @@ public sealed class EtcdConnection : IDisposable
 
     /// <summary>Returns the call options for a watch or keep-alive stream: the token, and no deadline.</summary>
     public async Task<CallOptions> StreamOptionsAsync(EtcdEndpoint endpoint, CancellationToken stop) =>
-        new(await token.GetHeadersAsync(endpoint, GetDeadline(settings.AttemptTimeout), stop), cancellationToken: stop);
+        new(
+            await tokenCache.GetHeadersAsync(endpoint, GetDeadline(settings.AttemptTimeout), stop),
+            cancellationToken: stop
+        );
 
     /// <summary>Marks an endpoint as failed, so that the next call uses another.</summary>
     public void Suspect(EtcdEndpoint endpoint)
@@ -219,11 +222,11 @@ public sealed class EtcdConnection : IDisposable
     }
 
     /// <summary>Discards a token that etcd rejected, so that the next call authenticates again.</summary>
-    public void ForgetToken() => token.Invalidate();
+    public void ForgetToken() => tokenCache.Invalidate();
 
     /// <summary>Discards a rejected token, unless another call has already renewed it.</summary>
     /// <param name="refused">The headers of the call that was refused.</param>
-    internal void ForgetToken(Metadata? refused) => token.Invalidate(refused);
+    internal void ForgetToken(Metadata? refused) => tokenCache.Invalidate(refused);
 
     /// <summary>Converts a stream failure to the exception that a failed call would throw.</summary>
     public EtcdException Describe(string what, EtcdEndpoint endpoint, RpcException e) =>

@@ -15,7 +15,7 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
 
     private long lastReadRevision;
     private long compactedRevision;
-    private long deniedRevision;
+    private long permissionDeniedRevision;
     private bool isCompactedExternally;
 
     /// <summary>Why compaction is failing, or null if no problem is known.</summary>
@@ -63,13 +63,13 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
     // checks whether a revision that this client was not allowed to compact has since been compacted.
     private async Task<bool> DetectExternalCompactionAsync(long last, CancellationToken stop)
     {
-        if (deniedRevision > 0 && await IsCompactedAsync(deniedRevision, stop))
+        if (permissionDeniedRevision > 0 && await IsCompactedAsync(permissionDeniedRevision, stop))
         {
             isCompactedExternally = true;
-            deniedRevision = last;
+            permissionDeniedRevision = last;
         }
-        else if (deniedRevision == 0)
-            deniedRevision = last;
+        else if (permissionDeniedRevision == 0)
+            permissionDeniedRevision = last;
         return isCompactedExternally;
     }
 

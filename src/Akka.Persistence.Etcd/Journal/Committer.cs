@@ -4,13 +4,13 @@ namespace Akka.Persistence.Etcd.Journal;
 
 /// <summary>Group commit: batches the pending writes of all persistence ids into transactions, several of which can be
 /// in flight.</summary>
-internal sealed class Committer(JournalSettings settings, Commit commit)
+internal sealed class Committer(JournalSettings settings, TransactionRunner transactionRunner)
 {
     // With this many transactions in flight, only full transactions are sent.
     private const int InFlightThresholdForBatching = 2;
 
     private readonly Lock gate = new();
-    private readonly Lanes lanes = new(settings);
+    private readonly WriteQueues writeQueues = new(settings);
     private int transactionsInFlight;
     private bool isSendScheduled;
 
@@ -20,7 +20,7 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     {
         bool accepted;
         lock (gate)
-            accepted = lanes.TryAdd(write);
+            accepted = writeQueues.TryAdd(write);
         if (!accepted)
             return Task.FromException(CreateEarlierWriteFailedException(write));
 
@@ -32,7 +32,7 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     public Task WaitUntilIdleAsync(string persistenceId)
     {
         lock (gate)
-            return lanes.WaitUntilIdleAsync(persistenceId);
+            return writeQueues.WaitUntilIdleAsync(persistenceId);
     }
 
     private static EtcdException CreateEarlierWriteFailedException(Write write) =>
@@ -62,7 +62,7 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
             Transaction? transaction;
             lock (gate)
             {
-                transaction = CanSendTransaction() ? lanes.DequeueTransaction() : null;
+                transaction = CanSendTransaction() ? writeQueues.DequeueTransaction() : null;
                 if (transaction is null)
                 {
                     isSendScheduled = false;
@@ -75,14 +75,17 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     }
 
     private bool CanSendTransaction() =>
-        lanes.ReadyEventCount > 0
+        writeQueues.ReadyEventCount > 0
         && transactionsInFlight < settings.MaxTransactionsInFlight
-        && (transactionsInFlight < InFlightThresholdForBatching || lanes.ReadyEventCount >= settings.MaxOperations);
+        && (
+            transactionsInFlight < InFlightThresholdForBatching
+            || writeQueues.ReadyEventCount >= settings.MaxTransactionOperations
+        );
 
     private async Task CommitAndCompleteWritesAsync(Transaction transaction)
     {
         EtcdMetrics.TransactionsInFlight.Add(1);
-        var outcomes = await commit.RunAsync(transaction);
+        var outcomes = await transactionRunner.RunAsync(transaction);
         EtcdMetrics.TransactionsInFlight.Add(-1);
 
         List<(Write Write, Exception? Reason)> ended = [];
@@ -90,7 +93,7 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
         {
             transactionsInFlight--;
             for (var i = 0; i < outcomes.Length; i++)
-                foreach (var write in lanes.CompletePart(transaction.Parts[i], outcomes[i]))
+                foreach (var write in writeQueues.CompletePart(transaction.Parts[i], outcomes[i]))
                     ended.Add((write, outcomes[i]));
         }
 

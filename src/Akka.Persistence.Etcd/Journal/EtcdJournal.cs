@@ -14,8 +14,8 @@ public sealed class EtcdJournal : AsyncWriteJournal
     private readonly EventSerializer serializer;
     private readonly Committer committer;
     private readonly EventReader reader;
-    private readonly HighestSequenceNr highestSequenceNrReader;
-    private readonly EventDeletion deletion;
+    private readonly HighestSequenceNrReader highestSequenceNrReader;
+    private readonly EventDeleter eventDeleter;
 
     // Each writer's first rejected sequence number since its last write. The writer's next write requires the journal
     // to be empty from that number on, because a competing writer may have used the number meanwhile, and only one of
@@ -31,15 +31,15 @@ public sealed class EtcdJournal : AsyncWriteJournal
         var connection = etcd.Connection;
         var keys = etcd.Keys;
         var system = (ExtendedActorSystem)Context.System;
-        serializer = new EventSerializer(system, keys, settings.Serializer, TimeProvider.System);
+        serializer = new EventSerializer(system, keys, settings.DefaultSerializerName, TimeProvider.System);
 
-        var marks = new TagMarks();
+        var marks = new TagMarkerCache();
         var chunks = new ChunkStore(connection, settings.MaxTransactionsInFlight);
-        var large = new LargeWrites(connection, keys, chunks, marks, settings.ChunkSize);
-        committer = new Committer(settings, new Commit(connection, keys, large, marks, TimeProvider.System));
+        var large = new LargeWriteCommitter(connection, keys, chunks, marks, settings.ChunkSize);
+        committer = new Committer(settings, new TransactionRunner(connection, keys, large, marks, TimeProvider.System));
         reader = new EventReader(connection, keys, chunks, settings.MaxReplayPageEvents, settings.ReplayPageBytes);
-        highestSequenceNrReader = new HighestSequenceNr(connection, keys);
-        deletion = new EventDeletion(connection, keys, highestSequenceNrReader, settings.MaxOperations);
+        highestSequenceNrReader = new HighestSequenceNrReader(connection, keys);
+        eventDeleter = new EventDeleter(connection, keys, highestSequenceNrReader, settings.MaxTransactionOperations);
     }
 
     /// <inheritdoc/>
@@ -136,7 +136,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
         string persistenceId,
         long toSequenceNr,
         CancellationToken cancellationToken
-    ) => deletion.DeleteAsync(persistenceId, toSequenceNr, cancellationToken);
+    ) => eventDeleter.DeleteAsync(persistenceId, toSequenceNr, cancellationToken);
 
     /// <summary>Healthy while a quorum read from etcd succeeds.</summary>
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(
@@ -165,17 +165,17 @@ public sealed class EtcdJournal : AsyncWriteJournal
         if (records.Count - from == 1 && records[from].Tags.Count == 0)
             return;
 
-        if (records.Count - from > LargeWrites.MaxEvents)
+        if (records.Count - from > LargeWriteCommitter.MaxEvents)
             throw new NotSupportedException(
-                $"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; the etcd journal supports at most {LargeWrites.MaxEvents}."
+                $"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; the etcd journal supports at most {LargeWriteCommitter.MaxEvents}."
             );
 
-        var most = LargeWrites.GetMaxTagCount(settings.MaxOperations);
+        var most = LargeWriteCommitter.GetMaxTagCount(settings.MaxTransactionOperations);
         var tags = records.Skip(from).SelectMany(r => r.Tags).Distinct().Count();
         if (tags > most)
             throw new NotSupportedException(
                 $"The atomic write of '{write.PersistenceId}' has {tags} distinct tags; "
-                    + $"with max-operations = {settings.MaxOperations}, at most {most} fit in one transaction."
+                    + $"with max-operations = {settings.MaxTransactionOperations}, at most {most} fit in one transaction."
             );
     }
 }

@@ -126,7 +126,7 @@ internal sealed class EventReader(
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        var parser = new LargeParser();
+        var parser = new LargeWriteParser();
         var least = Math.Max(from, large.DeletedTo + 1);
         var what = $"Reading the atomic write of '{persistenceId}' (sequence numbers {large.First} to {large.Last})";
         ByteString ChunkKey(int number) => keys.EventChunkKey(persistenceId, large.First, large.Write, number);

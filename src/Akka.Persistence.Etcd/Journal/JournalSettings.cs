@@ -8,8 +8,8 @@ internal sealed record JournalSettings
     public const string Section = "akka.persistence.journal.etcd";
     private const int MinChunkSize = 16 * 1024;
 
-    public required string Serializer { get; init; }
-    public required int MaxOperations { get; init; }
+    public required string DefaultSerializerName { get; init; }
+    public required int MaxTransactionOperations { get; init; }
     public required int MaxTransactionSize { get; init; }
     public required int MaxTransactionsInFlight { get; init; }
     public required int ChunkSize { get; init; }
@@ -29,8 +29,8 @@ internal sealed record JournalSettings
         var whole = config.WithFallback(reference);
         return new JournalSettings
         {
-            Serializer = whole.GetString("serializer"),
-            MaxOperations = ConfigCheck.GetIntInRange(whole, path, "max-operations", 8, 100_000),
+            DefaultSerializerName = whole.GetString("serializer"),
+            MaxTransactionOperations = ConfigCheck.GetIntInRange(whole, path, "max-operations", 8, 100_000),
             MaxTransactionSize = ConfigCheck.GetByteSize(whole, path, "max-transaction-size", MinChunkSize),
             MaxTransactionsInFlight = ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64),
             ChunkSize = ConfigCheck.GetByteSize(whole, path, "chunk-size", MinChunkSize),

@@ -23,7 +23,7 @@ internal sealed class Transaction(JournalSettings settings)
     /// <summary>The approximate size of the keys and values.</summary>
     public long EstimatedBytes { get; private set; }
 
-    public bool IsFull => IsLargeWrite || operationCount >= settings.MaxOperations;
+    public bool IsFull => IsLargeWrite || operationCount >= settings.MaxTransactionOperations;
 
     /// <summary>Adds as many of the write's remaining atomic writes as fit.</summary>
     /// <returns>False if none fits.</returns>
@@ -34,7 +34,10 @@ internal sealed class Transaction(JournalSettings settings)
         while (to < write.Records.Count)
         {
             var (end, cost, size) = MeasureAtomicWrite(write, to);
-            if (operationCount + cost > settings.MaxOperations || EstimatedBytes + size > settings.MaxTransactionSize)
+            if (
+                operationCount + cost > settings.MaxTransactionOperations
+                || EstimatedBytes + size > settings.MaxTransactionSize
+            )
             {
                 if (parts.Count > 0 || to > from)
                     break;
@@ -56,7 +59,7 @@ internal sealed class Transaction(JournalSettings settings)
 
     /// <summary>Builds a request that creates the parts' keys, provided that every part passes its
     /// <see cref="CreateFencingCondition"/>.</summary>
-    public static TxnRequest BuildRequest(IReadOnlyList<Part> parts, EtcdKeys keys, TagMarks marks)
+    public static TxnRequest BuildRequest(IReadOnlyList<Part> parts, EtcdKeys keys, TagMarkerCache marks)
     {
         var request = new TxnRequest();
         request.Compare.Capacity = parts.Count;

@@ -2,13 +2,18 @@ namespace Akka.Persistence.Etcd.Journal;
 
 /// <summary>The ordered events of one journal call, for one persistence id and writer. If it exceeds one transaction,
 /// it is committed in parts, split only between atomic writes.</summary>
-internal sealed class Write(string persistenceId, string writer, List<EventRecord> records, long firstFreeSequenceNr)
+internal sealed class Write(
+    string persistenceId,
+    string writerGuid,
+    List<EventRecord> records,
+    long firstFreeSequenceNr
+)
 {
     // Continuations only send messages, so run them inline to save a thread switch per event.
     private readonly TaskCompletionSource completionSource = new();
 
     public string PersistenceId { get; } = persistenceId;
-    public string Writer { get; } = writer;
+    public string WriterGuid { get; } = writerGuid;
     public IReadOnlyList<EventRecord> Records { get; } = records;
 
     /// <summary>The sequence number from which the journal must be empty. Lower than the first record's if preceding

@@ -1,15 +1,15 @@
 namespace Akka.Persistence.Etcd.Lease;
 
 /// <summary>Renews a lease every third of its time-to-live, until it is released or lost.</summary>
-/// <param name="lost">Called once, with the error that prevented renewal, or with null if etcd reports that the
+/// <param name="onLost">Called once, with the error that prevented renewal, or with null if etcd reports that the
 /// lease expired or has another owner.</param>
 internal sealed class HeldLease(
     long id,
     LeaseCalls calls,
-    LeaseValidity time,
+    LeaseValidity validity,
     TimeProvider clock,
     ILoggingAdapter log,
-    Action<HeldLease, Exception?> lost
+    Action<HeldLease, Exception?> onLost
 ) : IDisposable
 {
     private readonly CancellationTokenSource renewalCancellation = new();
@@ -17,7 +17,7 @@ internal sealed class HeldLease(
     /// <summary>The id of the etcd lease.</summary>
     public long Id { get; } = id;
 
-    public bool IsValid => !renewalCancellation.IsCancellationRequested && !time.IsExpired;
+    public bool IsValid => !renewalCancellation.IsCancellationRequested && !validity.IsExpired;
 
     public void StartRenewing() => _ = KeepAliveAsync(renewalCancellation.Token);
 
@@ -29,7 +29,7 @@ internal sealed class HeldLease(
         {
             var cause = await RenewUntilLostAsync(stop);
             renewalCancellation.Cancel();
-            lost(this, cause);
+            onLost(this, cause);
         }
         catch (Exception) when (stop.IsCancellationRequested)
         {
@@ -41,14 +41,14 @@ internal sealed class HeldLease(
     {
         const string Suspended =
             "this process was suspended, or the machine slept, for longer than the lease's time-to-live";
-        var renewalInterval = time.TimeToLive / 3;
-        var retryInterval = time.TimeToLive / 15;
+        var renewalInterval = validity.TimeToLive / 3;
+        var retryInterval = validity.TimeToLive / 15;
         var pause = renewalInterval;
         Exception? cause = null;
         while (true)
         {
             await Task.Delay(LimitToRemainingTime(pause), clock, stop);
-            if (time.IsExpired)
+            if (validity.IsExpired)
                 return cause ?? new TimeoutException(Suspended);
 
             var asked = LeaseValidity.GetCurrentInstant(clock);
@@ -58,7 +58,7 @@ internal sealed class HeldLease(
             {
                 if (!await calls.KeepAliveAsync(Id, attempt.Token))
                     return null;
-                time.RecordRenewal(asked);
+                validity.RecordRenewal(asked);
                 pause = renewalInterval;
                 cause = null;
             }
@@ -66,7 +66,7 @@ internal sealed class HeldLease(
             {
                 // Catch everything: the owner must be notified of the loss when the time runs out.
                 if (cause is null)
-                    log.Warning("{0} Retrying for {1:0.0} s.", e.Message, time.RemainingTime.TotalSeconds);
+                    log.Warning("{0} Retrying for {1:0.0} s.", e.Message, validity.RemainingTime.TotalSeconds);
                 pause = retryInterval;
                 cause = e;
             }
@@ -74,5 +74,5 @@ internal sealed class HeldLease(
     }
 
     private TimeSpan LimitToRemainingTime(TimeSpan duration) =>
-        TimeSpan.FromTicks(Math.Max(0, Math.Min(duration.Ticks, time.RemainingTime.Ticks)));
+        TimeSpan.FromTicks(Math.Max(0, Math.Min(duration.Ticks, validity.RemainingTime.Ticks)));
 }

@@ -11,7 +11,7 @@ internal sealed class AllEvents(
     EtcdConnection connection,
     EtcdKeys keys,
     EventReader reader,
-    Envelopes envelopeFactory,
+    EventEnvelopeFactory envelopeFactory,
     ReadSettings settings,
     ILoggingAdapter log,
     TimeProvider clock
@@ -20,7 +20,7 @@ internal sealed class AllEvents(
     private const string OperationName = "Reading all events";
 
     private readonly JournalIndex index = new(connection, keys, settings.MaxBufferedIndexEntries);
-    private readonly EntryValues entryReader = new(connection, keys, settings);
+    private readonly JournalEntryReader entryReader = new(connection, keys, settings);
 
     /// <summary>Reads the events that exist when the query starts.</summary>
     public async IAsyncEnumerable<EventEnvelope> ReadCurrentAsync(

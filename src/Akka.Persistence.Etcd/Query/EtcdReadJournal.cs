@@ -47,9 +47,12 @@ public sealed class EtcdReadJournal
         var chunks = new ChunkStore(connection, MaxConcurrentChunkReads);
         var reader = new EventReader(connection, keys, chunks, settings.MaxPageEvents, settings.PageBytes);
         var serializer = new EventSerializer(system, keys, defaultSerializer: "", clock);
-        var envelopes = new Envelopes(serializer, Persistence.Instance.Apply(system).AdaptersFor(settings.WritePlugin));
+        var envelopes = new EventEnvelopeFactory(
+            serializer,
+            Persistence.Instance.Apply(system).AdaptersFor(settings.WritePlugin)
+        );
         persistenceIdsQuery = new PersistenceIds(connection, keys, log, clock);
-        var highestSequenceNr = new HighestSequenceNr(connection, keys);
+        var highestSequenceNr = new HighestSequenceNrReader(connection, keys);
         eventsByIdQuery = new EventsById(connection, keys, reader, highestSequenceNr, envelopes, log, clock);
         eventsByTagQuery = new EventsByTag(connection, keys, reader, envelopes, settings, log, clock);
         allEventsQuery = new AllEvents(connection, keys, reader, envelopes, settings, log, clock);

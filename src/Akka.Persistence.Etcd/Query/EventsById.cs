@@ -9,8 +9,8 @@ internal sealed class EventsById(
     EtcdConnection connection,
     EtcdKeys keys,
     EventReader reader,
-    HighestSequenceNr highestSequenceNrReader,
-    Envelopes envelopeFactory,
+    HighestSequenceNrReader highestSequenceNrReader,
+    EventEnvelopeFactory envelopeFactory,
     ILoggingAdapter log,
     TimeProvider clock
 )

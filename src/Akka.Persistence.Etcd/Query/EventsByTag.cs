@@ -11,13 +11,13 @@ internal sealed class EventsByTag(
     EtcdConnection connection,
     EtcdKeys keys,
     EventReader reader,
-    Envelopes envelopeFactory,
+    EventEnvelopeFactory envelopeFactory,
     ReadSettings settings,
     ILoggingAdapter log,
     TimeProvider clock
 )
 {
-    private readonly EntryValues entryReader = new(connection, keys, settings);
+    private readonly JournalEntryReader entryReader = new(connection, keys, settings);
 
     /// <summary>Reads the events that exist when the query starts.</summary>
     public async IAsyncEnumerable<EventEnvelope> ReadCurrentAsync(

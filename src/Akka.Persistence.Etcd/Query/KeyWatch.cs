@@ -48,7 +48,7 @@ internal sealed class KeyWatch(
     private Metadata? authHeaders;
     private TimeSpan backoff = InitialBackoff;
     private bool isInterrupted;
-    private bool isTokenNew;
+    private bool hasRetriedWithNewToken;
 
     /// <summary>Waits for the next notification.</summary>
     /// <exception cref="EtcdException">A permanent TLS, credential or permission failure. Other failures are retried
@@ -120,7 +120,7 @@ internal sealed class KeyWatch(
             log.Info("{0} resumed on etcd at {1}", operationName, endpoint);
         backoff = InitialBackoff;
         isInterrupted = false;
-        isTokenNew = false;
+        hasRetriedWithNewToken = false;
         if (response.Created)
             return new WatchNotification(WatchNotification.Kind.Opened, []);
 
@@ -143,10 +143,10 @@ internal sealed class KeyWatch(
         {
             // On a watch, etcd reports an expired token as a permission error. The failure is therefore permanent only
             // if a new token is rejected too.
-            if (isTokenNew)
+            if (hasRetriedWithNewToken)
                 throw connection.Describe(operationName, endpoint, e);
             connection.ForgetToken(authHeaders);
-            isTokenNew = true;
+            hasRetriedWithNewToken = true;
         }
 
         connection.Suspect(endpoint);

@@ -10,7 +10,7 @@ internal sealed record ReadSettings
     public required string WritePlugin { get; init; }
     public required int MaxPageEvents { get; init; }
     public required int PageBytes { get; init; }
-    public required int MaxOperations { get; init; }
+    public required int MaxTransactionOperations { get; init; }
     public required int MaxBufferedIndexEntries { get; init; }
 
     /// <exception cref="ConfigurationException">A setting is unknown or out of range.</exception>
@@ -25,7 +25,7 @@ internal sealed record ReadSettings
             WritePlugin = whole.GetString("write-plugin"),
             MaxPageEvents = ConfigCheck.GetIntInRange(whole, section, "page-events", 1, 100_000),
             PageBytes = ConfigCheck.GetByteSize(whole, section, "page-size", MinPageBytes),
-            MaxOperations = ConfigCheck.GetIntInRange(whole, section, "max-operations", 1, 100_000),
+            MaxTransactionOperations = ConfigCheck.GetIntInRange(whole, section, "max-operations", 1, 100_000),
             MaxBufferedIndexEntries = ConfigCheck.GetIntInRange(whole, section, "tag-buffer", 1, 10_000_000),
         };
     }

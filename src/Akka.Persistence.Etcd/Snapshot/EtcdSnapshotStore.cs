@@ -51,7 +51,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
         // Serialize before queuing, because the actor may modify the snapshot object.
-        var serializer = system.Serialization.FindSerializerFor(snapshot, settings.Serializer);
+        var serializer = system.Serialization.FindSerializerFor(snapshot, settings.DefaultSerializerName);
         var bytes = AkkaSerialization.WithTransport(system, (serializer, snapshot), static s =>
             s.serializer.ToBinary(s.snapshot)
         );

@@ -3,7 +3,7 @@ using Akka.Persistence.Etcd.Client;
 namespace Akka.Persistence.Etcd.Snapshot;
 
 /// <summary>The settings of the snapshot store plugin, documented in reference.conf.</summary>
-internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int MaxChunksInFlight)
+internal sealed record SnapshotSettings(string DefaultSerializerName, int ChunkSize, int MaxChunksInFlight)
 {
     public const string Section = "akka.persistence.snapshot-store.etcd";
     private const int MinChunkSize = 16 * 1024;

@@ -118,7 +118,9 @@ internal sealed class TokenActor(
         Sender.Tell(new TokensUpdate(version, follow.Version == version ? null : tokens.Snapshot, sharedKey));
         // A node that reports a higher version than this actor's got its replica before the journal was restored. That
         // node ignored the update, so its report is not a confirmation.
-        foreach (var one in pendingReplies.Where(one => one.Version <= follow.Version && follow.Version <= version))
+        foreach (
+            var one in pendingReplies.Where(one => one.AwaitedVersion <= follow.Version && follow.Version <= version)
+        )
             one.UnconfirmedNodes.RemoveAll(node => node.Address == Sender.Path.Address);
         SendConfirmedOrTimedOutReplies();
 
@@ -158,7 +160,7 @@ internal sealed class TokenActor(
     {
         var now = Clock.Now();
         bool IsDue(PendingReply reply) =>
-            reply.UnconfirmedNodes.Count == 0 || now.HasReached(reply.Deadline, ConfirmationTimeout);
+            reply.UnconfirmedNodes.Count == 0 || now.HasReachedDeadline(reply.Deadline, ConfirmationTimeout);
         foreach (var over in pendingReplies.FindAll(IsDue))
         {
             pendingReplies.Remove(over);
@@ -169,7 +171,7 @@ internal sealed class TokenActor(
     }
 
     private sealed record PendingReply(
-        long Version,
+        long AwaitedVersion,
         List<ApiNode> UnconfirmedNodes,
         DateTimeOffset Deadline,
         IActorRef ReplyTo,

@@ -8,12 +8,12 @@ public interface ITokenClient
 {
     Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel);
 
-    /// <summary>Brings the node's <see cref="TokenCopy"/> up to date now.</summary>
+    /// <summary>Brings the node's <see cref="TokenReplica"/> up to date now.</summary>
     Task RefreshAsync(CancellationToken cancel);
 }
 
 /// <param name="scheduler">The singleton's proxy.</param>
-public sealed class TokenClient(IActorRef scheduler, TokenCopy tokenReplica, TimeSpan timeout) : ITokenClient
+public sealed class TokenClient(IActorRef scheduler, TokenReplica tokenReplica, TimeSpan timeout) : ITokenClient
 {
     public Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel) =>
         AskAsync<TokenAnswer>(command, "The request may or may not have been applied: check the token list.", cancel);

@@ -3,8 +3,8 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Access;
 
-/// <summary>Keeps the node's <see cref="TokenCopy"/> up to date and confirms each change. Stateless, and runs on every
-/// API node.</summary>
+/// <summary>Keeps the node's <see cref="TokenReplica"/> up to date and confirms each change. Stateless, and runs on
+/// every API node.</summary>
 public sealed class TokenSubscriber : UntypedActor
 {
     public const string Name = "tokens";
@@ -15,14 +15,14 @@ public sealed class TokenSubscriber : UntypedActor
     // scheduler answers each one with all tokens.
     private static readonly TimeSpan UnansweredPollInterval = TimeSpan.FromSeconds(5);
 
-    private readonly TokenCopy tokenReplica;
+    private readonly TokenReplica tokenReplica;
     private readonly IActorRef scheduler;
     private readonly bool isPollingEnabled;
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
 
     /// <param name="polls">False if authentication is disabled. The actor then only responds to pushed updates.</param>
-    public TokenSubscriber(TokenCopy copy, IActorRef scheduler, bool polls, TimeProvider clock)
+    public TokenSubscriber(TokenReplica copy, IActorRef scheduler, bool polls, TimeProvider clock)
     {
         tokenReplica = copy;
         this.scheduler = scheduler;

@@ -15,8 +15,8 @@ namespace Dcron.Actors.Alerts;
 internal sealed class AlertActor(
     long term,
     DateTimeOffset termStartedAt,
-    PartitionAlertFacts partitions,
-    Alerting alerting,
+    AlertFactsReader factsReader,
+    AlertDependencies alerting,
     TimeProvider clock
 ) : ClusterStateActor("alerts", term, clock)
 {
@@ -30,14 +30,14 @@ internal sealed class AlertActor(
     private readonly List<Action> pendingEvaluatorUpdates = [];
     private readonly CancellationTokenSource shutdownSource = new();
     private readonly AlertMeters meters = new();
-    private readonly AlertEvaluator evaluator = new(partitions, alerting, clock);
+    private readonly AlertEvaluator evaluator = new(factsReader, alerting, clock);
     private bool isEvaluating;
     private DateTimeOffset nextReminderCheckAt;
     private StallReport? pendingStallReport;
 
     private AlertPolicy Policy => alerting.Policy;
 
-    public static SchedulerFeature CreateFeature(Alerting alerting) =>
+    public static SchedulerFeature CreateFeature(AlertDependencies alerting) =>
         new("alerts", term => CreateProps(term, alerting), IsAlertMessage);
 
     private static bool IsAlertMessage(object message) =>
@@ -48,9 +48,9 @@ internal sealed class AlertActor(
                 or StallsEvaluated
                 or PartitionUp;
 
-    private static Props CreateProps(SchedulerTerm term, Alerting alerting)
+    private static Props CreateProps(SchedulerTerm term, AlertDependencies alerting)
     {
-        var partitions = new PartitionAlertFacts(term.Partitions, term.Settings.ClientTimeout);
+        var partitions = new AlertFactsReader(term.Partitions, term.Settings.ClientTimeout);
         return Props
             .Create(() => new AlertActor(term.Number, term.StartedAt, partitions, alerting, term.Clock))
             .WithBackoffSupervisor();
@@ -75,8 +75,8 @@ internal sealed class AlertActor(
     protected override void OnTermEntered() =>
         PersistAndContinue(new AlertEntry { Floor = state.EvaluationWatermark ?? termStartedAt }, () =>
         {
-            for (var index = 0; index < partitions.PartitionCount; index++)
-                partitions.PublishAllFiringAlerts(index, state.StatesBySubject);
+            for (var index = 0; index < factsReader.PartitionCount; index++)
+                factsReader.PublishAllFiringAlerts(index, state.StatesBySubject);
             Timer.WakeAt(Clock.Now());
         });
 
@@ -113,13 +113,13 @@ internal sealed class AlertActor(
                 PersistAndReply(new AlertEntry { Alerts = m.Alerts, Deliveries = finished }, Sender);
                 break;
             case AcknowledgeAlerts m:
-                PersistDecisionAndReply(AlertControls.DecideAcknowledgement(state, m), Sender);
+                PersistDecisionAndReply(AlertCommandRules.DecideAcknowledgement(state, m), Sender);
                 break;
             case AddSilence m:
-                PersistDecisionAndReply(AlertControls.DecideAddSilence(state, m, Clock.Now()), Sender);
+                PersistDecisionAndReply(AlertCommandRules.DecideAddSilence(state, m, Clock.Now()), Sender);
                 break;
             case RemoveSilence m:
-                PersistDecisionAndReply(AlertControls.DecideRemoveSilence(state, m, Clock.Now()), Sender);
+                PersistDecisionAndReply(AlertCommandRules.DecideRemoveSilence(state, m, Clock.Now()), Sender);
                 break;
             // Defer the deletion until the running evaluation ends, because that evaluation may already have read the
             // output for a new alert.
@@ -145,7 +145,7 @@ internal sealed class AlertActor(
 
     private void OnPartitionUp(int index)
     {
-        partitions.PublishAllFiringAlerts(index, state.StatesBySubject);
+        factsReader.PublishAllFiringAlerts(index, state.StatesBySubject);
         pendingEvaluatorUpdates.Add(() => evaluator.SchedulePartitionScan(index));
     }
 
@@ -159,7 +159,7 @@ internal sealed class AlertActor(
 
     private void QueueDueReminders()
     {
-        var isDue = Clock.Now().HasReached(nextReminderCheckAt, ReminderCheckInterval);
+        var isDue = Clock.Now().HasReachedDeadline(nextReminderCheckAt, ReminderCheckInterval);
         if (isDue)
             nextReminderCheckAt = Clock.Now() + ReminderCheckInterval;
         var reminders = isDue ? Reminders.EnqueueDueNotifications(state, Policy, Clock.Now()) : new AlertEntry();
@@ -171,7 +171,7 @@ internal sealed class AlertActor(
     {
         var found = pendingStallReport is null
             ? new AlertEntry()
-            : ClusterIncidents.EvaluateStalls(state.StatesBySubject, pendingStallReport, Clock.Now());
+            : ClusterIncidentDetector.EvaluateStalls(state.StatesBySubject, pendingStallReport, Clock.Now());
         pendingStallReport = null;
         PersistAndContinue(Routing.RouteAlerts(state, found, Policy, Clock.Now()), () =>
         {
@@ -230,7 +230,7 @@ internal sealed class AlertActor(
 
     private void SendDueNotifications()
     {
-        var due = Dispatch.StartDueDeliveries(state, Policy, deliveriesInFlight, Clock.Now());
+        var due = DeliveryScheduler.StartDueDeliveries(state, Policy, deliveriesInFlight, Clock.Now());
         PersistAndContinue(due, () =>
         {
             foreach (var delivery in due.Deliveries)
@@ -240,7 +240,7 @@ internal sealed class AlertActor(
                 var cancel = shutdownSource.Token;
                 var interrupted = new DeliveryAttempted(
                     delivery,
-                    new Receipt(DeliveryState.Sending, "it was interrupted")
+                    new DeliveryResult(DeliveryState.Sending, "it was interrupted")
                 );
                 _ = Task.Run(() => alerting.GetSender().SendAsync(message, cancel), cancel)
                     .PipeTo(Self, Self, receipt => new DeliveryAttempted(delivery, receipt), _ => interrupted);
@@ -252,7 +252,7 @@ internal sealed class AlertActor(
     {
         if (!deliveriesInFlight.Remove(result.Delivery.Id))
             return;
-        var entry = Dispatch.RecordResult(state, result.Delivery, result.Receipt, Policy, Clock.Now());
+        var entry = DeliveryScheduler.RecordDeliveryResult(state, result.Delivery, result.Receipt, Policy, Clock.Now());
         var settled = entry.Deliveries[0];
         AlertMeters.RecordDeliveryAttempt(settled);
         if (settled.State == DeliveryState.Failed)
@@ -273,7 +273,7 @@ internal sealed class AlertActor(
     // expired alerts.
     private void DeleteOutput(DeleteAlertOutput asked, IActorRef asker)
     {
-        var (entry, answer) = AlertControls.DecideDeleteOutput(state, asked);
+        var (entry, answer) = AlertCommandRules.DecideDeleteOutput(state, asked);
         PersistAndContinue(entry with { Floor = state.EvaluationWatermark }, () =>
         {
             SaveStateSnapshot(state.Snapshot);
@@ -292,7 +292,7 @@ internal sealed class AlertActor(
         Persist(entry, _ =>
         {
             state.Apply(entry);
-            partitions.PublishAlertChanges(entry, state.StatesBySubject);
+            factsReader.PublishAlertChanges(entry, state.StatesBySubject);
             meters.UpdateGauges(state);
             if (LastSequenceNr % EventsPerSnapshot == 0)
                 SaveStateSnapshot(state.Snapshot);
@@ -304,7 +304,7 @@ internal sealed class AlertActor(
         : INoSerializationVerificationNeeded,
             IDeadLetterSuppression;
 
-    private sealed record DeliveryAttempted(Delivery Delivery, Receipt Receipt)
+    private sealed record DeliveryAttempted(Delivery Delivery, DeliveryResult Receipt)
         : INoSerializationVerificationNeeded,
             IDeadLetterSuppression;
 }

@@ -4,7 +4,7 @@ namespace Dcron.Actors.Alerts;
 
 /// <summary>Finds alert changes for the alert actor. It evaluates only jobs with new events and, in rotation, jobs with
 /// open incidents or SLAs. Not thread-safe. A failed evaluation loses no input.</summary>
-internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
+internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependencies alerting, TimeProvider clock)
 {
     private const int MaxChangedJobsPerEvaluation = 250,
         MaxPeriodicJobsPerEvaluation = 2000,
@@ -21,16 +21,16 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
     private static readonly TimeSpan EventCutoffLag = TimeSpan.FromHours(1);
 
-    private readonly ExpectedJobs slaJobs = new(partitions, alerting.GetClient);
-    private readonly ClusterIncidents clusterIncidents = new();
-    private readonly HashSet<int> unscannedPartitions = [.. Enumerable.Range(0, partitions.PartitionCount)];
+    private readonly SlaJobTracker slaJobs = new(factsReader, alerting.GetClient);
+    private readonly ClusterIncidentDetector clusterIncidents = new();
+    private readonly HashSet<int> unscannedPartitions = [.. Enumerable.Range(0, factsReader.PartitionCount)];
     private readonly Dictionary<JobId, ImmutableArray<RunFailure>> pendingFailuresByJob = [];
     private readonly Queue<JobId> changedJobs = [];
-    private readonly Queue<JobId> periodicJobs = [];
+    private readonly Queue<JobId> jobsToRecheck = [];
 
     // Jobs whose node is still uploading its results. The upload may finish without an event, so these jobs are polled
     // until it does.
-    private readonly HashSet<JobId> jobsCatchingUp = [];
+    private readonly HashSet<JobId> jobsAwaitingResultUpload = [];
 
     // The shell jobs in the current evaluation.
     private HashSet<JobId> shellJobs = [];
@@ -61,19 +61,21 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         // A cutoff in the future, set by a wrong clock, would hide every result until then.
         var isSetBack = floor > clock.Now();
         if (isSetBack)
-            floor = clock.Now() - ClockResets.AheadTolerance;
+            floor = clock.Now() - ClockResets.FutureTimeTolerance;
         await ScanPartitionsAsync(floor, cancel);
-        if (periodicJobs.Count == 0)
+        if (jobsToRecheck.Count == 0)
         {
             var firing = watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Parse(w.Key));
-            foreach (var job in firing.Union(slaJobs.JobIds).Union(jobsCatchingUp))
-                periodicJobs.Enqueue(job);
+            foreach (var job in firing.Union(slaJobs.JobIds).Union(jobsAwaitingResultUpload))
+                jobsToRecheck.Enqueue(job);
         }
 
         var now = clock.Now();
-        var jobs = changedJobs.Take(MaxChangedJobsPerEvaluation).Union(periodicJobs.Take(MaxPeriodicJobsPerEvaluation));
+        var jobs = changedJobs
+            .Take(MaxChangedJobsPerEvaluation)
+            .Union(jobsToRecheck.Take(MaxPeriodicJobsPerEvaluation));
         var found = await EvaluateJobsAsync([.. jobs], watches, floor, now, cancel);
-        if (now.HasReached(nextNodeCheckAt, NodeCheckInterval))
+        if (now.HasReachedDeadline(nextNodeCheckAt, NodeCheckInterval))
         {
             nextNodeCheckAt = now + NodeCheckInterval;
             var nodes = await alerting.GetClient().ListNodesAsync(cancel);
@@ -86,9 +88,9 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
         for (var i = 0; i < MaxChangedJobsPerEvaluation && changedJobs.TryDequeue(out var job); i++)
             pendingFailuresByJob.Remove(job);
-        for (var i = 0; i < MaxPeriodicJobsPerEvaluation && periodicJobs.Count > 0; i++)
-            periodicJobs.Dequeue();
-        var isCaughtUp = changedJobs.Count == 0 && periodicJobs.Count == 0;
+        for (var i = 0; i < MaxPeriodicJobsPerEvaluation && jobsToRecheck.Count > 0; i++)
+            jobsToRecheck.Dequeue();
+        var isCaughtUp = changedJobs.Count == 0 && jobsToRecheck.Count == 0;
         DateTimeOffset? newFloor = null;
         if (isSetBack)
             newFloor = floor;
@@ -104,15 +106,15 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     {
         foreach (var index in unscannedPartitions.ToList())
         {
-            foreach (var job in await partitions.FindJobsToEvaluateAsync(index, floor, cancel))
+            foreach (var job in await factsReader.FindJobsToEvaluateAsync(index, floor, cancel))
                 Enqueue(job, null);
             unscannedPartitions.Remove(index);
             executorReportsExpectedBy = clock.Now() + ExecutorReportGracePeriod;
         }
 
-        if (!clock.Now().HasReached(nextStuckJobCheckAt, StuckJobCheckInterval))
+        if (!clock.Now().HasReachedDeadline(nextStuckJobCheckAt, StuckJobCheckInterval))
             return;
-        foreach (var job in await partitions.FindStuckJobsAsync(cancel))
+        foreach (var job in await factsReader.FindStuckJobsAsync(cancel))
             Enqueue(job, null);
         nextStuckJobCheckAt = clock.Now() + StuckJobCheckInterval;
     }
@@ -125,29 +127,29 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         CancellationToken cancel
     )
     {
-        var facts = await partitions.ReadAsync(names, cancel);
+        var facts = await factsReader.ReadAsync(names, cancel);
         shellJobs = [.. facts.Values.Where(job => job.Definition.Work is ShellWork).Select(job => job.Name)];
         await RunHistoryReadsAsync(slaJobs.CreateHistoryReads(facts.Values, now), cancel);
         var shortNames = await ReadCrontabShortNamesAsync(facts.Values, cancel);
         var gone = names.FindAll(name => !facts.ContainsKey(name));
         gone.ForEach(slaJobs.RemoveJob);
-        jobsCatchingUp.ExceptWith(gone);
+        jobsAwaitingResultUpload.ExceptWith(gone);
         var goneWatches = gone.Select(name => watches.GetValueOrDefault(name.Value)).OfType<Watch>();
-        List<AlertEntry> found = [.. goneWatches.Select(watch => JobIncidents.CloseForDeletedJob(watch, now))];
+        List<AlertEntry> found = [.. goneWatches.Select(watch => JobIncidentDetector.CloseForDeletedJob(watch, now))];
         foreach (var jobFacts in facts.Values)
         {
             var job = await slaJobs.AddSlaFactsAsync(jobFacts, now, cancel);
             job = job with { RecentFailures = pendingFailuresByJob.GetValueOrDefault(jobFacts.Name, []) };
             if (shortNames.TryGetValue(job.Name, out var shortName))
                 job = job with { ShortName = shortName.Value };
-            var awaitsReports = !now.HasReached(executorReportsExpectedBy, ExecutorReportGracePeriod);
+            var awaitsReports = !now.HasReachedDeadline(executorReportsExpectedBy, ExecutorReportGracePeriod);
             if (awaitsReports && jobFacts.RunTimings.Any(run => run.Duration is null && run.StartDelay > TimeSpan.Zero))
                 job = job with { RunTimings = [] };
             if (job.HasReportBacklog(now))
-                jobsCatchingUp.Add(job.Name);
+                jobsAwaitingResultUpload.Add(job.Name);
             else
-                jobsCatchingUp.Remove(job.Name);
-            found.Add(JobIncidents.Evaluate(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
+                jobsAwaitingResultUpload.Remove(job.Name);
+            found.Add(JobIncidentDetector.Evaluate(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
         }
 
         return found;
@@ -163,7 +165,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         foreach (var job in jobs.Where(job => job.Definition.Crontab is not null))
             if (JobId.TryParse(WatchedNames.GetShortName(job.Name.Value), out var shortName))
                 names[job.Name] = shortName;
-        var taken = await partitions.ReadAsync(names.Values, cancel);
+        var taken = await factsReader.ReadAsync(names.Values, cancel);
         return names.Where(name => !taken.ContainsKey(name.Value)).ToDictionary();
     }
 
@@ -185,7 +187,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         // response, does not.
         var hasExited = attempt.Result?.Outcome == Outcome.Failed && shellJobs.Contains(run.Id.Job);
         var withNode = alert with { Node = attempt.Id.Node };
-        return AlertWords.WithOutput(withNode, output, alerting.Policy.MaxOutputLines, hasExited);
+        return AlertFormatter.WithOutput(withNode, output, alerting.Policy.MaxOutputLines, hasExited);
     }
 
     private async Task RunHistoryReadsAsync(IEnumerable<Func<CancellationToken, Task>> reads, CancellationToken cancel)

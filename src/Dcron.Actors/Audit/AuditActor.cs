@@ -67,7 +67,7 @@ public sealed class AuditActor(IAuditStore store, TimeSpan retentionPeriod, Time
                 break;
         }
 
-        var page = AuditSize.SplitIntoBatches(found, read.Limit).FirstOrDefault([]);
+        var page = AuditSizeLimits.SplitIntoBatches(found, read.Limit).FirstOrDefault([]);
         return new AuditAnswer([.. page], page.Count < found.Count ? page[^1].Id : next);
     }
 

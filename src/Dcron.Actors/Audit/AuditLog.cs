@@ -10,20 +10,20 @@ public sealed class AuditLog : IAudit, IDisposable
 
     private const int MaxPendingEntries = 2000;
 
-    private readonly AuditLink link;
+    private readonly AuditClient auditClient;
     private readonly string nodeName;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log;
     private readonly ITimer retryTimer;
-    private readonly string processToken = RandomNumberGenerator.GetHexString(8, lowercase: true);
+    private readonly string randomIdPart = RandomNumberGenerator.GetHexString(8, lowercase: true);
     private readonly Lock gate = new();
-    private readonly AuditTally repeatedEventCounter = new();
+    private readonly AuditAggregator repeatedEventCounter = new();
     private readonly Dictionary<string, AuditEntry> pendingEntries = [];
     private uint sequenceNumber;
 
-    public AuditLog(AuditLink link, string node, TimeProvider clock, ILoggingAdapter log)
+    public AuditLog(AuditClient link, string node, TimeProvider clock, ILoggingAdapter log)
     {
-        this.link = link;
+        this.auditClient = link;
         nodeName = node;
         this.clock = clock;
         this.log = log;
@@ -43,7 +43,7 @@ public sealed class AuditLog : IAudit, IDisposable
         var entry = WithIdAndTimestamp(asked with { Outcome = AuditOutcome.Unknown });
         try
         {
-            await link.WriteAsync(entry);
+            await auditClient.WriteAsync(entry);
         }
         catch (SchedulerUnavailableException fault)
         {
@@ -55,12 +55,12 @@ public sealed class AuditLog : IAudit, IDisposable
         try
         {
             var answer = await change();
-            await WriteOrBufferAsync(AuditSize.Truncate(ended(entry, answer)));
+            await WriteOrBufferAsync(AuditSizeLimits.Truncate(ended(entry, answer)));
             return answer;
         }
         catch (Exception fault) when (fault is not (SchedulerUnavailableException or OperationCanceledException))
         {
-            await WriteOrBufferAsync(AuditSize.Truncate(entry.WithOutcome(AuditOutcome.Failed, fault.Message)));
+            await WriteOrBufferAsync(AuditSizeLimits.Truncate(entry.WithOutcome(AuditOutcome.Failed, fault.Message)));
             throw;
         }
     }
@@ -69,7 +69,7 @@ public sealed class AuditLog : IAudit, IDisposable
     {
         lock (gate)
         {
-            var counted = repeatedEventCounter.Add(WithIdAndTimestamp(entry));
+            var counted = repeatedEventCounter.AddOrAggregate(WithIdAndTimestamp(entry));
             if (counted.Count == 1)
                 _ = WriteOrBufferAsync(counted);
             else
@@ -79,7 +79,7 @@ public sealed class AuditLog : IAudit, IDisposable
 
     public async Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel)
     {
-        var answer = await link.AskAsync(new ReadAudit(query, cursor, limit), cancel);
+        var answer = await auditClient.AskAsync(new ReadAudit(query, cursor, limit), cancel);
         return new Page<AuditEntry>(answer.Entries, answer.Next);
     }
 
@@ -100,9 +100,9 @@ public sealed class AuditLog : IAudit, IDisposable
     private AuditEntry WithIdAndTimestamp(AuditEntry entry)
     {
         var now = clock.Now();
-        return AuditSize.Truncate(entry) with
+        return AuditSizeLimits.Truncate(entry) with
         {
-            Id = $"{AuditEntry.GetIdPrefix(now)}-{processToken}{Interlocked.Increment(ref sequenceNumber):x8}",
+            Id = $"{AuditEntry.GetIdPrefix(now)}-{randomIdPart}{Interlocked.Increment(ref sequenceNumber):x8}",
             At = now,
             Node = nodeName,
         };
@@ -119,7 +119,7 @@ public sealed class AuditLog : IAudit, IDisposable
         BufferEntry(entry);
         try
         {
-            await link.WriteAsync(entry);
+            await auditClient.WriteAsync(entry);
         }
         catch (SchedulerUnavailableException)
         {

@@ -57,7 +57,7 @@ internal sealed class BackupFileReader(long maxTotalPageBytes)
         if (receivedBytes == 0)
             throw new InvalidDataException("The backup is empty. Use another copy.");
         if (!isComplete)
-            throw GetErrorOrNotABackup(
+            throw ChooseReadException(
                 new InvalidDataException($"The backup is truncated after {receivedBytes} bytes. Use another copy.")
             );
         return HasBackupMarker
@@ -71,11 +71,11 @@ internal sealed class BackupFileReader(long maxTotalPageBytes)
 
     private static ReadOnlySpan<byte> BackupMarker => "\"dcronBackup\""u8;
 
-    private InvalidDataException GetErrorOrNotABackup(InvalidDataException problem) =>
+    private InvalidDataException ChooseReadException(InvalidDataException problem) =>
         HasBackupMarker ? problem : BackupFile.CreateNotABackupException();
 
     private InvalidDataException Damaged(string how) =>
-        GetErrorOrNotABackup(BackupFile.CreateCorruptBackupException(how));
+        ChooseReadException(BackupFile.CreateCorruptBackupException(how));
 
     private void ParseBufferedBytes()
     {

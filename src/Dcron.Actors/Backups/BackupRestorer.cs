@@ -12,7 +12,7 @@ namespace Dcron.Actors.Backups;
 internal sealed class BackupRestorer(
     BackupRequests requests,
     IDcronClient client,
-    ChannelCopy channelCopy,
+    ChannelReplica channelCopy,
     TimeProvider clock
 )
 {
@@ -92,7 +92,7 @@ internal sealed class BackupRestorer(
                     $"In this cluster, {begun.Reason}. Repeat that restore, or start with a new store."
                 );
 
-        var found = (await FindFirstUnwatchedJobAsync(cancel))
+        var found = (await FindNonCrontabJobAsync(cancel))
             .Select(job => $"the job '{job.Definition.Name}'")
             .Concat((await client.ListCalendarsAsync(cancel)).Select(calendar => $"the calendar '{calendar.Name}'"))
             .Concat(pauses.Select(pause => $"a pause of {pause.ScopeDescription}"));
@@ -104,7 +104,7 @@ internal sealed class BackupRestorer(
     }
 
     // Ignores watched crontabs: nodes declare them at startup, so they must not block a restore.
-    private ValueTask<List<JobView>> FindFirstUnwatchedJobAsync(CancellationToken cancel) =>
+    private ValueTask<List<JobView>> FindNonCrontabJobAsync(CancellationToken cancel) =>
         Paging
             .ReadJobPagesAsync(after => client.ListJobsAsync(after, limit: 1000, cancel))
             .SelectMany(page => page.Items)

@@ -12,7 +12,7 @@ namespace Dcron.Actors.Backups;
 public sealed class ClusterBackups(
     IActorRef scheduler,
     IDcronClient client,
-    ChannelCopy channelCopy,
+    ChannelReplica channelCopy,
     TimeSpan timeout,
     TimeProvider clock
 ) : IBackups

@@ -20,7 +20,7 @@ internal sealed class ChannelActor(
 
     // Resend even without a change, so that a key file copied to one node reaches the others.
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(10),
-        CheckInterval = TimeSpan.FromSeconds(1);
+        ConfirmationCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<ChannelKey> encryptionKeys = [];
     private readonly Dictionary<long, (ChannelsConfirmed State, long At)> confirmationsByNodeId = [];
@@ -41,7 +41,7 @@ internal sealed class ChannelActor(
 
     // Nodes of release 0.2.0 cannot read an update, so they get none. Once channels are stored, every scheduler node is
     // a recipient, because a scheduler node of that release does not start on such a store.
-    private List<ChannelNode> Recipients =>
+    private List<ChannelNode> UpdateRecipients =>
         [.. listChannelNodes().Where(n => n.SupportsChannelUpdates || (hasPersistedChannels && n.IsScheduler))];
 
     protected override bool TryApplyStoredEntry(object entry)
@@ -144,18 +144,18 @@ internal sealed class ChannelActor(
         if (encryptionKeys.Count > known)
             SendChannelUpdates();
         else
-            SendConfirmedOrTimedOutReplies(Recipients);
+            SendConfirmedOrTimedOutReplies(UpdateRecipients);
     }
 
     private void SendChannelUpdates()
     {
-        var recipients = Recipients;
+        var recipients = UpdateRecipients;
         foreach (var gone in confirmationsByNodeId.Keys.Except(recipients.Select(node => node.Id)).ToList())
             confirmationsByNodeId.Remove(gone);
         foreach (var node in recipients.Where(node => !IsNodeUpToDate(node) || IsResendDue(node)))
             node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. encryptionKeys]), Self);
         SendConfirmedOrTimedOutReplies(recipients);
-        Timer.WakeAt(Clock.Now() + CheckInterval);
+        Timer.WakeAt(Clock.Now() + ConfirmationCheckInterval);
     }
 
     private bool IsResendDue(ChannelNode node) =>

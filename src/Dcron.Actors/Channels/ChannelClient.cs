@@ -7,7 +7,7 @@ namespace Dcron.Actors.Channels;
 /// <see cref="SchedulerUnavailableException"/>.</summary>
 public interface IChannelClient
 {
-    /// <summary>Waits until the node's <see cref="ChannelCopy"/> has had its first update.</summary>
+    /// <summary>Waits until the node's <see cref="ChannelReplica"/> has had its first update.</summary>
     Task WaitUntilLoadedAsync(CancellationToken cancel);
 
     Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel);
@@ -17,7 +17,7 @@ public interface IChannelClient
 public sealed class ChannelClient(
     ActorSystem system,
     IActorRef scheduler,
-    ChannelCopy channelCopy,
+    ChannelReplica channelCopy,
     TimeSpan timeout,
     TimeProvider clock
 ) : IChannelClient

@@ -1,8 +1,8 @@
 namespace Dcron.Actors.Channels;
 
-/// <summary>Passes updates to the node's <see cref="ChannelCopy"/>, and confirms them. One on every scheduler and API
-/// node; it has no state.</summary>
-public sealed class ChannelSubscriber(ChannelCopy channelCopy) : UntypedActor
+/// <summary>Passes updates to the node's <see cref="ChannelReplica"/>, and confirms them. One on every scheduler and
+/// API node; it has no state.</summary>
+public sealed class ChannelSubscriber(ChannelReplica channelCopy) : UntypedActor
 {
     public const string Name = "channels";
 

@@ -10,12 +10,12 @@ namespace Dcron.Actors.Client;
 /// through any scheduler node that responds.
 /// </summary>
 /// <param name="scheduler">The singleton's proxy.</param>
-/// <param name="directory">This node's node directory.</param>
+/// <param name="nodeDirectory">This node's node directory.</param>
 /// <param name="projection">The read model, which identifies unfinished executions and is refreshed after changes.
 /// Null if this node has none.</param>
 public sealed class DcronClient(
     IActorRef scheduler,
-    IActorRef directory,
+    IActorRef nodeDirectory,
     IPeers peers,
     TimeSpan timeout,
     TimeProvider clock,
@@ -23,24 +23,24 @@ public sealed class DcronClient(
 ) : IDcronClient
 {
     /// <summary>Queue positions beyond this limit are not reported.</summary>
-    private const int MaxQueued = 1000;
+    private const int MaxQueuePosition = 1000;
 
     /// <summary>A node's attempts beyond this limit are counted but not listed.</summary>
     private const int MaxListedAttempts = 1000;
 
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan RecordPollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan HistoryRecordTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HistoryPollInterval = TimeSpan.FromMilliseconds(50);
 
     // This timeout is short, so that lists stay available during a failover.
     private static readonly TimeSpan SchedulerLookupTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ClusterRequests requests = new(scheduler, peers, timeout);
 
-    private AttemptOutput OutputReader => new(peers, FindExecutionAsync, clock);
+    private AttemptOutputReader OutputReader => new(peers, FindExecutionAsync, clock);
 
-    private bool HasOlderScheduler => peers.GetMemberRoles().Any(NodeRoles.IsSchedulerBeforeRelease4);
+    private bool HasSchedulerBeforeRelease4 => peers.GetMemberRoles().Any(NodeRoles.IsSchedulerBeforeRelease4);
 
     // Jobs, pauses and calendars
 
@@ -48,8 +48,8 @@ public sealed class DcronClient(
     {
         if (WhyCommandNeedsUpgrade(command) is { } reason)
             return Task.FromResult<JobReply>(new JobReply.Refused(reason));
-        if (command is JobCommand.Resume { SkipsMissed: true } resume && HasOlderScheduler)
-            return ResumeInStepsAsync(resume, cancel);
+        if (command is JobCommand.Resume { SkipsMissed: true } resume && HasSchedulerBeforeRelease4)
+            return ResumeOnLegacySchedulerAsync(resume, cancel);
         object message = command.Caller is { } caller ? new OnBehalf(caller, command) : command;
         return SendChangeAsync<JobReply>(message, cancel);
     }
@@ -57,7 +57,7 @@ public sealed class DcronClient(
     // Resumes a job without its missed due times on a scheduler older than 0.4.0, which skips them only if the job's
     // misfire policy says so. The policy is therefore changed temporarily. This is needed only during a rolling
     // upgrade.
-    private async Task<JobReply> ResumeInStepsAsync(JobCommand.Resume resume, CancellationToken cancel)
+    private async Task<JobReply> ResumeOnLegacySchedulerAsync(JobCommand.Resume resume, CancellationToken cancel)
     {
         var plain = resume with { SkipsMissed = false };
         var view = await FindJobAsync(resume.Job, cancel);
@@ -163,7 +163,7 @@ public sealed class DcronClient(
     public async Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
         (await requests.AskSchedulerAsync<CalendarsListed>(new ListCalendars(), cancel)).Items;
 
-    // Executions. Queries read the history first, then the scheduler, and merge the two with ExecutionFacts.
+    // Executions. Queries read the history first, then the scheduler, and merge the two with ExecutionMerger.
 
     public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
     {
@@ -172,14 +172,14 @@ public sealed class DcronClient(
             var recorded = (await requests.AskHistoryAsync<ExecutionFound>(new FindExecution(id), cancel)).Execution;
             var known = await requests.AskSchedulerAsync<OpenFound>(new AskOpen(id), cancel);
             if (known.Execution is { } open)
-                return ExecutionFacts.Merge(recorded, (await AddWaitReasonsAsync([open], cancel))[0], closed: null);
+                return ExecutionMerger.Merge(recorded, (await AddWaitReasonsAsync([open], cancel))[0], closed: null);
             // A client that follows an execution asks for its output as soon as it ends, so wait for the record.
             var closed = known.Closed;
             var awaitsRecord =
-                closed is not null && !ExecutionFacts.IsRecorded(recorded, closed) && IsRecordPending(closed);
-            if (!awaitsRecord || clock.GetElapsedTime(since) >= RecordTimeout)
-                return ExecutionFacts.Merge(recorded, open: null, closed);
-            await Task.Delay(RecordPollInterval, clock, cancel);
+                closed is not null && !ExecutionMerger.IsRecorded(recorded, closed) && IsRecordPending(closed);
+            if (!awaitsRecord || clock.GetElapsedTime(since) >= HistoryRecordTimeout)
+                return ExecutionMerger.Merge(recorded, open: null, closed);
+            await Task.Delay(HistoryPollInterval, clock, cancel);
         }
     }
 
@@ -194,12 +194,22 @@ public sealed class DcronClient(
         var query = new ListExecutions(job, cursor, limit);
         var recorded = (await requests.AskHistoryAsync<ExecutionsListed>(query, cancel)).Page;
         var found = await FindJobWithRunsAsync(job, cancel);
-        return ExecutionFacts.BuildPage(recorded, found.Job?.OpenExecutions ?? found.Left, found.Closed, behind, limit);
+        return ExecutionMerger.BuildPage(
+            recorded,
+            found.Job?.OpenExecutions ?? found.Left,
+            found.Closed,
+            behind,
+            limit
+        );
     }
 
-    public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
+    public async Task<OutputDeletionResult?> DeleteOutputAsync(
+        JobId job,
+        ExecutionId? execution,
+        CancellationToken cancel
+    )
     {
-        if (HasOlderScheduler)
+        if (HasSchedulerBeforeRelease4)
             throw new NotSupportedException(
                 "A scheduler node runs a release that cannot delete output. Upgrade it first."
             );
@@ -231,10 +241,10 @@ public sealed class DcronClient(
         isKnown = isKnown || count > 0 || !running.IsEmpty;
         if (!isKnown && execution is null)
             isKnown = await FindDeletedJobAsync(job, cancel) is not null;
-        return isKnown ? new DeletedOutput(count, running) : null;
+        return isKnown ? new OutputDeletionResult(count, running) : null;
     }
 
-    public async Task<Page<ExecutionView>> FindExecutionsAsync(
+    public async Task<Page<ExecutionView>> SearchExecutionsAsync(
         ExecutionQuery query,
         string? cursor,
         int limit,
@@ -245,9 +255,9 @@ public sealed class DcronClient(
         var page = (await requests.AskHistoryAsync<ExecutionsListed>(search, cancel)).Page;
         var shown = await Task.WhenAll(
             page.Items.Select(recorded =>
-                MayBeIncomplete(recorded)
+                MayHaveUnrecordedAttempts(recorded)
                     ? ConfirmWithSchedulerAsync(recorded, cancel)
-                    : Task.FromResult(ExecutionFacts.Merge(recorded, open: null, closed: null, withOutput: false)!)
+                    : Task.FromResult(ExecutionMerger.Merge(recorded, open: null, closed: null, withOutput: false)!)
             )
         );
         // The search matched recorded attempts, but an execution may be unfinished or have another outcome overall.
@@ -257,7 +267,7 @@ public sealed class DcronClient(
             .ToImmutableArray();
         if (matching.Length == shown.Length || page.Next is null)
             return new Page<ExecutionView>(matching, page.Next);
-        var rest = await FindExecutionsAsync(query, page.Next, limit - matching.Length, cancel);
+        var rest = await SearchExecutionsAsync(query, page.Next, limit - matching.Length, cancel);
         return rest with { Items = matching.AddRange(rest.Items) };
     }
 
@@ -314,9 +324,9 @@ public sealed class DcronClient(
     }
 
     /// <summary>Whether the execution may have attempts that are not recorded yet.</summary>
-    private bool MayBeIncomplete(RecordedExecution recorded) =>
+    private bool MayHaveUnrecordedAttempts(RecordedExecution recorded) =>
         projection?.Current.IsOpenOrUnrecorded(recorded.Id) == true
-        || recorded.Attempts.Any(a => clock.Now() - a.Result.FinishedAt <= ExecutionFacts.RecordingGracePeriod);
+        || recorded.Attempts.Any(a => clock.Now() - a.Result.FinishedAt <= ExecutionMerger.RecordingGracePeriod);
 
     private async Task<ExecutionView> ConfirmWithSchedulerAsync(RecordedExecution recorded, CancellationToken cancel)
     {
@@ -324,7 +334,7 @@ public sealed class DcronClient(
         {
             var lookup = requests.AskSchedulerAsync<OpenFound>(new AskOpen(recorded.Id), cancel);
             var known = await lookup.WaitAsync(SchedulerLookupTimeout, clock, cancel);
-            return ExecutionFacts.Merge(recorded, known.Execution, known.Closed, withOutput: false)!;
+            return ExecutionMerger.Merge(recorded, known.Execution, known.Closed, withOutput: false)!;
         }
         catch (Exception e) when (e is TimeoutException or SchedulerUnavailableException)
         {
@@ -334,7 +344,7 @@ public sealed class DcronClient(
     }
 
     private bool IsRecordPending(ExecutionView closed) =>
-        closed.Attempts.Any(a => clock.Now() - a.Result!.FinishedAt < 2 * RecordTimeout);
+        closed.Attempts.Any(a => clock.Now() - a.Result!.FinishedAt < 2 * HistoryRecordTimeout);
 
     /// <summary>Adds to a job's open executions the reasons, from their nodes, why late attempts have not
     /// started.</summary>
@@ -363,7 +373,7 @@ public sealed class DcronClient(
     {
         var reply = await SendAsync(new JobCommand.ResetCounters(job), cancel);
         await requests.AskHistoryAsync<HistoryDeleted>(new DeleteHistory(job), cancel);
-        if (!HasOlderScheduler)
+        if (!HasSchedulerBeforeRelease4)
             await SendChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, ""), cancel);
         return reply is not JobReply.NotFound;
     }
@@ -383,21 +393,21 @@ public sealed class DcronClient(
         CancellationToken cancel
     )
     {
-        if (await FindCandidatesAsync(job, cancel) is not var (view, candidates))
+        if (await FindCandidateNodesAsync(job, cancel) is not var (view, candidates))
             return null;
-        return await BuildAccountingAsync(view, candidates, from, to, cancel);
+        return await BuildDueTimeOutcomesAsync(view, candidates, from, to, cancel);
     }
 
     public async Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel)
     {
-        if (await FindCandidatesAsync(job, cancel) is not var (view, candidates))
+        if (await FindCandidateNodesAsync(job, cancel) is not var (view, candidates))
             return null;
         var now = clock.Now();
         view = view with { OpenExecutions = await AddWaitReasonsAsync(view.OpenExecutions, cancel) };
         var (after, through) = WhyExplainer.GetQueryRange(view, question, now);
-        var entries = await BuildAccountingAsync(view, candidates, after, through, cancel);
+        var entries = await BuildDueTimeOutcomesAsync(view, candidates, after, through, cancel);
         var isQueued = view.OpenExecutions.SelectMany(o => o.Attempts).Any(a => a.State == AttemptState.Unplaced);
-        var queue = isQueued ? (await GetQueueAsync(MaxQueued, cancel)).Waiting : [];
+        var queue = isQueued ? (await GetQueueAsync(MaxQueuePosition, cancel)).Waiting : [];
         var blockers = WhyExplainer.ExplainBlockers(
             view,
             candidates,
@@ -426,7 +436,7 @@ public sealed class DcronClient(
         return MissingParentRules.FindMissingParents(job, parent => found.Any(view => view?.Definition.Name == parent));
     }
 
-    private async Task<ImmutableArray<AccountingEntry>> BuildAccountingAsync(
+    private async Task<ImmutableArray<AccountingEntry>> BuildDueTimeOutcomesAsync(
         JobView job,
         CandidateHistory candidates,
         DateTimeOffset from,
@@ -440,14 +450,14 @@ public sealed class DcronClient(
         var found = await FindJobWithRunsAsync(job.Definition.Name, cancel);
         if (BindCalendars(found) is { } current)
             job = current with { OpenExecutions = await AddWaitReasonsAsync(current.OpenExecutions, cancel) };
-        var merged = ExecutionFacts.MergeClosedExecutions(range.Range, found.Closed, from, to);
+        var merged = ExecutionMerger.MergeClosedExecutions(range.Range, found.Closed, from, to);
         return Accounting.BuildEntries(job, merged, from, to, clock.Now(), candidates);
     }
 
     private Task<JobFound> FindJobWithRunsAsync(JobId job, CancellationToken cancel) =>
         requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
 
-    private async Task<(JobView, CandidateHistory)?> FindCandidatesAsync(JobId job, CancellationToken cancel)
+    private async Task<(JobView, CandidateHistory)?> FindCandidateNodesAsync(JobId job, CancellationToken cancel)
     {
         var found = await requests.AskSchedulerAsync<JobFound>(new FindJob(job) { WithRoster = true }, cancel);
         if (BindCalendars(found) is not { } view)
@@ -498,7 +508,7 @@ public sealed class DcronClient(
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)
     {
         // Only scheduler nodes know the executors' load. Without one, fall back to this node's own view.
-        foreach (var recipient in peers.GetNodeDirectories().Take(1).Append(directory))
+        foreach (var recipient in peers.GetNodeDirectories().Take(1).Append(nodeDirectory))
             if (await TryAskNodeAsync<NodesShown>(recipient, new AskNodes(), cancel) is { } shown)
                 return shown.Nodes;
         throw new SchedulerUnavailableException("This node's node directory is not responding; check its log.");
@@ -513,12 +523,12 @@ public sealed class DcronClient(
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
         requests.AskSchedulerAsync<DrainAnswer>(new UndrainNode(node), cancel);
 
-    public async Task<ImmutableArray<MembersSeen>> GetMembershipViewsAsync(CancellationToken cancel)
+    public async Task<ImmutableArray<ObservedMemberStatuses>> GetMembershipViewsAsync(CancellationToken cancel)
     {
         var schedulers = (await ListNodesAsync(cancel)).Where(n => n.Roles.Contains(NodeRoles.Scheduler));
         return [.. await Task.WhenAll(schedulers.Select(n => ReadMembersAsync(n.Name)))];
 
-        async Task<MembersSeen> ReadMembersAsync(string node)
+        async Task<ObservedMemberStatuses> ReadMembersAsync(string node)
         {
             var shown = await TryAskNodeAsync<NodesShown>(peers.FindNodeDirectory(node), new AskNodes(), cancel);
             var statuses = shown?.Nodes.ToImmutableSortedDictionary(
@@ -526,7 +536,7 @@ public sealed class DcronClient(
                 n => n.Status.ToWireName(),
                 StringComparer.Ordinal
             );
-            return new MembersSeen(node, statuses);
+            return new ObservedMemberStatuses(node, statuses);
         }
     }
 
@@ -537,7 +547,7 @@ public sealed class DcronClient(
     public async Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {
         var down = new DownNodes(nodes, why);
-        await directory.Ask<Departing>(down, NodeTimeout, cancel);
+        await nodeDirectory.Ask<Departing>(down, NodeTimeout, cancel);
         // Notify the scheduler without waiting for a reply: downing must work without a scheduler, and a scheduler of
         // an earlier release ignores this message.
         scheduler.Tell(down, ActorRefs.NoSender);

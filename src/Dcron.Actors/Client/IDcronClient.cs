@@ -39,7 +39,7 @@ public interface IDcronClient
 
     /// <summary>Searches the recorded executions of all jobs, newest due time first, without output. A page may be
     /// shorter than the limit. Only the last page has no next cursor.</summary>
-    Task<Page<ExecutionView>> FindExecutionsAsync(
+    Task<Page<ExecutionView>> SearchExecutionsAsync(
         ExecutionQuery query,
         string? cursor,
         int limit,
@@ -69,7 +69,7 @@ public interface IDcronClient
     /// </summary>
     /// <param name="execution">Null for all executions of the job.</param>
     /// <exception cref="NotSupportedException">A scheduler node runs a release that cannot delete output.</exception>
-    Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel);
+    Task<OutputDeletionResult?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel);
 
     /// <summary>Streams an attempt's output from a byte offset, waiting for it to start and until it ends. A slow
     /// reader gets a marked gap in the middle.</summary>
@@ -126,7 +126,7 @@ public interface IDcronClient
     Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel);
 
     /// <summary>Returns each scheduler node's view of the members.</summary>
-    Task<ImmutableArray<MembersSeen>> GetMembershipViewsAsync(CancellationToken cancel);
+    Task<ImmutableArray<ObservedMemberStatuses>> GetMembershipViewsAsync(CancellationToken cancel);
 
     /// <summary>
     /// Makes a node leave the cluster gracefully. With <paramref name="rejoin"/>, it restarts immediately as the

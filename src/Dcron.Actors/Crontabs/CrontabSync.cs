@@ -29,7 +29,7 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
     /// <summary>Whether the scheduler has sent this node its pauses and its list of duplicate lines.</summary>
     public bool HasSynced { get; private set; }
 
-    public ImmutableArray<string> Problems { get; private set; } = [];
+    public ImmutableArray<string> SchedulerReportedProblems { get; private set; } = [];
 
     /// <summary>When the oldest unacknowledged report was sent, or null if the last one was recorded.</summary>
     public DateTimeOffset? FailingSince { get; private set; }
@@ -47,7 +47,7 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
         if (!ReferenceEquals(current, session))
             return true;
         var delay = hasChanges || reportInFlight is not null ? nextReportDelay : HeartbeatInterval;
-        return now.HasReached(lastReportSentAt + delay, HeartbeatInterval);
+        return now.HasReachedDeadline(lastReportSentAt + delay, HeartbeatInterval);
     }
 
     /// <param name="head">The oldest results, read after the planner's last round was saved.</param>
@@ -63,7 +63,10 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
         var isNewSession = !ReferenceEquals(current, session);
         var declares = mustSendDeclaration || reportInFlight is { IncludesDeclaration: true } || isNewSession;
         var declaration = declares
-            ? new CrontabDeclaration(host, planner.DeclareLines(GetOldestUnreportedTime(head.Results, planner)))
+            ? new CrontabDeclaration(
+                host,
+                planner.BuildLineDeclarations(GetOldestUnreportedTime(head.Results, planner))
+            )
             {
                 Inactive = planner.InactiveLines,
             }
@@ -92,7 +95,7 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
 
     /// <summary>Inspects each message before the planner processes it. Returns false if the planner must ignore the
     /// message.</summary>
-    public bool FilterMessage(object message)
+    public bool TryAcceptMessage(object message)
     {
         if (message is CrontabOrders orders)
             return TryAcceptSchedulerReply(orders);
@@ -106,7 +109,7 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
             return false;
         var mustRetry = !orders.IsRecorded || orders.IsProvisional;
         reportInFlight = null;
-        Problems = orders.Problems;
+        SchedulerReportedProblems = orders.Problems;
         nextReportDelay = mustRetry ? RetryDelay : TimeSpan.Zero;
         if (mustRetry)
             MarkChanged(linesChanged: orders.IsRejected);

@@ -39,13 +39,13 @@ internal sealed class LocalOutbox
         foreach (var entry in entries.Where(entry => !onlyUnwritten || entry.UnwrittenContent is not null))
             other.Add(Read(entry));
         if (!onlyUnwritten)
-            RemoveThrough(lastEntryNumber);
+            RemoveEntriesThrough(lastEntryNumber);
     }
 
     public void Add(LocalResults results)
     {
         var entry = new Entry(++lastEntryNumber);
-        var isTooLarge = LocalFiles.SizeOf(results) > MaxEntryBytes;
+        var isTooLarge = LocalFileSerializer.SizeOf(results) > MaxEntryBytes;
         Write(entry, isTooLarge ? WithoutOutput(results, "it was too large to send") : results);
         Enqueue(entry);
         while (usedBytes > maxBytes && entriesThatMayHaveOutput.TryDequeue(out var oldest))
@@ -62,11 +62,11 @@ internal sealed class LocalOutbox
                 $"No scheduler has taken the results in {folder} for too long. The oldest are dropped until this node reaches one."
             );
         while (usedBytes > maxBytes)
-            RemoveThrough(entries.Peek().Number);
+            RemoveEntriesThrough(entries.Peek().Number);
         isOverflowing = true;
     }
 
-    public void RemoveThrough(long number)
+    public void RemoveEntriesThrough(long number)
     {
         while (entriesThatMayHaveOutput.TryPeek(out var entry) && entry.Number <= number)
             entriesThatMayHaveOutput.Dequeue();
@@ -103,7 +103,7 @@ internal sealed class LocalOutbox
 
     private void Write(Entry entry, LocalResults results)
     {
-        var bytes = LocalFiles.Encode(results);
+        var bytes = LocalFileSerializer.Encode(results);
         entry.Bytes = bytes.Length;
         var failure = LocalStore.TryFileOperation(() => PrivateFile.Write(GetEntryPath(entry), bytes));
         entry.UnwrittenContent = failure is null ? null : bytes;
@@ -113,7 +113,7 @@ internal sealed class LocalOutbox
     {
         var results = LocalResults.None;
         byte[] ReadBytes() => entry.UnwrittenContent ?? File.ReadAllBytes(GetEntryPath(entry));
-        if (LocalStore.TryFileOperation(() => results = LocalFiles.DecodeResults(ReadBytes())) is { } cause)
+        if (LocalStore.TryFileOperation(() => results = LocalFileSerializer.DecodeResults(ReadBytes())) is { } cause)
             logWarning($"Cannot read {GetEntryPath(entry)}, so its results will be missing from the history: {cause}");
         return results;
     }

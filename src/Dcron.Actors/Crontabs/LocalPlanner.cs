@@ -19,7 +19,7 @@ internal sealed class LocalPlanner
 
     // Lines that the scheduler does not know yet. The scheduler's orders must not clear the pauses that these lines
     // inherited in a rename.
-    private readonly HashSet<JobId> undeclaredJobs = [];
+    private readonly HashSet<JobId> jobsUnknownToScheduler = [];
     private ImmutableArray<DeclaredLine> onceLines;
 
     // Attempts that were open in an outdated saved state. The start ledger may be outdated too, so it cannot prove that
@@ -88,11 +88,11 @@ internal sealed class LocalPlanner
         };
 
     public ImmutableArray<JobId> PausedJobs =>
-        [.. partition.Jobs.All.Where(job => job is { Pause: not null, IsRevoking: false }).Select(job => job.Name)];
+        [.. partition.Jobs.AllJobs.Where(job => job is { Pause: not null, IsRevoking: false }).Select(job => job.Name)];
 
     public IEnumerable<LocalRun> UnfinishedRuns =>
         partition
-            .Jobs.All.SelectMany(job => job.Open)
+            .Jobs.AllJobs.SelectMany(job => job.Open)
             .Select(open => new LocalRun(
                 open,
                 partition.AttemptStartTimes.TryGetValue(open.Attempts[^1].Id, out var at) ? at : null,
@@ -102,7 +102,7 @@ internal sealed class LocalPlanner
     public ImmutableArray<AttemptView> UnfinishedAttempts =>
         [
             .. partition
-                .Jobs.All.SelectMany(job => JobViews.CreateOpenExecutionViews(job, partition, Now))
+                .Jobs.AllJobs.SelectMany(job => JobViews.CreateOpenExecutionViews(job, partition, Now))
                 .SelectMany(open => open.Attempts)
                 .Where(one => one.Result is null),
         ];
@@ -113,10 +113,10 @@ internal sealed class LocalPlanner
         );
 
     /// <param name="reportedSince">The time of the oldest unreported result.</param>
-    public ImmutableArray<DeclaredLine> DeclareLines(DateTimeOffset reportedSince)
+    public ImmutableArray<DeclaredLine> BuildLineDeclarations(DateTimeOffset reportedSince)
     {
-        undeclaredJobs.Clear();
-        var local = partition.Jobs.All.Where(job => !job.Deleted).Select(Declare);
+        jobsUnknownToScheduler.Clear();
+        var local = partition.Jobs.AllJobs.Where(job => !job.Deleted).Select(Declare);
         return [.. local, .. onceLines.ExceptBy(InactiveLines.Select(line => line.Job), line => line.Job.Name)];
 
         DeclaredLine Declare(JobState job)
@@ -137,13 +137,14 @@ internal sealed class LocalPlanner
         var once = onceLines;
         var isFirst = !hasReceivedScan;
         var resets =
-            ClockResets.IsAhead(Now, clock) && messages.Any(message => message is CrontabOrders { ResetsClock: true });
+            ClockResets.IsTooFarAhead(Now, clock)
+            && messages.Any(message => message is CrontabOrders { ResetsClock: true });
         Now = resets ? clock : Instants.Later(Now, clock);
-        IsClockSetBack = ClockResets.IsAhead(Now, clock);
+        IsClockSetBack = ClockResets.IsTooFarAhead(Now, clock);
         var round = new PartitionRound(partition, Now);
         if (resets)
             RewindAfterClockReset(round);
-        if (!isFirst && jump > MisfirePolicy.Threshold)
+        if (!isFirst && jump > MisfirePolicy.MisfireThreshold)
             ApplyToAllJobs(round, decision => CatchUpAfterClockJump(decision, jump));
         isStopping |= messages.Any(message => message is NodeLeaving);
         foreach (var message in messages)
@@ -203,9 +204,9 @@ internal sealed class LocalPlanner
         InactiveLines = scan.InactiveLines;
         var inactiveJobs = InactiveLines.Select(line => line.Job).ToList();
         onceLines = [.. lines[false].Select(ToOnceLine), .. onceLines.IntersectBy(inactiveJobs, line => line.Job.Name)];
-        undeclaredJobs.UnionWith(inherited.Keys);
+        jobsUnknownToScheduler.UnionWith(inherited.Keys);
         var scannedJobs = lines[true].Select(job => job.Name).Concat(inactiveJobs);
-        var gone = partition.Jobs.All.Select(job => job.Name).Except(scannedJobs).ToList();
+        var gone = partition.Jobs.AllJobs.Select(job => job.Name).Except(scannedJobs).ToList();
         foreach (var id in lastResultTimeByJob.Keys.Where(id => partition.Jobs.Find(id) is null))
             lastResultTimeByJob.Remove(id);
         foreach (var id in gone)
@@ -230,7 +231,7 @@ internal sealed class LocalPlanner
     )
     {
         var before = partition
-            .Jobs.All.Where(job => !job.Deleted)
+            .Jobs.AllJobs.Where(job => !job.Deleted)
             .Select(job => new DeclaredLine(job.Definition, Now, job.Pause))
             .Concat(onceLines)
             .ToDictionary(line => line.Job.Name);
@@ -258,11 +259,14 @@ internal sealed class LocalPlanner
     {
         var pauses = orders.Pauses.DistinctBy(line => line.Job).ToDictionary(line => line.Job, line => line.Pause);
         bool NeedsSync(JobState job) =>
-            (job.Pause is not null && !undeclaredJobs.Contains(job.Name)) || pauses.ContainsKey(job.Name);
-        foreach (var id in partition.Jobs.All.Where(NeedsSync).Select(job => job.Name).ToList())
-            round.ApplyRuleToJob(id, decision => LocalJobs.SyncPause(decision, pauses.GetValueOrDefault(id)));
+            (job.Pause is not null && !jobsUnknownToScheduler.Contains(job.Name)) || pauses.ContainsKey(job.Name);
+        foreach (var id in partition.Jobs.AllJobs.Where(NeedsSync).Select(job => job.Name).ToList())
+            round.ApplyRuleToJob(id, decision => LocalJobs.SyncPauseFromMirror(decision, pauses.GetValueOrDefault(id)));
         DeclaredLine WithPause(DeclaredLine line) => line with { Pause = pauses.GetValueOrDefault(line.Job.Name) };
-        onceLines = [.. onceLines.Select(line => undeclaredJobs.Contains(line.Job.Name) ? line : WithPause(line))];
+        onceLines =
+        [
+            .. onceLines.Select(line => jobsUnknownToScheduler.Contains(line.Job.Name) ? line : WithPause(line)),
+        ];
         // Apply kill orders immediately, but ignore requests to run until the executor is ready. The scheduler resends
         // them.
         foreach (var wanted in orders.Executions)

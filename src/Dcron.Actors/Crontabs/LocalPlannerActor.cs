@@ -105,7 +105,7 @@ internal sealed class LocalPlannerActor : UntypedActor
             return;
         var now = clock.Now();
         var wasSetBack = planner.IsClockSetBack;
-        var round = planner.RunRound(inbox.FindAll(schedulerSync.FilterMessage), now);
+        var round = planner.RunRound(inbox.FindAll(schedulerSync.TryAcceptMessage), now);
         if (round.HasStateChanged || wasSetBack != planner.IsClockSetBack || pendingRecordBatches.Count > 0)
             schedulerSync.MarkChanged();
         var session = crontabs.Session is var current && schedulerSync.IsReportDue(current, now) ? current : null;
@@ -113,7 +113,7 @@ internal sealed class LocalPlannerActor : UntypedActor
         inbox.Clear();
         pendingRecordBatches.Clear();
         var canTrimOutbox = lastRemovedOutboxEntry != schedulerSync.LastAcknowledgedOutboxEntry;
-        if (round.HasStateChanged || saved.Records.Count > 0 || session is not null || canTrimOutbox)
+        if (round.HasStateChanged || saved.RecordBatches.Count > 0 || session is not null || canTrimOutbox)
             BeginSavingRound(saved);
         else
             FinishRound(saved);
@@ -123,7 +123,7 @@ internal sealed class LocalPlannerActor : UntypedActor
     {
         var state = pending.Round.HasStateChanged ? planner.State : null;
         var through = schedulerSync.LastAcknowledgedOutboxEntry;
-        var records = pending.Records.Select(one => new LocalResults([], [], one.Batch.Records));
+        var records = pending.RecordBatches.Select(one => new LocalResults([], [], one.Batch.Records));
         var results = records.Append(pending.Round.Results).Where(part => !part.IsEmpty);
         var readsHead = pending.Session is not null;
         isSaving = true;
@@ -140,14 +140,17 @@ internal sealed class LocalPlannerActor : UntypedActor
         crontabs.DuplicateLines = planner.DuplicateLines;
         crontabs.UnfinishedLocalAttempts = planner.UnfinishedAttempts;
         saved.Round.Round.SendOrdersAndReplies(Self);
-        foreach (var (batch, executor) in saved.Records)
+        foreach (var (batch, executor) in saved.RecordBatches)
             executor.Tell(new AttemptsRecorded(batch.Sender, batch.BatchNumber));
         if (saved is { Session: { } session, CommitResult.OutboxHead: { } head })
             session.Relay.Tell(
                 schedulerSync.CreateReport(session, planner, head, isSaved: diskProblem is null, now),
                 ActorRefs.NoSender
             );
-        if (!isExecutorLinked && (schedulerSync.HasSynced || now.HasReached(firstSyncDeadline, FirstSyncTimeout)))
+        if (
+            !isExecutorLinked
+            && (schedulerSync.HasSynced || now.HasReachedDeadline(firstSyncDeadline, FirstSyncTimeout))
+        )
             LinkExecutor();
         PublishProblems(now);
         timer.WakeAt(Instants.Earliest(planner.NextWakeAt, now.AddSeconds(1)));
@@ -169,16 +172,16 @@ internal sealed class LocalPlannerActor : UntypedActor
     {
         List<string> current =
         [
-            .. GetOwnProblems(now),
+            .. GetPlannerProblems(now),
             .. planner.QuarantineMessages,
-            .. schedulerSync.Problems,
+            .. schedulerSync.SchedulerReportedProblems,
             .. latestScan?.Problems ?? [],
         ];
         var misnamed = crontabs.MisnamedFiles.Select(path =>
             $"{path}: the file does not run: {CrontabReader.IgnoredFileNameReason}"
         );
-        List<string> logged = [.. current, .. misnamed, .. latestScan?.Hints ?? []];
-        if (crontabs.WhyNoLineRuns is not null)
+        List<string> logged = [.. current, .. misnamed, .. latestScan?.LogHints ?? []];
+        if (crontabs.InvalidCrontabError is not null)
             logged.Add("the file has no valid line, so nothing runs and this node is not ready");
         foreach (var problem in logged.Except(loggedProblems))
             log.Warning("Watched crontabs: {0}", problem);
@@ -188,7 +191,7 @@ internal sealed class LocalPlannerActor : UntypedActor
         crontabs.PlannerProblem = current.Count == 0 ? null : NodeProblems.Join(current);
     }
 
-    private IEnumerable<string> GetOwnProblems(DateTimeOffset now)
+    private IEnumerable<string> GetPlannerProblems(DateTimeOffset now)
     {
         if (planner.IsClockSetBack)
             yield return $"The clock was set back, so no line runs before {Instants.Format(planner.Now)}. {MissReason.ClockSetBack.GetRemedy("").TrimEnd('.')}";
@@ -201,7 +204,7 @@ internal sealed class LocalPlannerActor : UntypedActor
     /// <param name="Session">Null if no report is due.</param>
     private sealed record SavedRound(
         LocalRound Round,
-        IReadOnlyList<(RecordAttempts Batch, IActorRef Executor)> Records,
+        IReadOnlyList<(RecordAttempts Batch, IActorRef Executor)> RecordBatches,
         SchedulerSession? Session,
         CommitResult CommitResult
     );

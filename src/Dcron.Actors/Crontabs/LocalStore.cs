@@ -15,7 +15,7 @@ internal sealed class LocalStore : IDisposable
 
     private readonly Lock gate = new();
     private readonly FileStream lockFile;
-    private readonly FallbackFolder fallback;
+    private readonly FallbackFolder fallbackFolder;
     private readonly Action<string> logWarning;
     private readonly LocalOutbox outbox;
     private LocalState? state;
@@ -26,7 +26,7 @@ internal sealed class LocalStore : IDisposable
     public LocalStore(string folder, FallbackFolder fallback, Action<string> warn)
     {
         StateFile = Path.Combine(folder, "state");
-        this.fallback = fallback;
+        this.fallbackFolder = fallback;
         logWarning = warn;
         PrivateFile.CreateFolder(folder);
         lockFile = AcquireLock(folder);
@@ -36,7 +36,7 @@ internal sealed class LocalStore : IDisposable
         var file = fallback.GetLatestPath(StateFile) is var latest && File.Exists(latest) ? latest : OutdatedStateFile;
         if (
             File.Exists(file)
-            && TryFileOperation(() => state = LocalFiles.DecodeState(File.ReadAllBytes(file))) is { } cause
+            && TryFileOperation(() => state = LocalFileSerializer.DecodeState(File.ReadAllBytes(file))) is { } cause
         )
             warn(
                 $"Cannot read {file}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}"
@@ -63,7 +63,7 @@ internal sealed class LocalStore : IDisposable
     private string OutdatedStateFile => StateFile + ".outdated";
 
     /// <exception cref="IOException">Another process of this node is running.</exception>
-    public static FileStream AcquireLock(string folder) => FallbackFolder.TakeLock(Path.Combine(folder, "lock"));
+    public static FileStream AcquireLock(string folder) => FallbackFolder.AcquireLock(Path.Combine(folder, "lock"));
 
     /// <summary>Runs a file operation. Returns the error message, or null on success.</summary>
     public static string? TryFileOperation(Action operation)
@@ -97,7 +97,7 @@ internal sealed class LocalStore : IDisposable
     {
         lock (gate)
         {
-            outbox.RemoveThrough(recordedThrough);
+            outbox.RemoveEntriesThrough(recordedThrough);
             foreach (var part in results)
                 outbox.Add(part);
             if ((next ?? (lastSaveError is null ? null : state)) is { } unsaved)
@@ -117,14 +117,14 @@ internal sealed class LocalStore : IDisposable
     }
 
     private LocalOutbox OpenFallbackOutbox() =>
-        new(Path.Combine(fallback.GetOrCreatePath(), OutboxFolderName), logWarning, MaxFallbackOutboxBytes);
+        new(Path.Combine(fallbackFolder.GetOrCreatePath(), OutboxFolderName), logWarning, MaxFallbackOutboxBytes);
 
     private void SaveState(LocalState next)
     {
-        var bytes = LocalFiles.Encode(next);
+        var bytes = LocalFileSerializer.Encode(next);
         var cause = (string?)null;
         var failure = TryFileOperation(() =>
-            cause = fallback.WriteWithFallback(StateFile, path => PrivateFile.Write(path, bytes))
+            cause = fallbackFolder.WriteWithFallback(StateFile, path => PrivateFile.Write(path, bytes))
         );
         if ((failure ?? cause) is null)
         {

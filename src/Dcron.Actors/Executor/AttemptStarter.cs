@@ -10,7 +10,7 @@ internal sealed class AttemptStarter(
     ExecutorLedger ledger,
     StartLedger startLedger,
     RunningWork runningWork,
-    Orphans orphans,
+    OrphanMonitor orphans,
     ExecutorReports reports,
     ExecutorCrontabs crontabs,
     WorkAdopter adopter,
@@ -33,7 +33,7 @@ internal sealed class AttemptStarter(
     private const int MaxImmediateResults = 100_000;
 
     // These lists are reused to avoid allocations.
-    private readonly List<DueStart> dueBatch = [];
+    private readonly List<DueAttemptStart> dueBatch = [];
     private readonly List<(WorkEnded Ended, DateTimeOffset StartedAt)> immediateResults = [];
 
     private DateTimeOffset clockCheckedAt = createdAt;
@@ -91,7 +91,7 @@ internal sealed class AttemptStarter(
         if (immediateResults.Count >= MaxImmediateResults || !(next <= clock.Now()))
             RecordImmediateResults();
         if (reports.BatchDeadline is not null)
-            reports.SendOrDelay();
+            reports.SendOrDelayReports();
         var nextDecision = NextOverlapDecisionAt;
         var nextTimeout = clock.Now() + runningWork.TimeUntilNextTimeout;
         timer.WakeAt(Instants.Earliest(next, nextDecision, nextTimeout, reports.BatchDeadline));
@@ -198,7 +198,7 @@ internal sealed class AttemptStarter(
     public void DetectClockGap()
     {
         var now = clock.Now();
-        if (now - clockCheckedAt > MisfirePolicy.Threshold)
+        if (now - clockCheckedAt > MisfirePolicy.MisfireThreshold)
             clockGapStartedAt ??= clockCheckedAt;
         clockCheckedAt = now;
     }

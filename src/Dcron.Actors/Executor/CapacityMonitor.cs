@@ -49,7 +49,7 @@ internal sealed class CapacityMonitor(
     private ExecutorCapacity ComputeCapacity(OpenFiles? files) =>
         ExecutorCapacity.Create(
             settings.MaxRunningAttempts,
-            settings.MaxRunningIsConfigured,
+            settings.IsMaxRunningConfigured,
             settings.ReservedSlots,
             files
         );

@@ -26,21 +26,21 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         foreach (var gone in confirmationsByNode.Keys.Except(schedulersIncludingJoining).ToList())
             confirmationsByNode.Remove(gone);
         validFrom = ComputeValidFrom();
-        var now = clock.Milliseconds;
+        var now = clock.ElapsedMilliseconds;
         firstRequestAt ??= now;
         return now;
     }
 
     /// <summary>Whether there is no valid lease although the first request is at least one lease period old.</summary>
-    public bool IsRenewalOverdue => !IsValid && firstRequestAt is { } at && clock.Milliseconds - at >= length;
+    public bool IsRenewalOverdue => !IsValid && firstRequestAt is { } at && clock.ElapsedMilliseconds - at >= length;
 
-    public bool IsValid => validFrom is { } at && clock.Milliseconds - at < length;
+    public bool IsValid => validFrom is { } at && clock.ElapsedMilliseconds - at < length;
 
     /// <param name="stamp">The timestamp of the answered request.</param>
     public void RecordConfirmation(Address by, long stamp, MembershipVerdict verdict = default)
     {
         var known = confirmationsByNode.GetValueOrDefault(by);
-        if (stamp > clock.Milliseconds || (known is not null && stamp <= known.Stamp))
+        if (stamp > clock.ElapsedMilliseconds || (known is not null && stamp <= known.RequestedAt))
             return;
         // The verdict says how long ago the membership table was read. Subtracting that age from the request time gives
         // a safe lower bound for the time of the read.
@@ -62,7 +62,7 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         var read = confirmationsByNode.Values.Max(c => c.TableReadAt);
         bool HasNotDowned(Address node) => confirmationsByNode.TryGetValue(node, out var c) && c.HasNotDownedExecutor;
         var isSpared = schedulersIncludingJoining.Count > 0 && schedulersIncludingJoining.All(HasNotDowned);
-        var spared = isSpared ? schedulersIncludingJoining.Min(a => confirmationsByNode[a].Stamp) : (long?)null;
+        var spared = isSpared ? schedulersIncludingJoining.Min(a => confirmationsByNode[a].RequestedAt) : (long?)null;
         return read > spared || spared is null ? read : spared;
     }
 
@@ -73,12 +73,12 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         var count = 0;
         var lowest = false;
         var ofSchedulers = confirmationsByNode.Where(c => schedulers.Contains(c.Key));
-        foreach (var (by, confirmation) in ofSchedulers.OrderByDescending(c => c.Value.Stamp))
+        foreach (var (by, confirmation) in ofSchedulers.OrderByDescending(c => c.Value.RequestedAt))
         {
             count++;
             lowest |= by == schedulers[0];
             if (2 * count > schedulers.Count || (lowest && 2 * count == schedulers.Count))
-                return confirmation.Stamp;
+                return confirmation.RequestedAt;
         }
 
         return null;
@@ -86,7 +86,7 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
 
     /// <param name="TableReadAt">A lower bound for when the confirming node last read the membership table.</param>
     private sealed record Confirmation(
-        long Stamp,
+        long RequestedAt,
         bool HasMembershipTable,
         bool HasNotDownedExecutor,
         long? TableReadAt

@@ -28,7 +28,7 @@ internal sealed class ExecutorActor : UntypedActor
     private readonly ExecutorLedger ledger = new();
     private readonly StartLedger startLedger;
     private readonly RunningWork runningWork;
-    private readonly Orphans orphans;
+    private readonly OrphanMonitor orphans;
     private readonly SchedulerConnection connection;
     private readonly ExecutorReports reports;
     private readonly ExecutorCrontabs crontabs;
@@ -77,9 +77,11 @@ internal sealed class ExecutorActor : UntypedActor
         runningWork = new RunningWork(runners, copier, settings, traces, clock, onEnded, startLedger.RecordProcess)
         {
             OutputBuffers = crontabs?.OutputBuffers ?? [],
-            LineLog = crontabs?.LineLog,
+            RunLogger = crontabs?.RunLogger,
         };
-        orphans = new Orphans(settings.OrphanedCommandPolicy, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
+        orphans = new OrphanMonitor(settings.OrphanedCommandPolicy, clock, ended =>
+            actor.Tell(ended, ActorRefs.NoSender)
+        );
         var lease = new ExecutionLease(settings.LeaseDuration, bootClock);
         timer = WakeTimer.CreateHighPrecision(clock, Self);
         this.crontabs = new ExecutorCrontabs(crontabs, ledger, connection, peers, settings);
@@ -180,14 +182,14 @@ internal sealed class ExecutorActor : UntypedActor
                 break;
             case WorkEnded m:
                 starter.OnWorkEnded(m);
-                drain.CheckProgress();
+                drain.AdvanceDrain();
                 break;
             case OrphanEnded m:
                 adopter.OnOrphanEnded(m);
-                drain.CheckProgress();
+                drain.AdvanceDrain();
                 break;
             case ExecutorReports.Flush:
-                reports.SendOrDelay();
+                reports.SendOrDelayReports();
                 break;
             case Pulse m:
                 leaseRenewer.OnLeaseConfirmation(m, Sender.Path.Address);
@@ -197,7 +199,7 @@ internal sealed class ExecutorActor : UntypedActor
                 break;
             case AttemptsRecorded m when m.To == ownIncarnation:
                 if (reports.HandleHistoryAcknowledgement(m.Number))
-                    drain.CheckProgress();
+                    drain.AdvanceDrain();
                 break;
             case Hello m:
                 OnHello(m);
@@ -218,7 +220,7 @@ internal sealed class ExecutorActor : UntypedActor
                 Sender.Tell(starter.LatestStartTime);
                 break;
             case EndAll:
-                drain.EndAllWork();
+                drain.TerminateAllWork();
                 break;
             case KillAll:
                 drain.KillAllWork();
@@ -258,7 +260,7 @@ internal sealed class ExecutorActor : UntypedActor
             if (batch.SequenceNumber == 1)
                 adopter.ConfirmAdoption();
             starter.StartDueAttempts();
-            drain.CheckProgress();
+            drain.AdvanceDrain();
         }
 
         connection.Acknowledge(batch, Sender);
@@ -284,7 +286,7 @@ internal sealed class ExecutorActor : UntypedActor
                 crontabs.SendToPlanner(order);
                 break;
             case Order.CutOff x:
-                adopter.TerminateAfterLateReturn(x.Attempt);
+                adopter.TerminateAsLost(x.Attempt);
                 break;
             default:
                 throw new InvalidOperationException($"Unknown order {order.GetType().Name}.");
@@ -316,7 +318,7 @@ internal sealed class ExecutorActor : UntypedActor
             starter.StartDueAttempts();
         drain.SendDrainNoticeIfNeeded();
         reports.SendHistoryRecords();
-        drain.CheckProgress();
+        drain.AdvanceDrain();
     }
 
     private NodeAttempts ListUnfinishedAttempts(AskAttempts asked)

@@ -26,7 +26,7 @@ internal sealed class ExecutorCrontabs(
     public int RunningAttemptsOnNode =>
         ledger.RunningCount + LocalAttempts.Count(attempt => attempt.State == AttemptState.Running);
 
-    public string? Problem =>
+    public string? CrontabProblem =>
         RelayedCrontabs is not null && !connection.SchedulerAwaitsNodeRestart
             ? "Plain lines run without history, and once lines do not run, because the scheduler runs an earlier release. Upgrade the scheduler nodes"
             : RelayedCrontabs?.ScanProblem ?? RelayedCrontabs?.PlannerProblem;

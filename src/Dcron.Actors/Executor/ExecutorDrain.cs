@@ -4,12 +4,12 @@ using Dcron.Actors.Settings;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>The executor's part of a graceful shutdown, whose timeouts <see cref="Draining"/> enforces.</summary>
+/// <summary>The executor's part of a graceful shutdown, whose timeouts <see cref="ShutdownDrain"/> enforces.</summary>
 internal sealed class ExecutorDrain(
     ExecutorLedger ledger,
     StartLedger startLedger,
     RunningWork runningWork,
-    Orphans orphans,
+    OrphanMonitor orphans,
     ExecutorReports reports,
     WorkAdopter adopter,
     SchedulerConnection connection,
@@ -24,7 +24,7 @@ internal sealed class ExecutorDrain(
 
     /// <summary>The final part of a drain, in which no per-node line starts. After a restart, due times missed in a gap
     /// this short still run.</summary>
-    private static readonly TimeSpan NoNewLinesWindow = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan NoStartWindow = TimeSpan.FromSeconds(30);
 
     private PendingDrain? pendingDrain;
     private IActorRef? drainRequester;
@@ -35,7 +35,7 @@ internal sealed class ExecutorDrain(
     public bool IsDraining => drainRequester is not null;
 
     /// <summary>Running attempts that the drain does not wait for.</summary>
-    private int HandedOverAttemptCount => handsOverCommands ? runners.Shims!.AdoptableCount : 0;
+    private int HandedOverAttemptCount => handsOverCommands ? runners.Shims!.AdoptableCommandCount : 0;
 
     public bool IsHandedOverToNextProcess(AttemptId id) => handsOverCommands && runners.Shims!.IsAdoptable(id);
 
@@ -46,7 +46,7 @@ internal sealed class ExecutorDrain(
         handsOverCommands = stop != StopWork.Instance && adopter.CanHandOverCommands;
         bool IsAwaited(AttemptId id) => ledger.IsRunning(id) && !IsHandedOverToNextProcess(id);
         List<AttemptId> awaited = [];
-        if (peers.IsLocalPlannerOnly && settings.DrainTimeout > NoNewLinesWindow)
+        if (peers.IsLocalPlannerOnly && settings.DrainTimeout > NoStartWindow)
             awaited.AddRange(ledger.GetEntries().Select(entry => entry.Id).Where(IsAwaited));
         if (awaited.Count == 0)
         {
@@ -79,7 +79,7 @@ internal sealed class ExecutorDrain(
                 ledger.ArmedCount
             );
         connection.SendDrainNotice();
-        CheckProgress();
+        AdvanceDrain();
     }
 
     // The drain notice is also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed
@@ -90,7 +90,7 @@ internal sealed class ExecutorDrain(
             connection.SendDrainNotice();
     }
 
-    public void CheckProgress()
+    public void AdvanceDrain()
     {
         if (pendingDrain is { } pending && IsPendingDrainDue(pending))
         {
@@ -113,7 +113,7 @@ internal sealed class ExecutorDrain(
 
     private bool IsPendingDrainDue(PendingDrain drain) =>
         !drain.AwaitedAttempts.Exists(ledger.IsRunning)
-        || clock.GetElapsedTime(drain.RequestTimestamp) >= settings.DrainTimeout - NoNewLinesWindow;
+        || clock.GetElapsedTime(drain.RequestTimestamp) >= settings.DrainTimeout - NoStartWindow;
 
     private bool AreResultsAcknowledged() =>
         ledger.RunningCount == 0
@@ -123,7 +123,7 @@ internal sealed class ExecutorDrain(
     /// <summary>Prevents further starts, even if no drain was requested.</summary>
     public void BlockStarts() => drainRequester ??= ActorRefs.Nobody;
 
-    public void EndAllWork()
+    public void TerminateAllWork()
     {
         runningWork.StopAllAsLost(except: IsHandedOverToNextProcess);
         orphans.TerminateAll();

@@ -25,7 +25,7 @@ internal sealed class ExecutorReports(
 
     private readonly HistoryOutbox historyOutbox = new();
     private readonly List<Report> pendingReports = [];
-    private readonly ReportRetry retry = new();
+    private readonly ReportResendBackoff resendBackoff = new();
 
     /// <summary>Whether a pending report answers a disarm order. A user's command may be waiting for that report, so it
     /// must not be delayed.</summary>
@@ -55,7 +55,7 @@ internal sealed class ExecutorReports(
                 {
                     ExpectedStartAt = attempt.ExpectedStartAt,
                     PlannedAt = attempt.PlannedAt,
-                    Request = attempt.Request,
+                    ManualRunRequest = attempt.Request,
                 }
             )
         )
@@ -70,14 +70,14 @@ internal sealed class ExecutorReports(
 
     // Delays reports during a backlog: each message causes a durable write, which competes for CPU with attempts that
     // are waiting to start.
-    public void SendOrDelay()
+    public void SendOrDelayReports()
     {
         var now = clock.Now();
         var until = BatchDeadline ?? now + ExecutorActor.MaxBatchDelay;
         if (
             ledger.AwaitingSlotCount >= ExecutorActor.ResultBatchingThreshold
             && !hasPendingOrderReply
-            && !now.HasReached(until, ExecutorActor.MaxBatchDelay)
+            && !now.HasReachedDeadline(until, ExecutorActor.MaxBatchDelay)
         )
         {
             if (BatchDeadline is not null)
@@ -111,15 +111,15 @@ internal sealed class ExecutorReports(
     public void RequeueAll(DateTimeOffset now)
     {
         pendingReports.Clear();
-        retry.ResetBackoff(now);
+        resendBackoff.ResetBackoff(now);
         RequeueUnacknowledged(DateTimeOffset.MaxValue);
     }
 
     /// <summary>Requeues results whose acknowledgement is overdue.</summary>
     public void RequeueOverdue(DateTimeOffset now)
     {
-        if (retry.GetResendCutoff(now) is { } endedBefore)
-            retry.ScheduleNext(RequeueUnacknowledged(endedBefore), now);
+        if (resendBackoff.GetResendCutoff(now) is { } endedBefore)
+            resendBackoff.ScheduleNext(RequeueUnacknowledged(endedBefore), now);
     }
 
     public void HandleSchedulerAcknowledgement(AttemptId id)
@@ -162,7 +162,7 @@ internal sealed class ExecutorReports(
 
     private void MarkFullyAcknowledged(AttemptId id)
     {
-        startLedger.RecordSettled(id);
+        startLedger.RecordResultAcknowledged(id);
         shims?.MarkResultAcknowledged(id);
     }
 
@@ -175,7 +175,7 @@ internal sealed class ExecutorReports(
         return unacknowledged.Count > 0;
     }
 
-    /// <summary>To the executor: call <see cref="SendOrDelay"/>.</summary>
+    /// <summary>To the executor: call <see cref="SendOrDelayReports"/>.</summary>
     public sealed class Flush
     {
         public static readonly Flush Instance = new();

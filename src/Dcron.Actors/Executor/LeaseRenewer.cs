@@ -51,7 +51,7 @@ internal sealed class LeaseRenewer(
             return;
         var waiting = starter.CanStartAttempts
             ? ledger.BlockedByOverlapCount + ledger.AwaitingSlotCount
-            : ledger.CountWaiting(now);
+            : ledger.CountWaitingAttempts(now);
         var queued = waiting + (crontabs.LocalExecutorHeartbeat?.Queued ?? 0);
         var running = crontabs.RunningAttemptsOnNode;
         var request = new PulseRequest(
@@ -70,10 +70,10 @@ internal sealed class LeaseRenewer(
             InheritsAllVariables = runners.Rules.InheritedVariables.IsUnrestricted,
             CouldAdopt = settings.OrphanedCommandPolicy != OrphanPolicy.Adopt && !settings.ShimCommandLine.IsEmpty,
             Adoptable =
-                (adopter.CanHandOverCommands ? runners.Shims!.AdoptableCount : 0)
+                (adopter.CanHandOverCommands ? runners.Shims!.AdoptableCommandCount : 0)
                 + (crontabs.LocalExecutorHeartbeat?.Adoptable ?? 0),
             ShimProblem = runners.Shims?.Problem ?? crontabs.LocalExecutorHeartbeat?.ShimProblem,
-            CrontabProblem = crontabs.Problem,
+            CrontabProblem = crontabs.CrontabProblem,
             Profile = peers.UsesLink ? profile.Value : null,
         };
         foreach (var directory in confirmers.Concat(joining))

@@ -16,7 +16,7 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 
     /// <summary>The first error in a <c>dcrond --crontab</c> file that has no valid line. Null if the file has a valid
     /// line or is empty.</summary>
-    public string? WhyNoLineRuns =>
+    public string? InvalidCrontabError =>
         Settings.StandaloneCrontabPath is not null && LatestScan is { Lines: [], Problems: [var first, ..] }
             ? first
             : null;
@@ -24,7 +24,7 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
     /// <inheritdoc cref="WatchedCrontabs.MisnamedFiles"/>
     public ImmutableArray<string> MisnamedFiles => LatestScan?.MisnamedFiles ?? [];
 
-    internal LineLog LineLog { get; } = new(log ?? NullLogger.Instance);
+    internal CrontabRunLogger RunLogger { get; } = new(log ?? NullLogger.Instance);
 
     /// <summary>Null before the first scan.</summary>
     internal WatchedCrontabs? LatestScan { get; private set; }
@@ -53,8 +53,8 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 
     internal ExecutorMeters Meters { get; } = new();
 
-    /// <inheritdoc cref="LineLog.LogRunningJobsAtShutdown"/>
-    public void LogRunningJobsAtShutdown() => LineLog.LogRunningJobsAtShutdown();
+    /// <inheritdoc cref="CrontabRunLogger.LogRunningJobsAtShutdown"/>
+    public void LogRunningJobsAtShutdown() => RunLogger.LogRunningJobsAtShutdown();
 
     public void Dispose() => Meters.Dispose();
 

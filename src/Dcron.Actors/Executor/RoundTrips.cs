@@ -12,7 +12,7 @@ internal sealed class RoundTrips(IBootClock clock)
 
     public void Record(Address from, long asked)
     {
-        var took = clock.Milliseconds - asked;
+        var took = clock.ElapsedMilliseconds - asked;
         if (took is < 0 or >= SampleLifetimeMs)
             return;
         if (!samplesByNode.TryGetValue(from, out var last))
@@ -36,7 +36,7 @@ internal sealed class RoundTrips(IBootClock clock)
 
     private void RemoveExpiredSamples(Queue<(long Asked, long Took)> last)
     {
-        while (last.TryPeek(out var oldest) && clock.Milliseconds - oldest.Asked >= SampleLifetimeMs)
+        while (last.TryPeek(out var oldest) && clock.ElapsedMilliseconds - oldest.Asked >= SampleLifetimeMs)
             last.Dequeue();
     }
 }

@@ -57,7 +57,7 @@ public static class RunnerSettings
         {
             AllowListsByName = GetEntries(own, "allow")
                 .ToDictionary(list => list.Key, list => own.GetStringList($"allow.{list.Key}").ToArray()),
-            AllowByLabel =
+            AllowListsByLabel =
             [
                 .. GetEntries(own, "allow-by-label")
                     .Select(label => (label.Key.Trim('"'), ReadStringLists(label.Value))),
@@ -65,8 +65,8 @@ public static class RunnerSettings
             ProtectedPaths = [.. GetProtectedPaths(config, data)],
             AreOutputFilesPrivate = own.GetBoolean("private-output-files"),
             HidesOutputFilesUntilComplete = own.GetBoolean("complete-output-files"),
-            OutputFileLimit = own.GetByteSize("output-file-limit") ?? 0,
-            InheritEnvironment = [.. own.GetStringList("inherit-environment")],
+            MaxOutputFileBytes = own.GetByteSize("output-file-limit") ?? 0,
+            InheritedVariablePatterns = [.. own.GetStringList("inherit-environment")],
             CredentialVariables = [.. GetCredentialVariables(config)],
             SecretsFolder = Path.Combine(data, own.GetString("secrets-dir")),
             SecretRules =

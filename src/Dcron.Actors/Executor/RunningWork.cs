@@ -21,7 +21,7 @@ internal sealed class RunningWork(
 
     private static readonly OutputBuffer NoOutput = new(capacity: 0);
 
-    private readonly Dictionary<AttemptId, AttemptStop> runningAttempts = [];
+    private readonly Dictionary<AttemptId, AttemptStopController> runningAttempts = [];
 
     // Monotonic timestamps, which clock adjustments do not affect.
     private readonly PriorityQueue<AttemptId, long> deadlines = new();
@@ -31,7 +31,7 @@ internal sealed class RunningWork(
     /// <summary>The output of each running attempt. Other actors may read it.</summary>
     public ConcurrentDictionary<AttemptId, OutputBuffer> OutputBuffers { get; init; } = [];
 
-    public LineLog? LineLog { get; init; }
+    public CrontabRunLogger? RunLogger { get; init; }
 
     /// <summary>Null if no running attempt has a timeout.</summary>
     public TimeSpan? TimeUntilNextTimeout
@@ -51,7 +51,7 @@ internal sealed class RunningWork(
 
     /// <summary>Starts an attempt. Returns its result if it finishes immediately. Otherwise the result callback is
     /// invoked later, on any thread.</summary>
-    public WorkEnded? Start(ArmedAttempt attempt, Handover? handover = null, CronLaunch? cron = null)
+    public WorkEnded? Start(ArmedAttempt attempt, AdoptionInfo? handover = null, CronLaunch? cron = null)
     {
         // A no-op ends immediately, so it needs no tracking and cannot be stopped.
         if (attempt.Work is not NoopWork)
@@ -75,7 +75,7 @@ internal sealed class RunningWork(
 
     private void Launch(
         ArmedAttempt attempt,
-        Handover? handover,
+        AdoptionInfo? handover,
         CronLaunch? cron,
         Func<Run, CancellationToken, ValueTask<RunEnd>> perform
     )
@@ -84,7 +84,7 @@ internal sealed class RunningWork(
         var run = new Run(attempt, settings.NodeName, output, clock, pid => onProcessStarted(attempt.Id, pid))
         {
             TraceParent = traces?.GetTraceParent(attempt.Id),
-            Handover = handover,
+            AdoptionInfo = handover,
             CronLaunch = cron,
         };
         if (attempt.Timeout is { } timeout)
@@ -97,7 +97,7 @@ internal sealed class RunningWork(
 
     private void RunInBackground(Run run, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
     {
-        var stop = new AttemptStop();
+        var stop = new AttemptStopController();
         runningAttempts.Add(run.Attempt.Id, stop);
         OutputBuffers[run.Attempt.Id] = run.Output;
         // A reload must not change the policy of an attempt that has started.
@@ -106,7 +106,7 @@ internal sealed class RunningWork(
         _ = Task.Run(async () =>
         {
             ResourceUsage? usage = null;
-            var logging = LineLog?.BeginLoggingRun(run);
+            var logging = RunLogger?.BeginLoggingRun(run);
             var stoppable = run with
             {
                 KillToken = stop.KillToken,

@@ -11,7 +11,7 @@ internal sealed class WorkAdopter(
     ExecutorLedger ledger,
     StartLedger startLedger,
     RunningWork runningWork,
-    Orphans orphans,
+    OrphanMonitor orphans,
     ExecutorReports reports,
     ExecutorCrontabs crontabs,
     SchedulerConnection connection,
@@ -32,7 +32,7 @@ internal sealed class WorkAdopter(
     public void TerminateUnconfirmedAttempts()
     {
         foreach (var id in unconfirmedExclusiveAttempts)
-            TerminateAfterLateReturn(id);
+            TerminateAsLost(id);
     }
 
     // Called for the first order batch, which proves that the scheduler has received the ledger with the adopted
@@ -43,15 +43,15 @@ internal sealed class WorkAdopter(
         runners.Shims?.ConfirmAdoption();
     }
 
-    public void TerminateAfterLateReturn(AttemptId id) =>
+    public void TerminateAsLost(AttemptId id) =>
         runningWork.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
 
-    public Handover? CreateHandover(ArmedAttempt attempt, DateTimeOffset startedAt)
+    public AdoptionInfo? CreateHandover(ArmedAttempt attempt, DateTimeOffset startedAt)
     {
         if (!CanHandOverCommands || attempt.Work is not ShellWork)
             return null;
         TimeSpan? fence = attempt.Exclusive && !settings.IsOnlyScheduler ? settings.NodeReturnGrace : null;
-        return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
+        return new AdoptionInfo(AttemptContext.Encode(attempt), startedAt, fence);
     }
 
     // Takes over the attempts that earlier processes of this node started, so that this process reports their results.
@@ -90,7 +90,7 @@ internal sealed class WorkAdopter(
 
     private void AdoptCommand(ShimCommand command, AttemptResult? recorded)
     {
-        var attempt = AttemptContext.Decode(command.HandoverContext);
+        var attempt = AttemptContext.Decode(command.EncodedAttempt);
         ledger.Adopt(attempt, command.StartedAt, supervised: true);
         if (recorded is null)
         {

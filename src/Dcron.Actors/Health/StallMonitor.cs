@@ -19,7 +19,7 @@ internal sealed class StallMonitor : UntypedActor
 
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly StallTimes stallThresholds;
+    private readonly StallThresholds stallThresholds;
     private readonly IReadOnlyList<IActorRef> partitions;
     private readonly IPeers peers;
     private readonly TimeProvider clock;
@@ -31,7 +31,7 @@ internal sealed class StallMonitor : UntypedActor
 
     public StallMonitor(DcronSettings settings, IReadOnlyList<IActorRef> partitions, IPeers peers, TimeProvider clock)
     {
-        stallThresholds = new StallTimes(settings.StallThreshold);
+        stallThresholds = new StallThresholds(settings.StallThreshold);
         this.partitions = partitions;
         this.peers = peers;
         this.clock = clock;
@@ -89,7 +89,7 @@ internal sealed class StallMonitor : UntypedActor
         );
         Context.Parent.Tell(new StallsEvaluated(report));
 
-        Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}").Tell(new AskNodes(), Self);
+        Context.ActorSelection($"/user/{ClusterPeers.NodeDirectoryName}").Tell(new AskNodes(), Self);
         foreach (var node in detector.NodesToProbe)
             ProbeExecutor(node, now);
         // Queries expire, so that a partition that was stuck does not compute a sample for each queued one.

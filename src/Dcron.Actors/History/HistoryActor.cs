@@ -26,7 +26,7 @@ public sealed class HistoryActor : UntypedActor
     private readonly CancellationToken shutdownToken;
     private readonly WriteQueue writeQueue = new(maxBytes: 64L * 1024 * 1024);
     private readonly TrimPlan trimPlan = new();
-    private readonly Deletions deletions = new();
+    private readonly HistoryDeletionQueue deletions = new();
     private readonly Queue<(DeleteOutput Asked, IActorRef Asker)> outputDeletions = [];
     private readonly CleanupFailures cleanupFailures = new();
     private readonly BatchCoalescer coalescer = new();
@@ -86,7 +86,7 @@ public sealed class HistoryActor : UntypedActor
                 RunQueryAndReply(async () =>
                     HistoryReplies.ForPage(
                         await store.ListAsync(m.Job, m.Cursor, Math.Clamp(m.Limit, 1, MaxPageSize), shutdownToken),
-                        id => ExecutionCursor.After(id).ToString()
+                        id => ExecutionCursor.AfterExecution(id).ToString()
                     )
                 );
                 break;
@@ -303,7 +303,7 @@ public sealed class HistoryActor : UntypedActor
         if (deletions.HasPending)
         {
             var job = deletions.NextJob;
-            var policies = new Dictionary<JobId, HistoryPolicy> { [job] = Deletions.KeepNothingPolicy };
+            var policies = new Dictionary<JobId, HistoryPolicy> { [job] = HistoryDeletionQueue.KeepNothingPolicy };
             TrackTrimOperation(
                 RunOnThreadPool(() => store.TrimAsync(policies, now, RowsPerTrimStep, shutdownToken)),
                 left =>
@@ -322,7 +322,7 @@ public sealed class HistoryActor : UntypedActor
         }
         else if (trimPlan.HasQueuedJobs)
         {
-            var jobs = trimPlan.DequeueNextStep(JobsPerTrimStep);
+            var jobs = trimPlan.DequeueJobBatch(JobsPerTrimStep);
             var trimming = RunOnThreadPool(() => store.TrimAsync(jobs, now, MaxRowsTrimmedPerJob, shutdownToken));
             StartCleanup(CleanupTask.TrimJobs, jobs.Keys, trimming, trimPlan.Requeue);
         }

@@ -13,10 +13,13 @@ namespace Dcron.Actors.History;
 /// A batch has at most 1,000 records that need a row, and at most 1 MiB (about 5,000 packable results). A record that
 /// exceeds <see cref="MessageSize.MaxBytes"/> is sent without its output.
 /// </remarks>
-/// <param name="outputBound">The total size in bytes above which output is dropped.</param>
-/// <param name="recordBound">The total size in bytes above which the oldest records are dropped, once no output is
+/// <param name="dropOutputAboveBytes">The total size in bytes above which output is dropped.</param>
+/// <param name="dropRecordsAboveBytes">The total size in bytes above which the oldest records are dropped, once no output is
 /// left.</param>
-public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024)
+public sealed class HistoryOutbox(
+    long dropOutputAboveBytes = 64L * 1024 * 1024,
+    long dropRecordsAboveBytes = 256L * 1024 * 1024
+)
 {
     public const int MaxBatchRecords = 1_000;
     public const int MaxBatchBytes = 1024 * 1024;
@@ -99,7 +102,7 @@ public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long rec
     {
         unsentEntries.Enqueue(entry);
         TotalBytes += entry.Bytes;
-        while (TotalBytes > outputBound && unsentEntriesWithOutput.TryDequeue(out var oldest))
+        while (TotalBytes > dropOutputAboveBytes && unsentEntriesWithOutput.TryDequeue(out var oldest))
         {
             if (oldest.IsDequeued)
                 continue;
@@ -108,10 +111,10 @@ public sealed class HistoryOutbox(long outputBound = 64L * 1024 * 1024, long rec
             TotalBytes += oldest.Bytes;
         }
 
-        if (TotalBytes <= recordBound)
+        if (TotalBytes <= dropRecordsAboveBytes)
             return [];
         var givenUp = new List<AttemptId>();
-        while (TotalBytes > recordBound && unsentEntries.TryDequeue(out var oldest))
+        while (TotalBytes > dropRecordsAboveBytes && unsentEntries.TryDequeue(out var oldest))
         {
             oldest.IsDequeued = true;
             TotalBytes -= oldest.Bytes;

@@ -57,9 +57,9 @@ internal static class HistoryReplies
 
         // Every attempt repeats the run request, but views read it only from the first attempt, so drop the other
         // copies.
-        var first = execution.Attempts.FirstOrDefault(a => a.Request is not null);
+        var first = execution.Attempts.FirstOrDefault(a => a.ManualRunRequest is not null);
         var attempts = execution
-            .Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { Request = null })
+            .Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { ManualRunRequest = null })
             .ToList();
         if (!FitsInMessage(execution with { Attempts = [.. attempts.Select(WithoutOutput)] }))
             attempts = attempts.ConvertAll(a => a with { Result = WithShortReason(a.Result) });

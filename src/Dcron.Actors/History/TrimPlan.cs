@@ -11,7 +11,7 @@ internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) 
 internal sealed class TrimPlan
 {
     private static readonly TimeSpan MaxTrimDelay = TimeSpan.FromHours(1);
-    private static readonly TimeSpan IdleExpiry = TimeSpan.FromDays(1);
+    private static readonly TimeSpan IdleJobRetention = TimeSpan.FromDays(1);
 
     private readonly Dictionary<JobId, JobWrites> jobWrites = [];
     private readonly Queue<JobId> queue = new();
@@ -61,7 +61,7 @@ internal sealed class TrimPlan
         {
             if (entry.IsQueued)
                 continue;
-            if (entry.RecordsSinceLastTrim == 0 && now - entry.FirstUntrimmedWriteAt > IdleExpiry)
+            if (entry.RecordsSinceLastTrim == 0 && now - entry.FirstUntrimmedWriteAt > IdleJobRetention)
                 jobWrites.Remove(job);
             else if (entry.RecordsSinceLastTrim > 0 && IsTrimDue(entry, now))
                 due.Add(job);
@@ -69,7 +69,7 @@ internal sealed class TrimPlan
 
         var ready = due.Where(job => shouldPostpone?.Invoke(job) != true);
         var ordered = hasPacks
-            ? ready.OrderBy(Shelves.BucketOf)
+            ? ready.OrderBy(PackGroups.BucketOf)
             : ready.OrderBy(job => (jobWrites[job].LatestDueTicks, job));
         foreach (var job in ordered)
             Enqueue(job, jobWrites[job]);
@@ -77,12 +77,12 @@ internal sealed class TrimPlan
 
     /// <summary>Dequeues this many jobs. With packs, it adds the rest of the last job's bucket, so that the bucket is
     /// read only once.</summary>
-    public Dictionary<JobId, HistoryPolicy> DequeueNextStep(int jobs)
+    public Dictionary<JobId, HistoryPolicy> DequeueJobBatch(int jobs)
     {
         if (!isOrderedByBucket)
             return Dequeue(jobs);
-        var bucket = Shelves.BucketOf(queue.Take(jobs).Last());
-        return Dequeue(jobs + queue.Skip(jobs).TakeWhile(job => Shelves.BucketOf(job) == bucket).Count());
+        var bucket = PackGroups.BucketOf(queue.Take(jobs).Last());
+        return Dequeue(jobs + queue.Skip(jobs).TakeWhile(job => PackGroups.BucketOf(job) == bucket).Count());
     }
 
     public Dictionary<JobId, HistoryPolicy> Dequeue(int most)

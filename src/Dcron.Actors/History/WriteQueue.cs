@@ -54,13 +54,13 @@ internal sealed class WriteQueue(long maxBytes)
         var records = 0;
         var size = 0L;
         bool Fits(Batch next) =>
-            rows + next.Rows <= MaxRowsPerWrite
+            rows + next.RowCount <= MaxRowsPerWrite
             && records + next.Attempts.Count <= MaxRecordsPerWrite
             && size + next.Bytes <= MaxWriteBytes;
         while (waitingBatches.TryPeek(out var next) && (taken.Count == 0 || Fits(next)))
         {
             taken.Add(waitingBatches.Dequeue());
-            rows += next.Rows;
+            rows += next.RowCount;
             records += next.Attempts.Count;
             size += next.Bytes;
         }
@@ -87,6 +87,6 @@ internal sealed class WriteQueue(long maxBytes)
         long Bytes
     )
     {
-        public int Rows { get; } = Attempts.Count(PackEntry.NeedsRow) + Skips.Count;
+        public int RowCount { get; } = Attempts.Count(PackEntry.NeedsRow) + Skips.Count;
     }
 }

@@ -80,8 +80,8 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         foreach (var member in SchedulerNodes.Where(m => NodeRoles.SupportsLinks(m.Roles)))
         {
-            var hub = Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.GatewayName);
-            hub.Tell(new RegistryUpdate(IncarnationOf(member), Term, change));
+            var gateway = Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.GatewayName);
+            gateway.Tell(new RegistryUpdate(IncarnationOf(member), Term, change));
         }
     }
 
@@ -89,15 +89,15 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         gateways[report.From] = Sender;
         if (report.Version == 0 && registration.Registry.Version > 0 && gatewaysSentFullRegistry.Add(report.From))
-            Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToFullChange()));
+            Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToSnapshotChange()));
         // Include the nodes in the membership table, because a node that gossip has dropped still confirms leases while
         // the table lists it.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(IncarnationOf);
         var listed = Facts.Members?.Members.Select(m => m.Process) ?? [];
         registration.SetGateways(SchedulerNodes.Select(IncarnationOf).Concat(listed).Except(withoutHub));
         registration.RecordReport(report);
-        foreach (var (node, hub) in registration.TakeChangedRoutes())
-            scheduler.Tell(new LinkRouted(node, hub is { } by ? gateways[by] : null));
+        foreach (var (node, gateway) in registration.TakeChangedRoutes())
+            scheduler.Tell(new LinkRouted(node, gateway is { } by ? gateways[by] : null));
         var uptime = Clock.GetElapsedTime(startTimestamp);
         if (registration.DecideNextChange(uptime, Facts.Members?.Number ?? 0) is not { } step)
             return;
@@ -143,6 +143,6 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     private void SaveSnapshotIfDue()
     {
         if (LastSequenceNr % EventsPerSnapshot == 0 && registration.Registry.Version > 0)
-            SaveStateSnapshot(registration.Registry.ToFullChange());
+            SaveStateSnapshot(registration.Registry.ToSnapshotChange());
     }
 }

@@ -14,7 +14,7 @@ internal sealed class LivenessPort : IDisposable
     {
         listener = new TcpListener(bound);
         listener.Start();
-        _ = AcceptConnectionsAsync(GetSignature(process), clock);
+        _ = AcceptConnectionsAsync(GetIdentityBytes(process), clock);
     }
 
     public int PortNumber => ((IPEndPoint)listener.LocalEndpoint).Port;
@@ -29,7 +29,7 @@ internal sealed class LivenessPort : IDisposable
             await client.ConnectAsync(port, timeout.Token);
             var received = new byte[sizeof(int)];
             await client.GetStream().ReadExactlyAsync(received, timeout.Token);
-            return received.SequenceEqual(GetSignature(process));
+            return received.SequenceEqual(GetIdentityBytes(process));
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
@@ -40,7 +40,7 @@ internal sealed class LivenessPort : IDisposable
     public void Dispose() => listener.Dispose();
 
     // Reveals only half of the incarnation number. With all of it, a peer could claim this process as its predecessor.
-    private static byte[] GetSignature(Incarnation process)
+    private static byte[] GetIdentityBytes(Incarnation process)
     {
         var sign = new byte[sizeof(int)];
         BinaryPrimitives.WriteInt32LittleEndian(sign, (int)(process.Value >> 32));

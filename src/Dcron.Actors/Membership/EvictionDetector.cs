@@ -13,7 +13,7 @@ namespace Dcron.Actors.Membership;
 internal sealed class EvictionDetector : UntypedActor
 {
     /// <summary>The number of consecutive checks that must find the node evicted.</summary>
-    public const int RequiredEvictedRounds = 3;
+    public const int RequiredEvictionConfirmations = 3;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
@@ -24,7 +24,7 @@ internal sealed class EvictionDetector : UntypedActor
     private readonly WakeTimer timer;
     private readonly List<MembershipAnswer> answers = [];
     private bool isQuarantinedBySchedulerNode;
-    private int consecutiveEvictedRounds;
+    private int consecutiveEvictionConfirmations;
 
     public EvictionDetector(Func<IEnumerable<string>> seeds, TimeProvider clock)
     {
@@ -101,11 +101,11 @@ internal sealed class EvictionDetector : UntypedActor
         var verdict = EvictionRule.Decide(known, answers, isQuarantinedBySchedulerNode);
         answers.Clear();
         var isMember = IsMember;
-        var isEvicted = isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded;
-        consecutiveEvictedRounds = isEvicted ? consecutiveEvictedRounds + 1 : 0;
+        var isEvicted = isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.NoKnownSchedulerReachable;
+        consecutiveEvictionConfirmations = isEvicted ? consecutiveEvictionConfirmations + 1 : 0;
         // Seed discovery can be expensive, so skip it while membership is confirmed.
         var others = verdict == EvictionVerdict.Member ? [] : findSeeds();
-        if (consecutiveEvictedRounds == RequiredEvictedRounds)
+        if (consecutiveEvictionConfirmations == RequiredEvictionConfirmations)
         {
             log.Error(
                 "This node is shutting down: {0}. Restart it to rejoin.",

@@ -39,7 +39,7 @@ internal sealed class GossipReader
         foreach (var address in members.Select(m => m.UniqueAddress))
             firstSeenAt.TryAdd(address, address == cluster.SelfUniqueAddress ? now : metOthers);
         var voters = ReachabilityTracker
-            .GetRelevantMembers(cluster)
+            .GetActiveMembers(cluster)
             .ConvertAll(m =>
                 ReachabilityTracker.ToVoter(m) with
                 {
@@ -62,17 +62,17 @@ internal sealed class GossipReader
     private bool HasObservedLongEnough(Member member, TimeSpan now) =>
         now - firstSeenAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * unreachableThreshold;
 
-    private static SeenNode ToSeenNode(Member member) =>
+    private static GossipMember ToSeenNode(Member member) =>
         new(
             new ListedNode(IncarnationOf(member), NameOf(member), AddressOf(member.Address)),
             member.HasRole(NodeRoles.Scheduler),
             NodeRoles.SupportsMembershipTable(member.Roles),
             member.Status switch
             {
-                MemberStatus.Joining or MemberStatus.WeaklyUp => SeenStatus.Joining,
-                MemberStatus.Up => SeenStatus.Up,
-                MemberStatus.Leaving or MemberStatus.Exiting => SeenStatus.Leaving,
-                _ => SeenStatus.Down,
+                MemberStatus.Joining or MemberStatus.WeaklyUp => GossipMemberStatus.Joining,
+                MemberStatus.Up => GossipMemberStatus.Up,
+                MemberStatus.Leaving or MemberStatus.Exiting => GossipMemberStatus.Leaving,
+                _ => GossipMemberStatus.Down,
             }
         );
 }

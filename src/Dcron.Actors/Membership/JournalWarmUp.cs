@@ -9,7 +9,7 @@ internal sealed class JournalWarmUp(TimeProvider clock) : UntypedActor
 {
     /// <summary>Gives the node that formed the cluster time to create the schema, because concurrent creation would
     /// conflict.</summary>
-    public static readonly TimeSpan DelayAfterFounding = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan DelayAfterClusterFormation = TimeSpan.FromSeconds(15);
 
     private readonly WakeTimer timer = new(clock, Context.Self);
     private bool isWarmUpScheduled;
@@ -42,7 +42,9 @@ internal sealed class JournalWarmUp(TimeProvider clock) : UntypedActor
         isWarmUpScheduled = true;
         var now = clock.Now();
         timer.WakeAt(
-            list.LastFoundingChange is { } founding ? Instants.Earlier(founding.At, now) + DelayAfterFounding : now
+            list.LastFoundingChange is { } founding
+                ? Instants.Earlier(founding.At, now) + DelayAfterClusterFormation
+                : now
         );
     }
 

@@ -45,7 +45,7 @@ internal sealed class MembershipActor : UntypedActor
     private bool hasFormedCluster;
     private bool isShuttingDown;
     private bool? publishedTableIsAuthoritative;
-    private long publishedTableNumber;
+    private long publishedTableVersion;
     private TimeSpan clusterSearchLoggedAt;
 
     /// <param name="coordinator">Passed in, so that its state survives a restart of this actor.</param>
@@ -68,10 +68,10 @@ internal sealed class MembershipActor : UntypedActor
         bootClock = boot;
         gossip = new GossipReader(cluster, stableAfter);
         timer = new WakeTimer(clock, Self);
-        clusterSearchLoggedAt = Now;
+        clusterSearchLoggedAt = TimeSinceBoot;
     }
 
-    private TimeSpan Now => TimeSpan.FromMilliseconds(bootClock.Milliseconds);
+    private TimeSpan TimeSinceBoot => TimeSpan.FromMilliseconds(bootClock.ElapsedMilliseconds);
 
     protected override void PreStart()
     {
@@ -105,31 +105,31 @@ internal sealed class MembershipActor : UntypedActor
                 OnTableWritten(m);
                 break;
             case RevocationsRead m:
-                coordinator.RecordRevocations(m.Revoked, Now);
-                DecideAndExecute();
+                coordinator.RecordRevocations(m.RevokedNodes, TimeSinceBoot);
+                RunCoordinatorSteps();
                 break;
             case ClusterEvent.IMemberEvent:
-                DecideAndExecute();
+                RunCoordinatorSteps();
                 break;
             case ClusterEvent.IClusterDomainEvent m:
-                gossip.HandleEvent(m, Now);
+                gossip.HandleEvent(m, TimeSinceBoot);
                 break;
             case SchedulerPortClosed m:
                 OnSchedulerPortClosed(m);
                 break;
             case CompleteLeaseConfirmation m:
-                var verdict = coordinator.GetLeaseVerdict(m.Confirmation.Recipient, Now);
+                var verdict = coordinator.GetLeaseVerdict(m.Confirmation.Recipient, TimeSinceBoot);
                 Sender.Tell(m.Confirmation with { MembershipStatus = verdict });
                 break;
             case AskMembership m:
                 AnswerMembershipQuery(m);
                 break;
             case VerifyMembership:
-                pendingMembershipChecks.Add((Sender, Now));
+                pendingMembershipChecks.Add((Sender, TimeSinceBoot));
                 RequestPoll();
                 break;
             case RemovalRequested m:
-                coordinator.RemoveMembers(m.Nodes, m.Reason);
+                coordinator.RequestRemoval(m.Nodes, m.Reason);
                 RequestPoll();
                 break;
             case Deregister:
@@ -161,7 +161,7 @@ internal sealed class MembershipActor : UntypedActor
 
         async Task<PollCompleted> AskAsync(StoreHeartbeat beat)
         {
-            var asked = Now;
+            var asked = TimeSinceBoot;
             try
             {
                 using var timeout = new CancellationTokenSource(StoreTimeout, clock);
@@ -170,7 +170,7 @@ internal sealed class MembershipActor : UntypedActor
                     stored.Table,
                     stored.Heartbeats,
                     asked,
-                    Now - asked,
+                    TimeSinceBoot - asked,
                     stored.IsNewStore,
                     stored.OwnHeartbeatCount
                 );
@@ -196,7 +196,7 @@ internal sealed class MembershipActor : UntypedActor
                 log.Info("The membership table in {0} is readable again.", store.Description);
             isStoreUnavailable = false;
             coordinator.RecordObservation(look);
-            DecideAndExecute();
+            RunCoordinatorSteps();
             ConfirmCrashesByHeartbeat();
             AnswerPendingChecks(look);
         }
@@ -247,12 +247,15 @@ internal sealed class MembershipActor : UntypedActor
 
     // ---- Executing decisions
 
-    private void DecideAndExecute()
+    private void RunCoordinatorSteps()
     {
         if (isShuttingDown)
             return;
-        coordinator.RecordGossip(deregisterReplyTo is null ? gossip.Read(Now) : GossipView.None, Now);
-        foreach (var step in coordinator.DecideNextSteps(Now, clock.Now()))
+        coordinator.RecordGossip(
+            deregisterReplyTo is null ? gossip.Read(TimeSinceBoot) : GossipView.None,
+            TimeSinceBoot
+        );
+        foreach (var step in coordinator.DecideNextSteps(TimeSinceBoot, clock.Now()))
         {
             switch (step)
             {
@@ -279,7 +282,7 @@ internal sealed class MembershipActor : UntypedActor
             }
         }
 
-        PublishChanges();
+        PublishMembershipChanges();
         ReportIfNotMember();
     }
 
@@ -327,15 +330,15 @@ internal sealed class MembershipActor : UntypedActor
 
     // ---- Other actors on this node
 
-    private void PublishChanges()
+    private void PublishMembershipChanges()
     {
         if (publishedTableIsAuthoritative != coordinator.IsTableAuthoritative)
             Context.System.EventStream.Publish(
                 new MembershipMode((publishedTableIsAuthoritative = coordinator.IsTableAuthoritative).Value)
             );
-        if (coordinator.Table is not { } list || list.Number == publishedTableNumber)
+        if (coordinator.Table is not { } list || list.Number == publishedTableVersion)
             return;
-        publishedTableNumber = list.Number;
+        publishedTableVersion = list.Number;
         Context.System.EventStream.Publish(list);
     }
 
@@ -350,8 +353,8 @@ internal sealed class MembershipActor : UntypedActor
 
     private void OnSchedulerPortClosed(SchedulerPortClosed refusal)
     {
-        portRefusals.TryAdd(refusal.Node, (Now, refusal.StoppedNoLaterThan));
-        coordinator.RecordConnectionRefusal(refusal.Node, refusal.IsConfirmedByMajority, Now);
+        portRefusals.TryAdd(refusal.Node, (TimeSinceBoot, refusal.StoppedNoLaterThan));
+        coordinator.RecordConnectionRefusal(refusal.Node, refusal.IsConfirmedByMajority, TimeSinceBoot);
         RequestPoll();
     }
 
@@ -361,7 +364,7 @@ internal sealed class MembershipActor : UntypedActor
         {
             if (coordinator.IsHeartbeatStalled(process, refusal.Since, HeartbeatSilenceThreshold))
                 CrashDetector.Tell(new NodeDied(process, refusal.StoppedBy));
-            else if (Now - refusal.Since < RetryAndLogInterval)
+            else if (TimeSinceBoot - refusal.Since < RetryAndLogInterval)
                 continue;
             portRefusals.Remove(process);
         }
@@ -385,9 +388,13 @@ internal sealed class MembershipActor : UntypedActor
     {
         if (deregisterReplyTo is not null && coordinator.Table?.Contains(self.Process) != true)
             deregisterReplyTo.Tell(new Deregistered());
-        if (coordinator.IsMember || deregisterReplyTo is not null || Now - clusterSearchLoggedAt < RetryAndLogInterval)
+        if (
+            coordinator.IsMember
+            || deregisterReplyTo is not null
+            || TimeSinceBoot - clusterSearchLoggedAt < RetryAndLogInterval
+        )
             return;
-        clusterSearchLoggedAt = Now;
+        clusterSearchLoggedAt = TimeSinceBoot;
         var listed = string.Join(", ", (coordinator.Table?.Members ?? []).Select(m => m.Name));
         log.Info(
             "Looking for the cluster in the membership table in {0}, which lists {1}.",
@@ -404,5 +411,5 @@ internal sealed class MembershipActor : UntypedActor
 
     private sealed record WriteCompleted(bool? IsStored);
 
-    private sealed record RevocationsRead(RevokedNodes? Revoked);
+    private sealed record RevocationsRead(RevokedNodes? RevokedNodes);
 }

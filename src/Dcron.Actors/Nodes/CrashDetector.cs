@@ -24,7 +24,7 @@ internal sealed class CrashDetector : UntypedActor
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly Incarnation ownIncarnation;
     private readonly CrashVotes votes = new();
-    private readonly Dictionary<Incarnation, NodeClock> clockOffsetsByNode = [];
+    private readonly Dictionary<Incarnation, ClockOffsetMeasured> clockOffsetsByNode = [];
     private readonly HashSet<UniqueAddress> membersBeingProbed = [];
     private readonly ILoggingAdapter log = Context.GetLogger();
     private bool isMembershipTableAuthoritative;
@@ -42,7 +42,7 @@ internal sealed class CrashDetector : UntypedActor
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
-        Context.System.EventStream.Subscribe(Self, typeof(NodeClock));
+        Context.System.EventStream.Subscribe(Self, typeof(ClockOffsetMeasured));
         Context.System.EventStream.Subscribe(Self, typeof(MembershipMode));
     }
 
@@ -70,7 +70,7 @@ internal sealed class CrashDetector : UntypedActor
                 foreach (var dead in votes.ConfirmedDeaths)
                     Sender.Tell(dead);
                 break;
-            case NodeClock m:
+            case ClockOffsetMeasured m:
                 RecordClockOffset(m);
                 break;
             case MembershipMode m:
@@ -86,7 +86,7 @@ internal sealed class CrashDetector : UntypedActor
     }
 
     // Former members leave entries behind, so clear the map when it far outgrows the cluster.
-    private void RecordClockOffset(NodeClock measured)
+    private void RecordClockOffset(ClockOffsetMeasured measured)
     {
         if (clockOffsetsByNode.Count > 2 * cluster.State.Members.Count + 20)
             clockOffsetsByNode.Clear();
@@ -130,12 +130,12 @@ internal sealed class CrashDetector : UntypedActor
     }
 
     /// <summary>Upper bound of the node's own clock at the moment its port was first found closed.</summary>
-    internal static DateTimeOffset EstimateStopTime(DateTimeOffset since, NodeClock? measured) =>
+    internal static DateTimeOffset EstimateStopTime(DateTimeOffset since, ClockOffsetMeasured? measured) =>
         since + (measured is null ? UnmeasuredClockMargin : EstimateMaxClockLead(measured) + DriftMargin);
 
     // Without a round-trip time, the network delay is unknown. Mistaking the delay for a slow clock would date the
     // crash before the node's last attempts started.
-    private static TimeSpan EstimateMaxClockLead(NodeClock measured) =>
+    private static TimeSpan EstimateMaxClockLead(ClockOffsetMeasured measured) =>
         measured.Offset + measured.RoundTrip
         ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownLatencyMargin;
 
@@ -153,7 +153,7 @@ internal sealed class CrashDetector : UntypedActor
             return;
         if (isMembershipTableAuthoritative && IsScheduler(died.Node))
         {
-            var closed = new SchedulerPortClosed(died.Node, IsConfirmedByMajority: true, died.StoppedBy);
+            var closed = new SchedulerPortClosed(died.Node, IsConfirmedByMajority: true, died.StoppedNoLaterThan);
             Context.System.EventStream.Publish(closed);
             return;
         }
@@ -199,10 +199,10 @@ internal sealed record AskDead;
 /// A process has certainly died or has reported its stop, so it starts nothing more, even with a valid lease. Also
 /// published on the event stream.
 /// </summary>
-/// <param name="StoppedBy">The process started nothing after this time, by its own clock. Null if unknown.</param>
-internal sealed record NodeDied(Incarnation Node, DateTimeOffset? StoppedBy);
+/// <param name="StoppedNoLaterThan">The process started nothing after this time, by its own clock. Null if unknown.</param>
+internal sealed record NodeDied(Incarnation Node, DateTimeOffset? StoppedNoLaterThan);
 
 /// <summary>How far an executor's clock is ahead of this node's. Published on a scheduler node's event stream with each
 /// lease request.</summary>
 /// <param name="RoundTrip">Upper bound of the amount by which the offset may be too low. Null if unknown.</param>
-internal sealed record NodeClock(Incarnation Node, TimeSpan Offset, TimeSpan? RoundTrip);
+internal sealed record ClockOffsetMeasured(Incarnation Node, TimeSpan Offset, TimeSpan? RoundTrip);

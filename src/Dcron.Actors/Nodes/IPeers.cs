@@ -41,7 +41,7 @@ public interface IPeers
 /// <summary>Implements <see cref="IPeers"/> from Akka.Cluster's current state.</summary>
 public sealed class ClusterPeers(ActorSystem system) : IPeers
 {
-    public const string DirectoryName = "nodes";
+    public const string NodeDirectoryName = "nodes";
     public const string HistoryName = "history";
     public const string NotifierName = "notifier";
     public const string ExecutorName = "executor";
@@ -54,7 +54,11 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     private readonly Cluster cluster = Cluster.Get(system);
 
     public IReadOnlyList<ICanTell> GetNodeDirectories() =>
-        [.. GetReachableSchedulers().OrderBy(m => m, Member.AgeOrdering).Select(m => SelectActor(m, DirectoryName))];
+        [
+            .. GetReachableSchedulers()
+                .OrderBy(m => m, Member.AgeOrdering)
+                .Select(m => SelectActor(m, NodeDirectoryName)),
+        ];
 
     public IEnumerable<IReadOnlySet<string>> GetMemberRoles() => cluster.State.Members.Select(member => member.Roles);
 
@@ -63,7 +67,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
             .. cluster
                 .State.Members.Where(IsScheduler)
                 .OrderBy(m => m.Address, Member.AddressOrdering)
-                .Select(m => SelectActor(m, DirectoryName)),
+                .Select(m => SelectActor(m, NodeDirectoryName)),
         ];
 
     public IReadOnlyList<ICanTell> GetJoiningLeaseConfirmers() =>
@@ -72,7 +76,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
                 .State.Members.Where(m =>
                     m.HasRole(NodeRoles.Scheduler) && m.Status is MemberStatus.Joining or MemberStatus.WeaklyUp
                 )
-                .Select(m => SelectActor(m, DirectoryName)),
+                .Select(m => SelectActor(m, NodeDirectoryName)),
         ];
 
     public IReadOnlyList<ICanTell> GetHistoryActors() =>
@@ -86,7 +90,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public ICanTell? FindNodeDirectory(string node) =>
         cluster
             .State.Members.Where(m => NodeRoles.DecodeName(m.Roles) == node)
-            .Select(m => SelectActor(m, DirectoryName))
+            .Select(m => SelectActor(m, NodeDirectoryName))
             .FirstOrDefault()
         ?? RouteViaGateway(node);
 

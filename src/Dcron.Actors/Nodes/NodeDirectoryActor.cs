@@ -125,7 +125,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         if (clockOffsets.ShouldWarn(m.From, offset))
             log.Warning("Node {0}: {1}.", m.Node, NodeView.FormatClockWarning(offset));
         loads[m.From] = new Load(m, offset);
-        Context.System.EventStream.Publish(new NodeClock(m.From, offset, m.RoundTrip));
+        Context.System.EventStream.Publish(new ClockOffsetMeasured(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);
         if (membership is null)
             Sender.Tell(pulse);
@@ -233,7 +233,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         // Not awaited, because the shutdown stops this actor too.
         _ = CoordinatedShutdown
             .Get(Context.System)
-            .Run(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
+            .Run(asked.Rejoin ? RejoinShutdownReason.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 
     private void HandleDownNodes(DownNodes asked)
@@ -243,7 +243,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         if (membership is null && FindMembershipTableWriter(asked.Nodes) is { } keeper)
         {
             Context
-                .ActorSelection(new RootActorPath(keeper.Address) / "user" / ClusterPeers.DirectoryName)
+                .ActorSelection(new RootActorPath(keeper.Address) / "user" / ClusterPeers.NodeDirectoryName)
                 .Tell(asked, Sender);
             return;
         }

@@ -33,7 +33,9 @@ internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
         var news = new MemberReloaded(new Incarnation(cluster.SelfUniqueAddress.Uid), current);
         var state = cluster.State;
         foreach (var member in state.Members.Except(state.Unreachable).Where(IsRecipient))
-            Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(news);
+            Context
+                .ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.NodeDirectoryName)
+                .Tell(news);
         timer.WakeAt(clock.Now().AddSeconds(1));
     }
 

@@ -21,7 +21,7 @@ internal sealed class ReachabilityTracker
         [.. unreachableSince.Where(u => now - u.Value >= 0.9 * length).Select(u => u.Key)];
 
     /// <summary>Members whose reachability matters: all that are not down, exiting or removed.</summary>
-    public static List<Member> GetRelevantMembers(Cluster cluster)
+    public static List<Member> GetActiveMembers(Cluster cluster)
     {
         var concerned = cluster.State.Members.Where(m =>
             m.Status is not (MemberStatus.Down or MemberStatus.Exiting or MemberStatus.Removed)

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Nodes;
 internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : UntypedActor, IWithTimers
 {
     private const string StableTimerKey = "stable";
-    private const string OverdueTimerKey = "overdue";
+    private const string DecisionDeadlineTimerKey = "overdue";
 
     // If reachability keeps changing, decide from the persistent reports after this many stable-after periods.
     private const int MaxStabilityPeriods = 3;
@@ -83,15 +83,15 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         }
 
         Timers.StartSingleTimer(StableTimerKey, DecisionDue.Instance, stableAfter);
-        if (!Timers.IsTimerActive(OverdueTimerKey))
-            Timers.StartSingleTimer(OverdueTimerKey, DecisionDue.Instance, MaxStabilityPeriods * stableAfter);
+        if (!Timers.IsTimerActive(DecisionDeadlineTimerKey))
+            Timers.StartSingleTimer(DecisionDeadlineTimerKey, DecisionDue.Instance, MaxStabilityPeriods * stableAfter);
     }
 
     private void ResolveSplitBrain()
     {
         Timers.CancelAll();
         ScheduleDecision();
-        var members = ReachabilityTracker.GetRelevantMembers(cluster);
+        var members = ReachabilityTracker.GetActiveMembers(cluster);
         var self = members.Find(m => m.UniqueAddress == cluster.SelfUniqueAddress);
         if (self is null || DefersToMembershipTable(self, members))
             return;

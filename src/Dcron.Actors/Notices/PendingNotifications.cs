@@ -46,7 +46,7 @@ internal sealed class PendingNotifications
         if (pendingResults.Count == 0)
             return [];
         ImmutableArray<OwedEnd> due =
-            NextResendAt is { } at && now.HasReached(at, ResendInterval)
+            NextResendAt is { } at && now.HasReachedDeadline(at, ResendInterval)
                 ? AllPendingResults
                 : [.. unsentResults.Where(end => pendingResults.ContainsKey(end.Id))];
         if (!due.IsEmpty)

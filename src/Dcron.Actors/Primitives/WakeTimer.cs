@@ -23,7 +23,7 @@ internal sealed class WakeTimer : IDisposable
     /// clock need no thread.</summary>
     public static WakeTimer CreateHighPrecision(TimeProvider clock, IActorRef actor) =>
         clock == TimeProvider.System
-            ? new(clock, new PunctualTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender)))
+            ? new(clock, new HighPrecisionTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender)))
             : new(clock, actor);
 
     /// <summary>Replaces the pending wake-up. A past time fires at once, and null cancels it.</summary>
@@ -42,7 +42,7 @@ internal sealed class WakeTimer : IDisposable
             wait = MaxWait;
         // Timers truncate to whole milliseconds. Rounding up avoids a wake-up just before the time.
         timer.Change(
-            timer is PunctualTimer ? wait : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)),
+            timer is HighPrecisionTimer ? wait : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)),
             Never
         );
     }

@@ -58,7 +58,7 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
         OnChangeAwaited(change);
         try
         {
-            var timeout = Current.IsComplete ? LocalChangesTimeout : firstLoadTimeout;
+            var timeout = Current.IsFullyLoaded ? LocalChangesTimeout : firstLoadTimeout;
             using var late = new CancellationTokenSource(timeout, clock);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
             for (var shown = latestPublished; !shown.IncludesChange(change); shown = latestPublished)
@@ -66,7 +66,7 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            if (!Current.IsComplete)
+            if (!Current.IsFullyLoaded)
                 throw new SchedulerUnavailableException(
                     $"No scheduler sent this node the job list within {firstLoadTimeout.TotalSeconds:0} s. "
                         + "A failover may be in progress, the journal may be unavailable, or no scheduler node is up."
@@ -120,6 +120,6 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
         // Whether a reader can stop waiting for this change. Also true if the model is stale, because without a
         // scheduler the change cannot arrive.
         public bool IncludesChange(long change) =>
-            ReadModel.IsComplete && (LastChangeNumber >= change || ReadModel.StaleSince is not null);
+            ReadModel.IsFullyLoaded && (LastChangeNumber >= change || ReadModel.StaleSince is not null);
     }
 }

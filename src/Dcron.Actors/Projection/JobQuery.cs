@@ -61,7 +61,7 @@ internal sealed class JobFilter(JobQuery query)
         .SearchText?.ToLowerInvariant()
         .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
         ?? [];
-    private readonly string labelLine = query.Label is { } wanted ? JobRow.FormatLabelLine(wanted) : "";
+    private readonly string labelSearchText = query.Label is { } wanted ? JobRow.FormatLabelSearchText(wanted) : "";
     private readonly Outcome? outcome = Enum.TryParse<Outcome>(query.LastOutcome, ignoreCase: true, out var word)
         ? word
         : null;
@@ -81,7 +81,9 @@ internal sealed class JobFilter(JobQuery query)
                 return false;
         // The lowercase text is a fast prefilter for the exact label check.
         return query.Label is not { } exact
-            || (row.SearchText.Contains(labelLine, StringComparison.Ordinal) && exact.IsSetOn(row.Job.Definition));
+            || (
+                row.SearchText.Contains(labelSearchText, StringComparison.Ordinal) && exact.IsSetOn(row.Job.Definition)
+            );
     }
 
     private static bool HasActiveAttemptOn(JobView job, string node)

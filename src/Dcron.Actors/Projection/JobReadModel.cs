@@ -27,7 +27,7 @@ public sealed class JobReadModel
         Jobs = new JobViewList(rows);
         LeftoversByJob = remains;
         Version = version;
-        IsComplete = complete;
+        IsFullyLoaded = complete;
         StaleSince = staleSince;
     }
 
@@ -35,7 +35,7 @@ public sealed class JobReadModel
     public long Version { get; }
 
     /// <summary>False until every partition has sent all of its jobs once.</summary>
-    public bool IsComplete { get; }
+    public bool IsFullyLoaded { get; }
 
     /// <summary>When updates from the scheduler stopped. Null while the read model is live.</summary>
     public DateTimeOffset? StaleSince { get; }
@@ -85,7 +85,7 @@ public sealed class JobReadModel
     internal JobReadModel MapRowBlocks(
         Func<JobRow[], JobRow[]> map,
         ImmutableDictionary<JobId, LeftoverExecutions> remains
-    ) => new(rows.MapBlocks(map), remains, Version, IsComplete, StaleSince);
+    ) => new(rows.MapBlocks(map), remains, Version, IsFullyLoaded, StaleSince);
 
     public JobView? Find(JobId job) => rows.IndexOf(job) is >= 0 and var index ? rows[index].Job : null;
 
@@ -173,7 +173,7 @@ public sealed class JobReadModel
                 if (!filter.Matches(row))
                     continue;
                 total++;
-                var isPinned = query.PinnedJobs?.Contains(row.Name) == true;
+                var isPinned = query.PinnedJobs?.Contains(row.Id) == true;
                 var key = isPinned ? long.MinValue : row.GetSortKey(query.Sort, query.Descending);
                 var position = new Position(key, InSortDirection(2 * index));
                 if (cursor is { } b && position.CompareTo(b) >= 0)
@@ -213,10 +213,10 @@ public sealed class JobReadModel
     }
 
     /// <summary>Compares in reverse order, because the priority queue is a min-heap.</summary>
-    private readonly record struct Position(long Key, int Index) : IComparable<Position>
+    private readonly record struct Position(long SortKey, int Index) : IComparable<Position>
     {
         public int CompareTo(Position other) =>
-            Key != other.Key ? other.Key.CompareTo(Key) : other.Index.CompareTo(Index);
+            SortKey != other.SortKey ? other.SortKey.CompareTo(SortKey) : other.Index.CompareTo(Index);
     }
 
     private sealed class JobViewList(JobRows rows) : IReadOnlyList<JobView>

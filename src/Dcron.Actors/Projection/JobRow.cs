@@ -9,7 +9,7 @@ namespace Dcron.Actors.Projection;
 /// <param name="NextDueTicks">0 if the job has no next due time.</param>
 /// <param name="LastEndTicks">0 if no execution has ended.</param>
 internal sealed record JobRow(
-    JobId Name,
+    JobId Id,
     JobView Job,
     string SearchText,
     long NextDueTicks,
@@ -45,7 +45,7 @@ internal sealed record JobRow(
         };
 
     /// <summary>The line that represents a label in <see cref="SearchText"/>.</summary>
-    public static string FormatLabelLine(JobLabel label) => $"\n{label}\n".ToLowerInvariant();
+    public static string FormatLabelSearchText(JobLabel label) => $"\n{label}\n".ToLowerInvariant();
 
     private static string BuildSearchText(JobDefinition job)
     {

@@ -66,7 +66,7 @@ internal sealed class JobRows
             var from = done;
             // Changes that sort before the next block's first row belong to this block.
             var isLastBlock = i + 1 >= blocks.Length;
-            while (done < sorted.Count && (isLastBlock || sorted[done].Key.CompareTo(blocks[i + 1][0].Name) < 0))
+            while (done < sorted.Count && (isLastBlock || sorted[done].Key.CompareTo(blocks[i + 1][0].Id) < 0))
                 done++;
             var block = i < blocks.Length ? blocks[i] : [];
             if (done == from)
@@ -104,9 +104,9 @@ internal sealed class JobRows
         var at = 0;
         foreach (var (name, job) in changes)
         {
-            while (at < rows.Length && rows[at].Name.CompareTo(name) < 0)
+            while (at < rows.Length && rows[at].Id.CompareTo(name) < 0)
                 merged.Add(rows[at++]);
-            var before = at < rows.Length && rows[at].Name == name ? rows[at++] : null;
+            var before = at < rows.Length && rows[at].Id == name ? rows[at++] : null;
             if (job is not null)
                 merged.Add(JobRow.Create(job, before));
         }
@@ -126,8 +126,8 @@ internal sealed class JobRows
 
     private readonly struct NameComparable(JobId name) : IComparable<JobRow>, IComparable<JobRow[]>
     {
-        public int CompareTo(JobRow? other) => name.CompareTo(other!.Name);
+        public int CompareTo(JobRow? other) => name.CompareTo(other!.Id);
 
-        public int CompareTo(JobRow[]? other) => name.CompareTo(other![0].Name);
+        public int CompareTo(JobRow[]? other) => name.CompareTo(other![0].Id);
     }
 }

@@ -11,13 +11,13 @@ internal sealed class PartitionFeed(DateTimeOffset createdAt)
     private HashSet<JobId> jobsNotYetReceived = [];
 
     /// <summary>True after a missed update. Updates are ignored until the stream restarts.</summary>
-    public bool HasGap { get; private set; }
+    public bool HasMissedUpdate { get; private set; }
 
     /// <summary>Whether the partition has sent all of its jobs since the stream last restarted.</summary>
-    public bool IsComplete { get; private set; }
+    public bool HasAllJobs { get; private set; }
 
     /// <summary>Whether the partition has sent all of its jobs at least once.</summary>
-    public bool WasEverComplete { get; private set; }
+    public bool HasEverLoadedAllJobs { get; private set; }
 
     /// <summary>When the last update of a complete stream arrived.</summary>
     public DateTimeOffset LastCompleteUpdateAt { get; private set; } = createdAt;
@@ -41,26 +41,26 @@ internal sealed class PartitionFeed(DateTimeOffset createdAt)
             return null;
         if (update.Number == 1)
             RestartStream(update, sender, known());
-        else if (HasGap || !sender.Equals(partitionActor) || update.Number != lastUpdateNumber + 1)
+        else if (HasMissedUpdate || !sender.Equals(partitionActor) || update.Number != lastUpdateNumber + 1)
         {
-            HasGap = true;
+            HasMissedUpdate = true;
             return null;
         }
 
         lastUpdateNumber = update.Number;
         DeferredJobCount = update.Withheld;
         ConfirmedChangeNumber = Math.Max(ConfirmedChangeNumber, update.Mark);
-        if (!IsComplete)
+        if (!HasAllJobs)
             foreach (var job in update.Jobs)
                 jobsNotYetReceived.Remove(job.Definition.Name);
         if (!update.Whole)
             return update.Gone;
 
         LastCompleteUpdateAt = now;
-        if (IsComplete)
+        if (HasAllJobs)
             return update.Gone;
-        IsComplete = true;
-        WasEverComplete = true;
+        HasAllJobs = true;
+        HasEverLoadedAllJobs = true;
         var gone = jobsNotYetReceived;
         jobsNotYetReceived = [];
         gone.UnionWith(update.Gone);
@@ -71,8 +71,8 @@ internal sealed class PartitionFeed(DateTimeOffset createdAt)
     {
         partitionActor = sender;
         term = update.Term;
-        HasGap = false;
-        IsComplete = false;
+        HasMissedUpdate = false;
+        HasAllJobs = false;
         jobsNotYetReceived = [.. known];
     }
 }

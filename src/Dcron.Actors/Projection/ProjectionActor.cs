@@ -12,8 +12,8 @@ internal sealed class ProjectionActor : UntypedActor
 
     private static readonly TimeSpan MinPublishInterval = TimeSpan.FromMilliseconds(250),
         MaxPublishInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan FastRenewInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SubscriptionRenewalInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FastSubscriptionRenewalInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(5);
 
     private readonly JobProjection projection;
@@ -27,7 +27,7 @@ internal sealed class ProjectionActor : UntypedActor
     private JobReadModel readModel;
     private long awaitedChangeNumber;
     private long publishedChangeNumber;
-    private DateTimeOffset renewAt;
+    private DateTimeOffset renewSubscriptionAt;
     private DateTimeOffset publishAt;
 
     public ProjectionActor(JobProjection projection, ICanTell scheduler, TimeProvider clock)
@@ -43,7 +43,7 @@ internal sealed class ProjectionActor : UntypedActor
     protected override void PreStart()
     {
         var self = Self;
-        projection.OnChangeAwaited = change => self.Tell(new ChangeWanted(change), ActorRefs.NoSender);
+        projection.OnChangeAwaited = change => self.Tell(new ChangeAwaited(change), ActorRefs.NoSender);
         // A reader may have started waiting before the callback was set.
         awaitedChangeNumber = projection.LastChangeNumber;
         RenewSubscriptionAndPublish();
@@ -58,11 +58,11 @@ internal sealed class ProjectionActor : UntypedActor
             case JobsUpdate m:
                 HandleUpdate(m);
                 break;
-            case ChangeWanted m when m.ChangeNumber > awaitedChangeNumber:
+            case ChangeAwaited m when m.ChangeNumber > awaitedChangeNumber:
                 awaitedChangeNumber = m.ChangeNumber;
-                renewAt = default;
+                renewSubscriptionAt = default;
                 break;
-            case ChangeWanted or Wake:
+            case ChangeAwaited or Wake:
                 break;
             default:
                 Unhandled(message);
@@ -78,12 +78,12 @@ internal sealed class ProjectionActor : UntypedActor
         if (partitionFeeds.Length != update.Partitions)
             partitionFeeds = [.. Enumerable.Range(0, update.Partitions).Select(_ => new PartitionFeed(now))];
         var feed = partitionFeeds[update.Partition];
-        var wasBroken = feed.HasGap;
+        var wasBroken = feed.HasMissedUpdate;
         var gone = feed.AcceptUpdate(update, Sender, () => GetKnownJobs(update), now);
         if (gone is null)
         {
-            if (!wasBroken && feed.HasGap)
-                renewAt = default;
+            if (!wasBroken && feed.HasMissedUpdate)
+                renewSubscriptionAt = default;
             return;
         }
 
@@ -132,30 +132,30 @@ internal sealed class ProjectionActor : UntypedActor
         var now = clock.Now();
         var stale = GetStaleSince(now);
         projection.SetDeferredJobCount(partitionFeeds.Sum(f => f.DeferredJobCount));
-        if (now.HasReached(renewAt, RenewInterval))
-            RenewSubscription(now, soon: stale is not null || !IsComplete);
+        if (now.HasReachedDeadline(renewSubscriptionAt, SubscriptionRenewalInterval))
+            RenewSubscription(now, soon: stale is not null || !IsFullyLoaded);
         if (stale is null)
             foreach (var job in dueTimeTracker.AdvanceElapsedDueTimes(now, FindJob))
                 unpublishedChanges[job.Definition.Name] = job;
         var mark = partitionFeeds.Length == 0 ? 0 : partitionFeeds.Min(f => f.ConfirmedChangeNumber);
         var hasChanges =
             unpublishedChanges.Count > 0
-            || IsComplete != readModel.IsComplete
+            || IsFullyLoaded != readModel.IsFullyLoaded
             || stale is null != readModel.StaleSince is null;
         // Publish at once if a reader is waiting for its own change.
-        if (mark > publishedChangeNumber || (hasChanges && now.HasReached(publishAt, MaxPublishInterval)))
+        if (mark > publishedChangeNumber || (hasChanges && now.HasReachedDeadline(publishAt, MaxPublishInterval)))
             PublishReadModel(now, stale, mark);
-        timer.WakeAt(hasChanges && publishAt < renewAt ? publishAt : renewAt);
+        timer.WakeAt(hasChanges && publishAt < renewSubscriptionAt ? publishAt : renewSubscriptionAt);
     }
 
-    private bool IsComplete => partitionFeeds.Length > 0 && partitionFeeds.All(f => f.WasEverComplete);
+    private bool IsFullyLoaded => partitionFeeds.Length > 0 && partitionFeeds.All(f => f.HasEverLoadedAllJobs);
 
     private JobView? FindJob(JobId job) =>
         unpublishedChanges.TryGetValue(job, out var told) ? told : readModel.Find(job);
 
     private DateTimeOffset? GetStaleSince(DateTimeOffset now)
     {
-        if (!IsComplete)
+        if (!IsFullyLoaded)
             return null;
         var live = partitionFeeds.Min(f => f.LastCompleteUpdateAt);
         return now - live > StaleAfter ? live : null;
@@ -163,14 +163,14 @@ internal sealed class ProjectionActor : UntypedActor
 
     private void RenewSubscription(DateTimeOffset now, bool soon)
     {
-        var withGaps = partitionFeeds.Index().Where(f => f.Item.HasGap).Select(f => f.Index);
+        var withGaps = partitionFeeds.Index().Where(f => f.Item.HasMissedUpdate).Select(f => f.Index);
         scheduler.Tell(new FollowJobs([.. withGaps], awaitedChangeNumber), Self);
-        renewAt = now + (soon ? FastRenewInterval : RenewInterval);
+        renewSubscriptionAt = now + (soon ? FastSubscriptionRenewalInterval : SubscriptionRenewalInterval);
     }
 
     private void PublishReadModel(DateTimeOffset now, DateTimeOffset? stale, long mark)
     {
-        readModel = readModel.WithChanges(unpublishedChanges, leftoversByJob, IsComplete, stale);
+        readModel = readModel.WithChanges(unpublishedChanges, leftoversByJob, IsFullyLoaded, stale);
 
         // Publish less often under load: many changes touch every block, which costs as much as a full rebuild.
         var minPause = MinPublishInterval.TotalMilliseconds;
@@ -182,5 +182,5 @@ internal sealed class ProjectionActor : UntypedActor
         projection.Publish(readModel, mark);
     }
 
-    private sealed record ChangeWanted(long ChangeNumber);
+    private sealed record ChangeAwaited(long ChangeNumber);
 }

@@ -16,7 +16,7 @@ internal sealed record AskLinked(string Node, object Request, bool IsForwarded =
 /// <param name="Term">The highest term that the gateway has seen.</param>
 internal sealed record LinkedNodes(long Term, ImmutableArray<NodeView> Nodes)
 {
-    /// <summary>See <see cref="Core.Links.NameClashes.Problems"/>. A clashing name may also belong to a cluster
+    /// <summary>See <see cref="Core.Links.NameClashes.ProblemsByNode"/>. A clashing name may also belong to a cluster
     /// member.</summary>
     public ImmutableDictionary<string, string> NameClashes { get; init; } = ImmutableDictionary<string, string>.Empty;
 }

@@ -72,7 +72,7 @@ public sealed record ClusterCreated(int Partitions, DateTimeOffset At);
 public sealed record SchedulerSnapshot(int Partitions, long Term, string Node, DateTimeOffset At)
 {
     /// <summary>The number of terms that are kept. Older terms are dropped.</summary>
-    public const int MaxTerms = 20;
+    public const int MaxRecentTerms = 20;
 
     /// <summary>The most recent terms, including this one, oldest first.</summary>
     public ImmutableArray<TermBegan> Terms { get; init; } = [];

@@ -14,5 +14,5 @@ public sealed record ClusterContact(
 {
     /// <summary>Returns the configured and discovered seeds. Each call triggers a discovery, so call it whenever the
     /// other nodes are unreachable, and only then.</summary>
-    public ImmutableArray<string> FindSeeds() => DiscoverSeeds is null ? Seeds : [.. Seeds.Union(DiscoverSeeds())];
+    public ImmutableArray<string> RefreshSeeds() => DiscoverSeeds is null ? Seeds : [.. Seeds.Union(DiscoverSeeds())];
 }

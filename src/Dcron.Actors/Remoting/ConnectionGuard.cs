@@ -37,14 +37,14 @@ internal sealed class ConnectionGuard(
 
         // Only scheduler nodes may send a quarantine frame: it makes a joining node shut down.
         if (frame is Frame.Quarantine)
-            return session.Peer.HasRole(NodeRoles.Scheduler);
+            return session.PeerIdentity.HasRole(NodeRoles.Scheduler);
         if (frame is not Frame.Delivery delivery)
             return true;
         if (authorization is null)
             throw new InvalidDataException("it sent a message before identifying itself");
-        if (authorization.CheckDelivery(delivery, Members.Select(ToKnownMember)) is not { } why)
+        if (authorization.FindDeliveryViolation(delivery, Members.Select(ToKnownMember)) is not { } why)
             return true;
-        refusalLog.Warn($"Rejected a message from node {session.Peer.Name} ({delivery.Content.Name}): {why}");
+        refusalLog.Warn($"Rejected a message from node {session.PeerIdentity.Name} ({delivery.Content.Name}): {why}");
         return false;
     }
 
@@ -55,7 +55,7 @@ internal sealed class ConnectionGuard(
         var members = Members;
         if (authorization is null || members == verifiedMembers)
             return null;
-        var why = authorization.CheckMembers(members.Select(ToKnownMember));
+        var why = authorization.FindMemberMismatch(members.Select(ToKnownMember));
         if (why is null)
             verifiedMembers = members;
         return why;
@@ -68,7 +68,7 @@ internal sealed class ConnectionGuard(
     {
         if (FindIdentityError(process) is { } why)
             throw new AuthenticationException(why);
-        authorization ??= new PeerAuthorization(session.Peer, process);
+        authorization ??= new PeerAuthorization(session.PeerIdentity, process);
     }
 
     private string? FindIdentityError(NodeProcessId process)
@@ -76,7 +76,7 @@ internal sealed class ConnectionGuard(
         var address = process.Address;
         var place = ClusterMembers.AddressOf(process.Address);
         if (authorization is not null)
-            return process == authorization.Process ? null : "its identity changed during the connection";
+            return process == authorization.ClaimedProcess ? null : "its identity changed during the connection";
         if (address.Protocol != $"akka.{localAddress.Protocol}" || address.System != localAddress.System)
             return $"{address} is not a valid node address";
         if (place == ClusterMembers.AddressOf(localAddress))

@@ -39,7 +39,7 @@ internal abstract record GatewayConnectResult(string Address)
                 await tls.AuthenticateAsClientAsync(host, timeout.Token);
             var line = new LinkConnection(peer);
             opened = line;
-            if (peer.Tls?.Peer.HasRole(NodeRoles.Scheduler) == false)
+            if (peer.Tls?.PeerIdentity.HasRole(NodeRoles.Scheduler) == false)
                 throw new AuthenticationException("its certificate lacks the scheduler role");
             await peer.Stream.WriteAsync(LinkConnection.Preamble.ToArray(), timeout.Token);
             var (greeting, _) = await line.ReadAsync(cancel: timeout.Token);

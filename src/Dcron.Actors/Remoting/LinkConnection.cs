@@ -4,7 +4,7 @@ using Dcron.Actors.Wire;
 namespace Dcron.Actors.Remoting;
 
 /// <summary>The connection between a linked executor and one gateway. A frame has a header with the body length, the
-/// <see cref="Lane"/> and the manifest, four bytes each, followed by the body. A frame without a manifest is a
+/// <see cref="LinkStreamId"/> and the manifest, four bytes each, followed by the body. A frame without a manifest is a
 /// heartbeat. Any thread may send.</summary>
 internal sealed class LinkConnection : IDisposable
 {
@@ -40,19 +40,19 @@ internal sealed class LinkConnection : IDisposable
     public PeerSocket Peer { get; }
 
     /// <summary>Seconds between the executor's lease renewal requests.</summary>
-    public int PulseIntervalSeconds { get; set; } = 1;
+    public int LeaseRenewalSeconds { get; set; } = 1;
 
     /// <summary>Seconds since data last arrived, minus the expected gap between the executor's lease
     /// requests.</summary>
-    public int SilentSeconds => secondsSinceReceive - (PulseIntervalSeconds - 1);
+    public int HeartbeatOverdueSeconds => secondsSinceReceive - (LeaseRenewalSeconds - 1);
 
-    public void Send(object message, Lane lane = Lane.Hub)
+    public void Send(object message, LinkStreamId streamId = LinkStreamId.Gateway)
     {
         var row = WireTable.ByType[message.GetType()];
         var body = row.Serialize(message);
         var frame = new byte[HeaderBytes + body.Length];
         BinaryPrimitives.WriteInt32LittleEndian(frame, body.Length);
-        BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(4), (int)lane);
+        BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(4), (int)streamId);
         Encoding.ASCII.GetBytes(row.Manifest, frame.AsSpan(8, 4));
         body.CopyTo(frame, HeaderBytes);
         Enqueue(frame);
@@ -61,7 +61,7 @@ internal sealed class LinkConnection : IDisposable
     /// <summary>Reads the next message, skipping unknown types from newer releases.</summary>
     /// <param name="role">The peer's role. Messages that it may not send are rejected before deserialization.</param>
     /// <exception cref="InvalidDataException">The peer violates the protocol.</exception>
-    public async ValueTask<(object Message, Lane Lane)> ReadAsync(
+    public async ValueTask<(object Message, LinkStreamId Lane)> ReadAsync(
         string? role = null,
         CancellationToken cancel = default
     )
@@ -81,7 +81,10 @@ internal sealed class LinkConnection : IDisposable
                 throw new InvalidDataException($"the {role} role is not allowed to send {row.Type.Name}");
             try
             {
-                return (row.Deserialize(body), (Lane)BinaryPrimitives.ReadInt32LittleEndian(headerBuffer.AsSpan(4)));
+                return (
+                    row.Deserialize(body),
+                    (LinkStreamId)BinaryPrimitives.ReadInt32LittleEndian(headerBuffer.AsSpan(4))
+                );
             }
             catch (Exception e)
             {
@@ -95,9 +98,9 @@ internal sealed class LinkConnection : IDisposable
     public void CheckLivenessAndSendHeartbeat(int brokenAfter)
     {
         Interlocked.Increment(ref secondsSinceReceive);
-        if (SilentSeconds > brokenAfter)
+        if (HeartbeatOverdueSeconds > brokenAfter)
             Dispose();
-        else if (Interlocked.Increment(ref secondsSinceSend) > PulseIntervalSeconds)
+        else if (Interlocked.Increment(ref secondsSinceSend) > LeaseRenewalSeconds)
             Enqueue(HeartbeatFrame);
     }
 
@@ -160,9 +163,9 @@ internal sealed class LinkConnection : IDisposable
 
 /// <summary>The scheduler-side actor that a frame is exchanged with. A positive value identifies a client request. The
 /// values are part of the wire protocol.</summary>
-internal enum Lane
+internal enum LinkStreamId
 {
     History = -2,
     Scheduler = -1,
-    Hub = 0,
+    Gateway = 0,
 }

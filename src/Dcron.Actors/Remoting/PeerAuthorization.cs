@@ -11,41 +11,42 @@ internal sealed record KnownMember(NodeProcessId Process, IReadOnlyCollection<st
 /// <summary>Authorizes a connection's peer and its messages by its certificate. Each check returns the reason for
 /// rejection, or null if allowed.</summary>
 /// <param name="process">The identity that the peer claimed in the handshake.</param>
-internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process)
+internal sealed class PeerAuthorization(NodeIdentity peerIdentity, NodeProcessId process)
 {
     private readonly string actorPathPrefix = $"{process.Address}/";
 
-    public NodeProcessId Process => process;
+    public NodeProcessId ClaimedProcess => process;
 
     // A scheduler node holds the keys to the cluster and the store, so it is fully trusted.
-    private bool IsPeerScheduler => peer.HasRole(NodeRoles.Scheduler);
+    private bool IsPeerScheduler => peerIdentity.HasRole(NodeRoles.Scheduler);
 
     /// <summary>Any member with the peer's address or incarnation must match the peer's certificate.</summary>
-    public string? CheckMembers(IEnumerable<KnownMember> members)
+    public string? FindMemberMismatch(IEnumerable<KnownMember> members)
     {
         foreach (var (known, roles) in members)
         {
             if (known.Address != process.Address && known.Incarnation != process.Incarnation)
                 continue;
-            if (NodeRoles.DecodeName(roles) is var name && name != peer.Name)
+            if (NodeRoles.DecodeName(roles) is var name && name != peerIdentity.Name)
                 return $"it would replace node {name}, which is still a member";
-            if (CheckRoles(roles) is { } why)
+            if (FindRoleViolation(roles) is { } why)
                 return why;
         }
 
         return null;
     }
 
-    public string? CheckDelivery(Frame.Delivery delivery, IEnumerable<KnownMember> members) =>
+    public string? FindDeliveryViolation(Frame.Delivery delivery, IEnumerable<KnownMember> members) =>
         delivery.Content switch
         {
-            Content.Join join when CheckRoles(join.Roles) is { } why => why,
+            Content.Join join when FindRoleViolation(join.Roles) is { } why => why,
             _ when IsPeerScheduler => null,
 
             // Reject a sender on another node, because the reply would go to that third node with this node's
             // authority.
-            _ when delivery.Sender is { } sender && !IsPeerActor(sender) => "its sender is an actor on another node",
-            Content.Message message => CheckMessage(message, members),
+            _ when delivery.SenderPath is { } sender && !IsPeerActor(sender) =>
+                "its sender is an actor on another node",
+            Content.Message message => FindMessageViolation(message, members),
             Content.Join join => RefuseIfImpersonating(join.Process == process),
             Content.MemberMessage said => RefuseIfImpersonating(said.Process == process),
             Content.DeathWatchMessage said => RefuseIfImpersonating(IsPeerActor(said.Path)),
@@ -53,27 +54,29 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
             _ => FormatMissingRoleMessage([NodeRoles.Scheduler]),
         };
 
-    private string? CheckRoles(IReadOnlyCollection<string> roles)
+    private string? FindRoleViolation(IReadOnlyCollection<string> roles)
     {
-        if (peer.GetSharedNamePrefix() is not null)
+        if (peerIdentity.GetSharedNamePrefix() is not null)
             return "it uses a shared certificate, which is only for linked executors; set dcron.node.connection = link on that node";
         var names = roles.Select(role => NodeRoles.DecodeName([role])).OfType<string>().ToList();
-        if (names is not [var name] || name != peer.Name)
-            return $"it identifies as '{string.Join("', '", names)}'; set dcron.node.name = {peer.Name} on that node";
-        return NodeRoles.DecodeRoles(roles).Except(peer.Roles).FirstOrDefault() is { } role
+        if (names is not [var name] || name != peerIdentity.Name)
+            return $"it identifies as '{string.Join("', '", names)}'; set dcron.node.name = {peerIdentity.Name} on that node";
+        return NodeRoles.DecodeRoles(roles).Except(peerIdentity.Roles).FirstOrDefault() is { } role
             ? $"it has the role {role}, which its certificate does not allow; remove it from that node's akka.cluster.roles"
             : null;
     }
 
-    private string? CheckMessage(Content.Message message, IEnumerable<KnownMember> members)
+    private string? FindMessageViolation(Content.Message message, IEnumerable<KnownMember> members)
     {
         var needed = WireSenders.AllowedRolesByType[message.MessageType.Type];
-        if (!needed.Any(peer.HasRole))
+        if (!needed.Any(peerIdentity.HasRole))
             return FormatMissingRoleMessage(needed);
         try
         {
             var body = message.MessageType.Deserialize(message.Body.ToArray());
-            var isOwn = RefersOnlyToSender(body, peer.Name, process.Incarnation, other => FindNodeName(other, members));
+            var isOwn = RefersOnlyToSender(body, peerIdentity.Name, process.Incarnation, other =>
+                FindNodeName(other, members)
+            );
             return RefuseIfImpersonating(isOwn);
         }
         catch (Exception e)

@@ -10,8 +10,8 @@ internal sealed class RemotingConnection(
     SocketTransport transport,
     PeerSocket peer,
     ConnectionGuard? connectionGuard,
-    Address remote
-) : FrameHandle(transport.Address, remote)
+    Address remoteAddress
+) : FrameHandle(transport.Address, remoteAddress)
 {
     private const int MaxQueuedBytes = 16 << 20;
 
@@ -25,7 +25,7 @@ internal sealed class RemotingConnection(
 
     /// <summary>Limits the wait for Akka to take over the connection. Akka neither accepts nor closes a connection that
     /// is established after its own timeout.</summary>
-    private static readonly TimeSpan ListenerTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReadHandlerTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Channel<ReadOnlyMemory<byte>> sendQueue = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(
         new() { SingleReader = true }
@@ -36,7 +36,7 @@ internal sealed class RemotingConnection(
     private volatile bool isClosing;
 
     private string PeerDescription =>
-        peer.Tls is { } tls ? $"{tls.Peer.Name} ({RemoteAddress.Host})" : $"at {RemoteAddress.Host}";
+        peer.Tls is { } tls ? $"{tls.PeerIdentity.Name} ({RemoteAddress.Host})" : $"at {RemoteAddress.Host}";
 
     /// <summary>Completes when the connection closes, and never throws.</summary>
     /// <param name="opening">The first frame's length prefix, if it has already been read.</param>
@@ -51,7 +51,7 @@ internal sealed class RemotingConnection(
 
     public void CloseIfCertificateRevoked()
     {
-        if (peer.Tls is not { IsTrusted: false })
+        if (peer.Tls is not { IsPeerTrusted: false })
             return;
         var warning = $"Closed the connection to node {PeerDescription}: its certificate is no longer trusted";
         transport.RefusalLog.Warn(warning);
@@ -103,7 +103,7 @@ internal sealed class RemotingConnection(
 
     private async Task RunReceiveLoopAsync(byte[]? opening)
     {
-        var akka = await ReadHandlerSource.Task.WaitAsync(ListenerTimeout, transport.Clock, abortSource.Token);
+        var akka = await ReadHandlerSource.Task.WaitAsync(ReadHandlerTimeout, transport.Clock, abortSource.Token);
         // Akka sets the listener from within an actor. Yield, so that this loop does not run on that actor's thread.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var header = opening ?? new byte[sizeof(uint)];

@@ -16,10 +16,10 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     public SslStream Stream { get; } = new(new NetworkStream(socket, ownsSocket: true));
 
     /// <summary>Known after the handshake.</summary>
-    public NodeIdentity Peer { get; private set; } = null!;
+    public NodeIdentity PeerIdentity { get; private set; } = null!;
 
     /// <summary>False once the peer's certificate has been revoked.</summary>
-    public bool IsTrusted => trust.Current.MayKeepConnection(peerCertificate!);
+    public bool IsPeerTrusted => trust.Current.MayKeepConnection(peerCertificate!);
 
     private SslStreamCertificateContext OwnCertificateContext =>
         ContextCache.GetValue(trust.Current, own =>
@@ -88,7 +88,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
         (var identity, rejectionReason) = trust.VerifyPeerCertificate(peerCertificate, chain?.ChainPolicy.ExtraStore);
         if (identity is null)
             return false;
-        Peer = identity;
+        PeerIdentity = identity;
         return true;
     }
 }

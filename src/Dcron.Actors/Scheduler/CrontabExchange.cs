@@ -55,7 +55,7 @@ internal static class CrontabExchange
     {
         var lines =
             from line in declared.Lines.Take(WatchedCrontabs.MaxLinesPerNode).DistinctBy(line => line.Job.Name)
-            let job = WatchedJobs.SanitizeDeclaration(line.Job, node)
+            let job = WatchedJobs.SanitizeDeclaredJob(line.Job, node)
             where job is not null
             select line with
             {
@@ -98,7 +98,7 @@ internal static class CrontabExchange
             where !answer.NameClashingJobs.Contains(job)
             select record with
             {
-                Revision = answer.Revisions.GetValueOrDefault(job, record.Revision),
+                JobRevision = answer.RevisionsByJob.GetValueOrDefault(job, record.JobRevision),
             },
         ];
 }
@@ -110,7 +110,7 @@ internal sealed record CrontabsReported(NodeInfo Node, CrontabReport Report, int
 internal sealed record CrontabsAnswered(CrontabOrders Orders)
 {
     /// <summary>The revisions of the jobs that mirror the node's per-node lines.</summary>
-    public ImmutableDictionary<JobId, long> Revisions { get; init; } = ImmutableDictionary<JobId, long>.Empty;
+    public ImmutableDictionary<JobId, long> RevisionsByJob { get; init; } = ImmutableDictionary<JobId, long>.Empty;
 
     /// <summary>Unrelated jobs that share a line's name. The line's output must not appear in their history.</summary>
     public ImmutableHashSet<JobId> NameClashingJobs { get; init; } = [];

@@ -10,22 +10,22 @@ internal sealed class DependencyState(PersistedDependencies persistedDependencie
 
     /// <summary>True once every partition has reported its jobs, which cycle detection requires. A report stays valid
     /// while its partition is down.</summary>
-    public bool IsComplete { get; private set; }
+    public bool HaveAllPartitionsReported { get; private set; }
 
     /// <summary>The full graph, for a partition that has started. Null while it is unknown, and the partition must
     /// wait.</summary>
     public DependentsKnown? AllDependents =>
-        persistedDependencies.IsComplete ? new DependentsKnown(graph.Dependents) : null;
+        persistedDependencies.IsComplete ? new DependentsKnown(graph.DependentsByJob) : null;
 
-    public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> ParentsByJob => graph.Parents;
+    public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> ParentsByJob => graph.ParentsByJob;
 
     /// <summary>Initializes the graph from the journal at the start of a term.</summary>
     public void BeginTerm()
     {
-        foreach (var job in persistedDependencies.All ?? [])
+        foreach (var job in persistedDependencies.Snapshot ?? [])
             graph.CommitDependencies(job.Job, 0, job.Parents);
         if (persistedDependencies.IsComplete)
-            lastPublishedDependents = graph.Dependents;
+            lastPublishedDependents = graph.DependentsByJob;
     }
 
     /// <summary>Returns true once, when this partition completes the graph.</summary>
@@ -33,9 +33,9 @@ internal sealed class DependencyState(PersistedDependencies persistedDependencie
     {
         reportedPartitions.Add(up.Index);
         graph.ReplacePartitionDependencies(job => job.GetPartition(partitions) == up.Index, up.ParentsByJob);
-        if (IsComplete || reportedPartitions.Count < partitions)
+        if (HaveAllPartitionsReported || reportedPartitions.Count < partitions)
             return false;
-        return IsComplete = true;
+        return HaveAllPartitionsReported = true;
     }
 
     public void HandleParentsSaved(ParentsSaved saved) =>
@@ -58,10 +58,10 @@ internal sealed class DependencyState(PersistedDependencies persistedDependencie
     /// <summary>Null if the partitions have received every change.</summary>
     public DependentsKnown? TakeUnpublishedChanges()
     {
-        if (!persistedDependencies.IsComplete || ReferenceEquals(lastPublishedDependents, graph.Dependents))
+        if (!persistedDependencies.IsComplete || ReferenceEquals(lastPublishedDependents, graph.DependentsByJob))
             return null;
         var changed = lastPublishedDependents is null ? null : graph.TakeChangedParents();
-        lastPublishedDependents = graph.Dependents;
-        return new DependentsKnown(graph.Dependents, changed);
+        lastPublishedDependents = graph.DependentsByJob;
+        return new DependentsKnown(graph.DependentsByJob, changed);
     }
 }

@@ -45,7 +45,7 @@ internal sealed class ExecutorLinks(
         // Scheduler nodes serve the node list, so their node directories need the drains.
         if (e is ClusterEvent.MemberUp && member.HasRole(NodeRoles.Scheduler))
             context
-                .ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName)
+                .ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.NodeDirectoryName)
                 .Tell(state.Drains);
         if (!member.HasRole(NodeRoles.Executor))
             return;

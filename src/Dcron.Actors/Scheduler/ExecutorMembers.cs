@@ -29,7 +29,7 @@ internal sealed class ExecutorMembers
     /// as gone once it is removed.</summary>
     public void RecordDeath(NodeDied died)
     {
-        stopTimesOfDeadProcesses[died.Node] = died.StoppedBy;
+        stopTimesOfDeadProcesses[died.Node] = died.StoppedNoLaterThan;
         if (!links.ContainsKey(died.Node))
             leaseExpiries[died.Node] = DateTimeOffset.MinValue;
     }

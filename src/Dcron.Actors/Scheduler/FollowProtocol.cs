@@ -6,7 +6,7 @@ namespace Dcron.Actors.Scheduler;
 /// message.</summary>
 /// <param name="ChangedParents">The parents whose dependents have changed. Null if any may have.</param>
 internal sealed record DependentsKnown(
-    ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents,
+    ImmutableDictionary<JobId, ImmutableArray<JobId>> DependentsByParent,
     ImmutableHashSet<JobId>? ChangedParents = null
 );
 

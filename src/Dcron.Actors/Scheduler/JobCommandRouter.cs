@@ -33,7 +33,7 @@ internal sealed class JobCommandRouter(
 
     private void PutDependentJob(JobCommand.Put put, AfterSchedule after, IActorRef asker)
     {
-        if (!dependencies.IsComplete)
+        if (!dependencies.HaveAllPartitionsReported)
             waitingPuts.Add(put, asker, clock.Now());
         else if (dependencies.RefuseIfCyclic(put.Job, after.Jobs) is { } refusal)
             asker.Tell(refusal);
@@ -87,25 +87,25 @@ internal sealed class JobCommandRouter(
 
     // Release 0.2.0 cannot read a MarkedSucceeded event, so the store is upgraded to format 3 before a partition gets
     // the command.
-    public void UpgradeStorageFormatForMark(JobCommand.MarkSucceeded mark, IActorRef asker, FormatGate gate)
+    public void UpgradeFormatForMarkSucceeded(JobCommand.MarkSucceeded mark, IActorRef asker, FormatGate gate)
     {
         var asked = new RoutedCommand(mark, asker);
         _ = gate.EnableAsync(StoreFormat.V3)
-            .PipeTo(self, success: passed => new MarkFormatDecided(
+            .PipeTo(self, success: passed => new MarkSucceededUpgradeCompleted(
                 asked,
                 passed ? null : FormatGate.ExplainMarkSucceededRefusal(gate.GetBlockingNodes(StoreFormat.V3))
             ));
     }
 
-    public void OnMarkFormatDecided(MarkFormatDecided mark)
+    public void OnMarkSucceededUpgradeCompleted(MarkSucceededUpgradeCompleted mark)
     {
-        if (mark.Refusal is { } refusal)
+        if (mark.RefusalReason is { } refusal)
             mark.Request.ReplyTo.Tell(new JobReply.Refused(refusal));
         else
             partitions.Route(mark.Request.Command.Job, mark.Request);
     }
 
-    internal sealed record MarkFormatDecided(RoutedCommand Request, string? Refusal)
+    internal sealed record MarkSucceededUpgradeCompleted(RoutedCommand Request, string? RefusalReason)
         : INoSerializationVerificationNeeded;
 
     internal sealed record FormatDecided;

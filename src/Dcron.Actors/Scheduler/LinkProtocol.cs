@@ -90,7 +90,7 @@ internal sealed record ApplyPauses(PauseRules Rules, IActorRef ReplyTo);
 
 /// <summary>Partition to the pause actor.</summary>
 /// <param name="UnresponsiveNodes">Nodes that did not confirm the revocations in time.</param>
-internal sealed record PausesApplied(int PartitionIndex, long Version, IReadOnlyList<string> UnresponsiveNodes);
+internal sealed record PausesApplied(int PartitionIndex, long RulesVersion, IReadOnlyList<string> UnresponsiveNodes);
 
 /// <summary>Partition to scheduler: it has jobs that are placed by load, and needs <see cref="NodeLoads"/>.</summary>
 internal sealed record LoadsWanted;
@@ -101,12 +101,12 @@ internal sealed record NodeLoads(ImmutableArray<NodeView> Nodes);
 /// <summary>Partition to scheduler: slot usage of changed jobs. Sent only if there are concurrency limits.</summary>
 /// <param name="StartSequenceNr">For a full report, the journal sequence number at which the partition started. Null for an
 /// incremental one.</param>
-/// <param name="LastAppliedGrant">The last grant that the partition has applied.</param>
+/// <param name="LastAppliedGrantNumber">The last grant that the partition has applied.</param>
 internal sealed record SlotsReported(
     int PartitionIndex,
     long? StartSequenceNr,
-    long LastAppliedGrant,
-    ImmutableArray<JobSlots> Jobs
+    long LastAppliedGrantNumber,
+    ImmutableArray<JobSlots> JobSlotUsage
 )
 {
     /// <summary>The limits that the partition used to count slots, compared by reference.</summary>
@@ -124,4 +124,4 @@ internal sealed record LimitsChanged(SlotLimits Limits);
 internal sealed record SlotsGranted(long StartSequenceNr, long LastGrantNumber, ImmutableArray<AttemptId> Attempts);
 
 /// <summary>Partition to scheduler, with each heartbeat: its journal statistics.</summary>
-internal sealed record JournalReported(int PartitionIndex, JournalView Journal);
+internal sealed record JournalReported(int PartitionIndex, JournalView Statistics);

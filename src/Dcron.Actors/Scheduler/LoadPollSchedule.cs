@@ -13,7 +13,7 @@ internal sealed class LoadPollSchedule
     /// <summary>Returns whether a poll is due, and if so schedules the next one.</summary>
     public bool TryBeginPoll(DateTimeOffset now)
     {
-        if (NextPollAt is not { } at || !now.HasReached(at, Interval))
+        if (NextPollAt is not { } at || !now.HasReachedDeadline(at, Interval))
             return false;
         NextPollAt = now + Interval;
         return true;

@@ -18,7 +18,7 @@ internal sealed class PauseActor(
     private const int MaxTotalRuleBytes = MessageSize.MaxBytes - MessageSize.TargetBatchBytes;
 
     private readonly IActorRef scheduler = scheduler;
-    private readonly Acknowledgements acknowledgements = new(partitions.Count);
+    private readonly PartitionAckTracker partitionAcknowledgements = new(partitions.Count);
     private PauseRules rules = PauseRules.None;
 
     public static SchedulerFeature Feature { get; } =
@@ -66,11 +66,11 @@ internal sealed class PauseActor(
                 Sender.Tell(new BackupPage { Pauses = rules.Rules });
                 return true;
             case PausesApplied m:
-                acknowledgements.Acknowledge(m.PartitionIndex, m.Version, m.UnresponsiveNodes);
+                partitionAcknowledgements.Acknowledge(m.PartitionIndex, m.RulesVersion, m.UnresponsiveNodes);
                 SetTimer();
                 return true;
             case PartitionUp m:
-                acknowledgements.RequestFromPartition(m.Index);
+                partitionAcknowledgements.RequestFromPartition(m.Index);
                 SendUnacknowledgedRules();
                 return true;
             case Wake:
@@ -133,24 +133,26 @@ internal sealed class PauseActor(
     private void AnswerWhenApplied(IActorRef asker, JobChange change, PauseRule? rule)
     {
         SendRulesToAllPartitions();
-        acknowledgements.WhenAllAcknowledged(unreached => asker.Tell(new PauseAnswer(change, rule, unreached)));
+        partitionAcknowledgements.WhenAllAcknowledged(unreached =>
+            asker.Tell(new PauseAnswer(change, rule, unreached))
+        );
     }
 
     private void SendRulesToAllPartitions()
     {
         var current = rules.Rules;
         scheduler.Tell(new StatusPart(Feature.Name, status => status with { Pauses = current }));
-        acknowledgements.RequestFromAllPartitions(rules.Version);
+        partitionAcknowledgements.RequestFromAllPartitions(rules.Version);
         SendUnacknowledgedRules();
     }
 
     private void SendUnacknowledgedRules()
     {
-        foreach (var partition in acknowledgements.TakePartitionsDueForSend(Clock.Now()))
+        foreach (var partition in partitionAcknowledgements.TakePartitionsDueForSend(Clock.Now()))
             partitions[partition].Tell(new ApplyPauses(rules, Self));
         SetTimer();
     }
 
     private void SetTimer() =>
-        Timer.WakeAt(Instants.Earliest(rules.Rules.Min(r => r.Until), acknowledgements.NextResendAt));
+        Timer.WakeAt(Instants.Earliest(rules.Rules.Min(r => r.Until), partitionAcknowledgements.NextResendAt));
 }

@@ -16,7 +16,7 @@ internal sealed class PersistedDependencies
     public bool IsComplete => edges is not null;
 
     /// <summary>All dependencies, for the snapshot. Null if unknown.</summary>
-    public ImmutableArray<ParentsNoted>? All =>
+    public ImmutableArray<ParentsNoted>? Snapshot =>
         edges is null
             ? null
             : [.. edges.GroupBy(n => n.Dependent, n => n.Parent).Select(g => new ParentsNoted(g.Key, [.. g]))];
@@ -43,7 +43,7 @@ internal sealed class PersistedDependencies
 
     /// <summary>Call before a snapshot. A dependency that reappears is recorded again.</summary>
     /// <param name="present">The current parents of all jobs.</param>
-    public void RemoveObsolete(IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> present)
+    public void RemoveObsoleteEdges(IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> present)
     {
         var now = present.SelectMany(job => job.Value.Select(parent => (job.Key, parent))).ToHashSet();
         if (edges is null)

@@ -12,7 +12,7 @@ internal static class ResponseSizeLimiter
 
     /// <summary>Fits the answer into a message if the recipient is remote. Returns a <see cref="JobReply.Refused"/> if
     /// nothing useful fits.</summary>
-    public static object FitForRecipient(IActorRef recipient, object answer, ILoggingAdapter log) =>
+    public static object LimitSizeIfRemote(IActorRef recipient, object answer, ILoggingAdapter log) =>
         ForwardingRef.IsRemote(recipient) ? FitToMessageSize(answer, log) : answer;
 
     public static object FitToMessageSize(object answer, ILoggingAdapter log)

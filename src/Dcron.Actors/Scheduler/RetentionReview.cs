@@ -66,7 +66,7 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
     {
         var after = lastReviewAt;
         var through = clock.Now();
-        if (through.HasReached(after + Interval, Interval))
+        if (through.HasReachedDeadline(after + Interval, Interval))
         {
             lastReviewAt = through;
             foreach (var partition in partitions)

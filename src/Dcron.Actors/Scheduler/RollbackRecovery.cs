@@ -38,7 +38,7 @@ internal sealed class RollbackRecovery(DcronSettings settings, ILoggingAdapter l
 
     public void ClearInitialPause() => InitialPause = null;
 
-    public void DeleteNotice()
+    public void DeleteRollbackNotice()
     {
         try
         {

@@ -16,7 +16,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private readonly DcronSettings settings;
     private readonly PartitionOptions options;
     private readonly ReturnGraceLog returnGraceLog = new();
-    private readonly FeatureRouter features;
+    private readonly FeatureRouter featureRouter;
     private readonly TimeProvider clock;
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly IActorRef mediator = DistributedPubSub.Get(Context.System).Mediator;
@@ -30,7 +30,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private readonly DependencyState dependencies;
     private readonly JobCommandRouter commandRouter;
     private readonly ExecutorLinks executors;
-    private readonly SlotAllocator slots;
+    private readonly SlotAllocator slotAllocator;
     private readonly RollbackRecovery rollbackRecovery;
     private readonly SortedDictionary<int, JournalView> journalsByPartition = [];
     private readonly HashSet<int> runningPartitionIndexes = [];
@@ -48,7 +48,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         this.settings = settings;
         this.options = options;
         this.clock = clock;
-        this.features = new FeatureRouter(features, StartFeature);
+        this.featureRouter = new FeatureRouter(features, StartFeature);
         dependencies = new DependencyState(state.JobParents);
         commandRouter = new JobCommandRouter(
             Self,
@@ -60,7 +60,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             clock
         );
         executors = new ExecutorLinks(Context, settings, state, partitions, SetTimer, clock);
-        slots = new SlotAllocator(settings.ConcurrencyLimits, state, partitions, clock);
+        slotAllocator = new SlotAllocator(settings.ConcurrencyLimits, state, partitions, clock);
         rollbackRecovery = new RollbackRecovery(settings, log);
         timer = new WakeTimer(clock, Self);
     }
@@ -77,7 +77,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         cluster.Unsubscribe(Self);
         Context.System.EventStream.Unsubscribe(Self);
         timer.Dispose();
-        slots.Dispose();
+        slotAllocator.Dispose();
         base.PostStop();
     }
 
@@ -152,9 +152,9 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 settings.PartitionCount
             );
         dependencies.BeginTerm();
-        slots.SubscribeToLimits(Context.System, Self);
+        slotAllocator.SubscribeToLimits(Context.System, Self);
         partitions.Start(state.PartitionCount, StartPartition);
-        features.Start();
+        featureRouter.Start();
         if (rollbackRecovery.InitialPause is null)
             DeleteRollbackNotice();
         var began = new Update.TermBegan(TermStartedAt, state.Term, settings.NodeName);
@@ -181,9 +181,9 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             Rollback = state.RecentTerms[^1].Rollback,
             StartsPaused = rollbackRecovery.InitialPause is not null,
             ReturnGraceLog = returnGraceLog,
-            ShouldReportFailures = () => features.AnyFeatureAccepts(new JobsToEvaluate([])),
+            ShouldReportFailures = () => featureRouter.AnyFeatureAccepts(new JobsToEvaluate([])),
         };
-        var current = settings with { ConcurrencyLimits = slots.Limits };
+        var current = settings with { ConcurrencyLimits = slotAllocator.Limits };
         var props = Props.Create(() =>
             new PartitionActor(index, term, current, ofTerm, self, history, mediator, clock)
         );
@@ -230,10 +230,10 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 commandRouter.SupersedeWaitingPutsAndRoute(m, Sender);
                 break;
             case JobCommand.MarkSucceeded m when options.FormatGate is { } gate:
-                commandRouter.UpgradeStorageFormatForMark(m, Sender, gate);
+                commandRouter.UpgradeFormatForMarkSucceeded(m, Sender, gate);
                 break;
-            case JobCommandRouter.MarkFormatDecided m:
-                commandRouter.OnMarkFormatDecided(m);
+            case JobCommandRouter.MarkSucceededUpgradeCompleted m:
+                commandRouter.OnMarkSucceededUpgradeCompleted(m);
                 break;
             case JobCommand m:
                 partitions.Route(m.Job, new RoutedCommand(m, Sender));
@@ -250,10 +250,10 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             case ListJobs m:
                 ListJobsOfAllPartitions(m);
                 break;
-            case ListCompleted m:
+            case JobListCompleted m:
                 m.Asker.Tell(m.Answer);
                 break;
-            case ListFailed m:
+            case JobListFailed m:
                 log.Warning(m.Cause, "Could not list jobs: a partition did not respond. The request gets no response.");
                 break;
             case FollowJobs m:
@@ -277,14 +277,14 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 Sender.Tell(new BackupPage { Drains = state.Drains.Nodes });
                 break;
             // Wait until the pauses are recovered, or the status would wrongly show none.
-            case ShowScheduler when features.IsAwaitingStatusFrom(PauseActor.Feature):
+            case ShowScheduler when featureRouter.IsAwaitingStatusFrom(PauseActor.Feature):
                 Stash.Stash();
                 break;
             case ShowScheduler:
                 Sender.Tell(BuildStatus());
                 break;
             case AskQueue m:
-                Sender.Tell(slots.BuildQueueView(m));
+                Sender.Tell(slotAllocator.BuildQueueView(m));
                 break;
 
             // From its partitions and features.
@@ -295,14 +295,14 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 OnPartitionDown(m);
                 break;
             case SubscribeToFacts:
-                features.Subscribe(Sender, FactsForFeatures);
+                featureRouter.Subscribe(Sender, FactsForFeatures);
                 break;
             case StatusPart m:
-                features.UpdateStatus(m);
+                featureRouter.UpdateStatus(m);
                 Stash.UnstashAll();
                 break;
             case JournalReported m:
-                journalsByPartition[m.PartitionIndex] = m.Journal;
+                journalsByPartition[m.PartitionIndex] = m.Statistics;
                 break;
             case PauseAnswer:
                 DeleteRollbackNotice();
@@ -321,10 +321,10 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 partitions.Route(m.NextJobToCheck ?? m.Dependent, m);
                 break;
             case SlotsReported m:
-                slots.OnSlotsReported(m);
+                slotAllocator.OnSlotsReported(m);
                 break;
             case LimitsChanged m:
-                slots.OnLimitsChanged(m);
+                slotAllocator.OnLimitsChanged(m);
                 break;
             case LoadsWanted:
                 nodeLoadPolling.Enable(clock.Now());
@@ -343,7 +343,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 break;
             case RegistryPersisted m:
                 executors.HandleRegistryPersisted(m);
-                features.Publish(FactsForFeatures);
+                featureRouter.Publish(FactsForFeatures);
                 SetTimer();
                 break;
             case LinkRouted m:
@@ -358,7 +358,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 break;
             case MemberList m:
                 executors.MembershipTable = m;
-                features.Publish(FactsForFeatures);
+                featureRouter.Publish(FactsForFeatures);
                 break;
             case NodesShown m:
                 partitions.TellAll(new NodeLoads(m.Nodes));
@@ -377,7 +377,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 break;
             case HeartbeatPing m:
                 Sender.Tell(new HeartbeatPong(m.TargetIndex, m.PingNumber, null));
-                slots.GrantSlots();
+                slotAllocator.GrantSlots();
                 break;
             case SaveSnapshotSuccess m:
                 snapshotSequenceNr = m.Metadata.SequenceNr;
@@ -389,13 +389,13 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
                 break;
             default:
-                if (!features.TryForward(message))
+                if (!featureRouter.TryForward(message))
                     Unhandled(message);
                 break;
         }
     }
 
-    private ActorSelection NodeDirectoryActor => Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}");
+    private ActorSelection NodeDirectoryActor => Context.ActorSelection($"/user/{ClusterPeers.NodeDirectoryName}");
 
     private void ListJobsOfAllPartitions(ListJobs query)
     {
@@ -407,8 +407,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         _ = MergeAsync()
             .PipeTo(
                 Self,
-                success: jobs => new ListCompleted(ResponseSizeLimiter.FitForRecipient(asker, jobs, log), asker),
-                failure: e => new ListFailed(e)
+                success: jobs => new JobListCompleted(ResponseSizeLimiter.LimitSizeIfRemote(asker, jobs, log), asker),
+                failure: e => new JobListFailed(e)
             );
 
         async Task<JobsListed> MergeAsync() => JobPageMerger.Merge(await Task.WhenAll(asks), query);
@@ -440,8 +440,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private void DeleteRollbackNotice()
     {
         rollbackRecovery.ClearInitialPause();
-        features.Publish(FactsForFeatures);
-        rollbackRecovery.DeleteNotice();
+        featureRouter.Publish(FactsForFeatures);
+        rollbackRecovery.DeleteRollbackNotice();
     }
 
     private void ApplyDrainDecision(DrainRules.Decision decision)
@@ -475,17 +475,17 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     {
         var partition = partitions.Partitions[up.Index];
         runningPartitionIndexes.Add(up.Index);
-        partition.Tell(new LimitsChanged(slots.Limits));
+        partition.Tell(new LimitsChanged(slotAllocator.Limits));
         partition.Tell(state.Drains);
         if (dependencies.HandlePartitionUp(up, partitions.Count))
             SaveStateSnapshot();
         dependencies.PublishChanges(partitions);
         if (dependencies.AllDependents is { } known)
             partition.Tell(known);
-        if (dependencies.IsComplete)
+        if (dependencies.HaveAllPartitionsReported)
             commandRouter.RetryWaitingPuts(mayWait: true);
         executors.OnPartitionUp(up);
-        features.TryForward(up);
+        featureRouter.TryForward(up);
         executors.SendNodesKnownIfDue(partition);
         CheckClusterStart();
     }
@@ -536,7 +536,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void SaveStateSnapshot()
     {
-        state.JobParents.RemoveObsolete(dependencies.ParentsByJob);
+        state.JobParents.RemoveObsoleteEdges(dependencies.ParentsByJob);
         SaveSnapshot(state.Snapshot);
     }
 
@@ -560,10 +560,10 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             Stalls = [],
             Journals = [journal, .. journalsByPartition.Values],
         };
-        return features.AddFeatureStatuses(status);
+        return featureRouter.AddFeatureStatuses(status);
     }
 
-    private sealed record ListCompleted(object Answer, IActorRef Asker);
+    private sealed record JobListCompleted(object Answer, IActorRef Asker);
 
-    private sealed record ListFailed(Exception Cause);
+    private sealed record JobListFailed(Exception Cause);
 }

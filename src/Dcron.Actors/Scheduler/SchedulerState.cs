@@ -21,7 +21,7 @@ internal sealed class SchedulerState
     public SchedulerSnapshot Snapshot =>
         new(PartitionCount, Term, RecentTerms[^1].Node, RecentTerms[^1].At)
         {
-            Follows = JobParents.All,
+            Follows = JobParents.Snapshot,
             Terms = RecentTerms,
             Drains = Drains,
         };
@@ -45,7 +45,7 @@ internal sealed class SchedulerState
                 return true;
             case TermBegan e:
                 Term = e.Term;
-                RecentTerms = [.. RecentTerms.TakeLast(SchedulerSnapshot.MaxTerms - 1), e];
+                RecentTerms = [.. RecentTerms.TakeLast(SchedulerSnapshot.MaxRecentTerms - 1), e];
                 return true;
             case Drains e:
                 Drains = e;

@@ -24,7 +24,7 @@ internal sealed class SlotAllocator(
 
     public void SubscribeToLimits(ActorSystem system, IActorRef self)
     {
-        var reloaded = ReloadedSettings.For(system).Limits;
+        var reloaded = ReloadedSettings.For(system).ConcurrencyLimits;
         Limits = reloaded.Value ?? Limits;
         limitReloadSubscription = reloaded.Subscribe(next =>
         {

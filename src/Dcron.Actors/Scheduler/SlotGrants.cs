@@ -10,7 +10,7 @@ internal sealed class SlotGrants(SlotLimits limits, int partitionCount)
     private readonly SlotQueue queue = new(limits, partitionCount);
     private readonly Dictionary<int, long> startSequenceNrByPartition = [];
 
-    public ImmutableArray<LimitView> Limits => queue.Limits;
+    public ImmutableArray<LimitView> Limits => queue.LimitViews;
 
     public void ApplyReport(SlotsReported report)
     {
@@ -20,7 +20,7 @@ internal sealed class SlotGrants(SlotLimits limits, int partitionCount)
             queue.ResetPartition(report.PartitionIndex);
         }
 
-        queue.ApplyReport(report.PartitionIndex, report.LastAppliedGrant, report.Jobs);
+        queue.ApplyReport(report.PartitionIndex, report.LastAppliedGrantNumber, report.JobSlotUsage);
     }
 
     /// <summary>Returns the grants to send now. Call it periodically too, because a slot reserved for an attempt that
@@ -40,7 +40,7 @@ internal sealed class SlotGrants(SlotLimits limits, int partitionCount)
     /// <summary>As many queued attempts as fit into a message. The per-limit counts include all of them.</summary>
     public QueueShown BuildQueueView(AskQueue asked, DateTimeOffset now)
     {
-        var shown = new QueueShown(queue.Limits, []);
+        var shown = new QueueShown(queue.LimitViews, []);
         var room = MessageSize.MaxBytes - MessageSize.OfMessage(shown);
         var queued = queue.GetQueuedExecutions(now).Take(asked.Limit);
         return shown with { Waiting = MessageBudget.TakeWhileFits(queued, MessageSize.Of, room) };

@@ -15,7 +15,7 @@ public sealed record DcronSettings
     public required int OutputLimitBytes { get; init; }
     public required TimeSpan HistoryMaxAge { get; init; }
     public int HistoryCompressionThreshold { get; init; }
-    public TimeSpan TrashMaxAge { get; init; } = TimeSpan.FromDays(30);
+    public TimeSpan DeletedJobRetention { get; init; } = TimeSpan.FromDays(30);
     public required TimeSpan ClientTimeout { get; init; }
     public required bool FastCrashDetection { get; init; }
     public required TimeSpan UnconfirmedAttemptGrace { get; init; }
@@ -46,7 +46,7 @@ public sealed record DcronSettings
 
     /// <summary>If false, <see cref="MaxRunningAttempts"/> is the default, and work that needs no process has separate
     /// slots.</summary>
-    public bool MaxRunningIsConfigured { get; init; }
+    public bool IsMaxRunningConfigured { get; init; }
 
     /// <summary>If null, a share of <see cref="MaxRunningAttempts"/> is reserved.</summary>
     public int? ReservedSlots { get; init; }
@@ -89,12 +89,12 @@ public sealed record DcronSettings
             LeaseDuration = config.GetTimeSpan("dcron.executor.warrant"),
             MaxRunningAttempts = ReadIntOrNullIfAuto(config, "dcron.executor.max-running")
                 ?? ExecutorCapacity.DefaultSlotLimit,
-            MaxRunningIsConfigured = ReadIntOrNullIfAuto(config, "dcron.executor.max-running") is not null,
+            IsMaxRunningConfigured = ReadIntOrNullIfAuto(config, "dcron.executor.max-running") is not null,
             ReservedSlots = ReadIntOrNullIfAuto(config, "dcron.executor.reserved-slots"),
             OutputLimitBytes = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
             HistoryMaxAge = config.GetTimeSpan("dcron.history.max-age"),
             HistoryCompressionThreshold = config.GetInt("dcron.history.pack-above"),
-            TrashMaxAge = config.GetTimeSpan("dcron.trash.max-age"),
+            DeletedJobRetention = config.GetTimeSpan("dcron.trash.max-age"),
             ClientTimeout = config.GetTimeSpan("dcron.client.timeout"),
             RunawayProtection = new RunawayLimits(
                 config.GetInt("dcron.scheduler.runaway.factor"),

@@ -8,9 +8,9 @@ public sealed class ReloadedSettings : IExtension
 {
     public Reloadable<NodeProfile?> Profile { get; } = new(null);
 
-    public Reloadable<SlotLimits?> Limits { get; } = new(null);
+    public Reloadable<SlotLimits?> ConcurrencyLimits { get; } = new(null);
 
-    public Reloadable<RunnerOptions?> Runners { get; } = new(null);
+    public Reloadable<RunnerOptions?> RunnerOptions { get; } = new(null);
 
     public static ReloadedSettings For(ActorSystem system) => system.WithExtension<ReloadedSettings, Provider>();
 

@@ -1,9 +1,9 @@
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>Executor metrics on the meter <see cref="Name"/>. Nearly free without a listener.</summary>
+/// <summary>Executor metrics on the meter <see cref="MeterName"/>. Nearly free without a listener.</summary>
 internal sealed class ExecutorMeters : IDisposable
 {
-    public const string Name = "Dcron.Executor";
+    public const string MeterName = "Dcron.Executor";
 
     private static readonly double[] LatenessBucketsSeconds =
     [
@@ -43,26 +43,26 @@ internal sealed class ExecutorMeters : IDisposable
     ];
 
     private readonly Meter meter;
-    private readonly Histogram<double> lateness;
-    private readonly Histogram<double> duration;
+    private readonly Histogram<double> startLateness;
+    private readonly Histogram<double> attemptDuration;
     private readonly Counter<long> endedAttempts;
     private readonly Counter<long> succeededAttempts;
     private readonly Counter<long> failedAttempts;
     private volatile GaugeValues gauges = new(0, 0, 0);
 
-    private sealed record GaugeValues(int Armed, int Running, long Term);
+    private sealed record GaugeValues(int ArmedCount, int RunningCount, long Term);
 
     /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public ExecutorMeters(object? scope = null)
     {
-        meter = new Meter(Name, version: null, tags: null, scope);
-        lateness = meter.CreateHistogram(
+        meter = new Meter(MeterName, version: null, tags: null, scope);
+        startLateness = meter.CreateHistogram(
             "dcron.attempt.lateness",
             "s",
             "Delay between an attempt's planned and actual start.",
             advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = LatenessBucketsSeconds }
         );
-        duration = meter.CreateHistogram(
+        attemptDuration = meter.CreateHistogram(
             "dcron.attempt.duration",
             "s",
             "Duration of attempts, by outcome.",
@@ -86,13 +86,13 @@ internal sealed class ExecutorMeters : IDisposable
         );
         meter.CreateObservableGauge(
             "dcron.attempts.armed",
-            () => gauges.Armed,
+            () => gauges.ArmedCount,
             unit: null,
             "Armed attempts, which this node will start on its own."
         );
         meter.CreateObservableGauge(
             "dcron.attempts.running",
-            () => gauges.Running,
+            () => gauges.RunningCount,
             unit: null,
             "Attempts running on this node."
         );
@@ -113,13 +113,13 @@ internal sealed class ExecutorMeters : IDisposable
     }
 
     public void RecordStarted(ArmedAttempt attempt, DateTimeOffset at) =>
-        lateness.Record(Math.Max(0, (at - attempt.ExpectedStartAt).TotalSeconds));
+        startLateness.Record(Math.Max(0, (at - attempt.ExpectedStartAt).TotalSeconds));
 
     public void RecordEnded(ArmedAttempt attempt, AttemptResult result)
     {
         endedAttempts.Add(1, new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome)));
         if (result.StartedAt is { } started)
-            duration.Record(
+            attemptDuration.Record(
                 Math.Max(0, (result.FinishedAt - started).TotalSeconds),
                 new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome))
             );

@@ -1,16 +1,16 @@
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>Write latency of the journal and of the history store, on the meter <see cref="Name"/>.</summary>
+/// <summary>Write latency of the journal and of the history store, on the meter <see cref="MeterName"/>.</summary>
 internal static class JournalMeters
 {
-    public const string Name = "Dcron.Journal";
+    public const string MeterName = "Dcron.Journal";
 
     private static readonly InstrumentAdvice<double> DurationBuckets = new()
     {
         HistogramBucketBoundaries = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30],
     };
 
-    private static readonly Meter Meter = new(Name);
+    private static readonly Meter Meter = new(MeterName);
 
     private static readonly Histogram<double> JournalWriteDuration = Meter.CreateHistogram(
         "dcron.journal.write.duration",

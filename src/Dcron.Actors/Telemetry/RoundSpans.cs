@@ -10,7 +10,7 @@ internal sealed class RoundSpans(ExecutionTraces traces)
     public void Add(JobState? before, JobEvent e)
     {
         if (GetExecutionId(e) is { } id && traces.GetTraceIfSampled(id) is { } sampled)
-            pendingEvents.Add((sampled, e, before?.Find(id)));
+            pendingEvents.Add((sampled, e, before?.FindOpenExecution(id)));
     }
 
     public void Add(in SteadyEnd end)
@@ -36,7 +36,7 @@ internal sealed class RoundSpans(ExecutionTraces traces)
         {
             JobEvent.ExecutionPlanned x => x.Execution,
             JobEvent.AttemptPlanned x => x.Execution,
-            JobEvent.AttemptMoved { To: not null } x => x.From.Execution,
+            JobEvent.AttemptMoved { Replacement: not null } x => x.OriginalAttempt.Execution,
             JobEvent.AttemptDisarmed x => x.Attempt.Execution,
             JobEvent.AttemptFinished x => x.Attempt.Execution,
             JobEvent.ExecutionEnded x => x.Execution,

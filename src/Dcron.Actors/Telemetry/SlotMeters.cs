@@ -3,7 +3,7 @@ namespace Dcron.Actors.Telemetry;
 /// <summary>Usage of the concurrency limits, on the node of the active scheduler.</summary>
 internal sealed class SlotMeters : IDisposable
 {
-    public const string Name = "Dcron.Scheduler";
+    public const string MeterName = "Dcron.Scheduler";
 
     private readonly Meter meter;
     private ImmutableArray<LimitView> limits = [];
@@ -11,7 +11,7 @@ internal sealed class SlotMeters : IDisposable
     /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public SlotMeters(object? scope = null)
     {
-        meter = new Meter(Name, version: null, tags: null, scope);
+        meter = new Meter(MeterName, version: null, tags: null, scope);
         meter.CreateObservableGauge(
             "dcron.slots.most",
             () => MeasureEachLimit(l => l.Max),

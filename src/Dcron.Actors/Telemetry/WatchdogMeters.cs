@@ -1,9 +1,9 @@
 namespace Dcron.Actors.Telemetry;
 
-/// <summary>The watchdog's metrics about the scheduler, on the meter <see cref="Name"/>.</summary>
+/// <summary>The watchdog's metrics about the scheduler, on the meter <see cref="MeterName"/>.</summary>
 internal sealed class WatchdogMeters : IDisposable
 {
-    public const string Name = "Dcron.Watchdog";
+    public const string MeterName = "Dcron.Watchdog";
 
     private readonly Meter meter;
     private readonly Counter<long> alarms;
@@ -14,7 +14,7 @@ internal sealed class WatchdogMeters : IDisposable
     /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public WatchdogMeters(object? scope = null)
     {
-        meter = new Meter(Name, version: null, tags: null, scope);
+        meter = new Meter(MeterName, version: null, tags: null, scope);
         OutcomeMeters.RegisterOn(meter);
         alarms = meter.CreateCounter<long>(
             "dcron.watchdog.alarms",

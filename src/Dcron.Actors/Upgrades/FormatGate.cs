@@ -4,7 +4,7 @@ namespace Dcron.Actors.Upgrades;
 
 /// <summary>The format version in the store, which a release checks at startup to decide whether it can read the
 /// data.</summary>
-public interface IFormatMark
+public interface IStoreFormatMarker
 {
     Task<StoreFormat> ReadFormatAsync(CancellationToken cancel);
 
@@ -16,7 +16,7 @@ public interface IFormatMark
 /// the format, and the store's format version is raised first. Otherwise a node of the older release would start, and
 /// fail only at a failover.</summary>
 public sealed class FormatGate(
-    IFormatMark storeFormatMarker,
+    IStoreFormatMarker storeFormatMarker,
     Func<IEnumerable<IReadOnlySet<string>>> getMemberRoles,
     ILogger log,
     TimeProvider clock

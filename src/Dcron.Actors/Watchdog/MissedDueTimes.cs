@@ -6,7 +6,7 @@ namespace Dcron.Actors.Watchdog;
 internal static class MissedDueTimes
 {
     /// <summary>The most missed due times that are counted per job. An alarm needs no exact count.</summary>
-    private const int MaxPerJob = 1000;
+    private const int MaxCountPerJob = 1000;
 
     /// <summary>Counts each job's due times from its last expected one through <paramref name="now"/>. Jobs without any
     /// are omitted.</summary>
@@ -24,7 +24,7 @@ internal static class MissedDueTimes
         var count = 1;
         for (
             var due = schedule.GetNextDueTime(expected.Due);
-            due <= now && count < MaxPerJob;
+            due <= now && count < MaxCountPerJob;
             due = schedule.GetNextDueTime(due.Value)
         )
             count++;

@@ -24,9 +24,9 @@ internal sealed class WatchdogActor : UntypedActor
     private readonly WatchdogMeters meters = new();
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly ITimer checkTimer;
-    private long lastHeartbeatAt;
+    private long lastHeartbeatTimestamp;
     private SchedulerBeat? lastHeartbeat;
-    private long? lastAlarmAt;
+    private long? lastAlarmTimestamp;
     private ImmutableArray<string> unresponsivePartitions = [];
 
     /// <param name="isPublisher">Given the scheduler's node, whether this is the one watchdog that publishes
@@ -36,7 +36,7 @@ internal sealed class WatchdogActor : UntypedActor
         this.clock = clock;
         shouldPublishUpdates = isPublisher;
         publishUpdate = publish;
-        lastHeartbeatAt = clock.GetTimestamp();
+        lastHeartbeatTimestamp = clock.GetTimestamp();
         var self = Self;
         checkTimer = clock.CreateTimer(
             _ => self.Tell(CheckTick.Instance, ActorRefs.NoSender),
@@ -72,16 +72,16 @@ internal sealed class WatchdogActor : UntypedActor
 
     private void OnHeartbeat(SchedulerBeat beat)
     {
-        if (lastAlarmAt is not null)
+        if (lastAlarmTimestamp is not null)
             log.Info(
                 "The scheduler is responding again on node {0} (term {1}) after {2:0} s.",
                 beat.Node,
                 beat.Term,
-                clock.GetElapsedTime(lastHeartbeatAt).TotalSeconds
+                clock.GetElapsedTime(lastHeartbeatTimestamp).TotalSeconds
             );
-        lastHeartbeatAt = clock.GetTimestamp();
+        lastHeartbeatTimestamp = clock.GetTimestamp();
         lastHeartbeat = beat;
-        lastAlarmAt = null;
+        lastAlarmTimestamp = null;
         meters.UpdateGauges(TimeSpan.Zero, beat.Silent.Length);
         if (beat.Silent.Except(unresponsivePartitions).ToList() is { Count: > 0 } news)
             ReportStalledPartitions(beat, news);
@@ -105,16 +105,16 @@ internal sealed class WatchdogActor : UntypedActor
 
     private void CheckHeartbeat()
     {
-        var silence = clock.GetElapsedTime(lastHeartbeatAt);
+        var silence = clock.GetElapsedTime(lastHeartbeatTimestamp);
         if (silence <= (lastHeartbeat is null ? FirstHeartbeatTimeout : HeartbeatTimeout))
             return;
         meters.UpdateGauges(silence, unresponsivePartitions.Length);
-        if (lastAlarmAt is { } told && clock.GetElapsedTime(told) < AlarmRepeatInterval)
+        if (lastAlarmTimestamp is { } alarmedAt && clock.GetElapsedTime(alarmedAt) < AlarmRepeatInterval)
             return;
-        if (lastAlarmAt is null)
+        if (lastAlarmTimestamp is null)
             meters.CountAlarm();
-        ReportMissingHeartbeat(silence, isFirstAlarm: lastAlarmAt is null);
-        lastAlarmAt = clock.GetTimestamp();
+        ReportMissingHeartbeat(silence, isFirstAlarm: lastAlarmTimestamp is null);
+        lastAlarmTimestamp = clock.GetTimestamp();
     }
 
     private void ReportMissingHeartbeat(TimeSpan silence, bool isFirstAlarm)

@@ -9,12 +9,12 @@ internal static partial class WireMapper
     public static Proto.BackupPage ToProto(TokenCommand.Restore asked) =>
         ToProto(new BackupPage { Tokens = asked.Tokens });
 
-    public static TokenCommand.Restore ToTokenRestore(Proto.BackupPage page) => new(ToCore(page).Tokens);
+    public static TokenCommand.Restore ToRestoreTokensCommand(Proto.BackupPage page) => new(ToCore(page).Tokens);
 
     public static Proto.BackupPage ToProto(RestoreIncidents asked) =>
         ToProto(new BackupPage { Troubles = asked.Incidents });
 
-    public static RestoreIncidents ToIncidentRestore(Proto.BackupPage page) => new(ToCore(page).Troubles);
+    public static RestoreIncidents ToRestoreIncidentsCommand(Proto.BackupPage page) => new(ToCore(page).Troubles);
 
     /// <summary>Omits the definition, which the enclosing message carries.</summary>
     public static Proto.JobState? ToProtoWithoutDefinition(JobState? job)

@@ -39,7 +39,7 @@ internal static partial class WireMapper
                 ToJobId(line.Job),
                 RequireNotNull(line.Pause).ToCore()
             )),
-            Executions = orders.Executions.ToCoreItems(MapIncludingJobName),
+            Executions = orders.Executions.ToCoreItems(ToProtoWithJobName),
             Duplicates = orders.Duplicates.ToCoreItems(ToCore),
             ResetsClock = orders.ResetsClock,
             IsProvisional = orders.IsProvisional,
@@ -72,16 +72,16 @@ internal static partial class WireMapper
 
     private static DuplicateLine ToCore(Proto.DuplicateLine line) => new(ToJobId(line.Job), ToJobId(line.Of));
 
-    private static Proto.OpenExecution MapIncludingJobName(OpenExecution execution) => ToProto(execution, default);
+    private static Proto.OpenExecution ToProtoWithJobName(OpenExecution execution) => ToProto(execution, default);
 
-    private static OpenExecution MapIncludingJobName(Proto.OpenExecution execution) =>
+    private static OpenExecution ToProtoWithJobName(Proto.OpenExecution execution) =>
         ToCore(RequireNotNull(execution), default);
 
     private static Proto.LocalRun ToProto(LocalRun run)
     {
         var proto = new Proto.LocalRun
         {
-            Execution = MapIncludingJobName(run.Execution),
+            Execution = ToProtoWithJobName(run.Execution),
             End = run.FinalOutcome?.ToProto(default),
         };
         if (run.StartedAt is { } at)
@@ -90,5 +90,5 @@ internal static partial class WireMapper
     }
 
     private static LocalRun ToCore(Proto.LocalRun run) =>
-        new(MapIncludingJobName(run.Execution), ToInstant(run.HasStartedAt, run.StartedAt), run.End?.ToCore(default));
+        new(ToProtoWithJobName(run.Execution), ToInstant(run.HasStartedAt, run.StartedAt), run.End?.ToCore(default));
 }

@@ -10,7 +10,7 @@ public static class DcronSerialization
     public static Config BuildConfig()
     {
         var text = new StringBuilder(ReadStrictSettings()).AppendLine("akka.actor.serialization-bindings {");
-        foreach (var row in WireTable.Rows)
+        foreach (var row in WireTable.WireTypes)
             text.AppendLine($"  \"{GetVersionlessTypeName(row.Type)}\" = dcron");
         return ConfigurationFactory.ParseString(text.AppendLine("}").ToString());
     }

@@ -39,7 +39,7 @@ internal static partial class WireMapper
 
     private static string ToScheduleText(Schedule schedule) => schedule is AfterSchedule ? "" : schedule.Text;
 
-    private static Proto.After? ToAfterProto(Schedule schedule) => (schedule as AfterSchedule)?.ToProto();
+    private static Proto.After? ToAfterScheduleProto(Schedule schedule) => (schedule as AfterSchedule)?.ToProto();
 
     private static Schedule ReadSchedule(Proto.JobDefinition job)
     {

@@ -39,7 +39,11 @@ internal static partial class WireMapper
                 proto.AttemptPlanned = new() { Execution = e.Execution.ToProto(e.Job), Attempt = ToProto(e.Attempt) };
                 break;
             case JobEvent.AttemptMoved e:
-                proto.AttemptMoved = new() { From = e.From.ToProto(e.Job), To = e.To is null ? null : ToProto(e.To) };
+                proto.AttemptMoved = new()
+                {
+                    From = e.OriginalAttempt.ToProto(e.Job),
+                    To = e.Replacement is null ? null : ToProto(e.Replacement),
+                };
                 break;
             case JobEvent.DueTimesSkipped e:
                 proto.DueTimesSkipped = MapDueTimesSkipped(e);
@@ -239,14 +243,14 @@ internal static partial class WireMapper
             Outcome = MapEnum(e.Outcome),
             Reason = e.Reason,
             Followers = { e.Dependents.ToProtoItems(f => f.Value) },
-            IsOrphan = e.IsOrphan,
+            IsOrphan = e.BelongsToDeletedJob,
         };
 
     private static JobEvent.ExecutionEnded MapExecutionEnded(JobId job, DateTimeOffset at, Proto.ExecutionEnded e) =>
         new(job, at, e.Execution.ToCore(job), MapEnum(e.Outcome), e.Reason)
         {
             Dependents = e.Followers.ToCoreItems(f => ToJobId(f)),
-            IsOrphan = e.IsOrphan,
+            BelongsToDeletedJob = e.IsOrphan,
         };
 
     private static Proto.MarkedSucceeded MapMarkedSucceeded(JobEvent.MarkedSucceeded e) =>

@@ -48,7 +48,7 @@ internal static partial class WireMapper
     public static LinkCall ToCore(this Proto.LinkCall call) =>
         new(RequireNotNull(call.Node).ToCore(), call.Term, checked((ushort)call.Port));
 
-    private static RegistryChange Required(Proto.RollChange? change) => RequireNotNull(change).ToCore();
+    private static RegistryChange ToCoreRequired(Proto.RollChange? change) => RequireNotNull(change).ToCore();
 
     private static Absence ToCore(Proto.LinkAbsence absence) =>
         new(ToIncarnation(absence.Process), ToInstant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft);

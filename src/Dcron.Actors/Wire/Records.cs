@@ -119,10 +119,10 @@ internal static partial class WireMapper
         {
             Job = summary.Job.Value,
             Others = others,
-            IsOmitted = summary.IsOmitted,
+            IsOmitted = summary.RequiresSeparateRead,
         };
         foreach (var series in summary.SuccessfulDueTimes)
-            proto.Successes.AddRange([series.First, series.StepSeconds, series.Count]);
+            proto.Successes.AddRange([series.FirstUnixSeconds, series.StepSeconds, series.Count]);
         return proto;
     }
 
@@ -134,7 +134,7 @@ internal static partial class WireMapper
             .Select(three => new DueSeries(three[0], three[1], (int)three[2]));
         var job = ToJobId(summary.Job);
         var others = summary.Others?.ToCore().Range ?? JobSummary.NoOtherRecords;
-        return new JobSummary(job, [.. successes], others) { IsOmitted = summary.IsOmitted };
+        return new JobSummary(job, [.. successes], others) { RequiresSeparateRead = summary.IsOmitted };
     }
 
     public static Proto.AskHistoryHealth ToProto(this AskHistoryHealth _) => new();
@@ -175,12 +175,12 @@ internal static partial class WireMapper
         {
             Id = record.Id.ToProto(job),
             Trigger = MapEnum(record.Trigger),
-            Revision = record.Revision,
+            Revision = record.JobRevision,
             Result = record.Result.ToProto(),
             Output = record.Output,
             OutputCut = record.TruncatedOutputBytes,
             Keep = record.RetentionPolicy.ToProto(),
-            Request = record.Request.ToProto(),
+            Request = record.ManualRunRequest.ToProto(),
         };
         if (record.PlannedAt is { } planned)
             proto.PlannedAt = ToMillis(planned);
@@ -202,7 +202,7 @@ internal static partial class WireMapper
         {
             ExpectedStartAt = ToInstant(record.HasToStartAt, record.ToStartAt),
             PlannedAt = ToInstant(record.HasPlannedAt, record.PlannedAt),
-            Request = record.Request.ToCore(),
+            ManualRunRequest = record.Request.ToCore(),
         };
 
     [MapNestedProperties(nameof(SearchExecutions.Query))]

@@ -51,9 +51,9 @@ internal static partial class WireMapper
     public static TrustAnswer ToCore(this Proto.TrustAnswer answer) =>
         new(RequireNotNull(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind]);
 
-    private static ClusterTrust Required(Proto.ClusterTrust? cluster) => RequireNotNull(cluster).ToCore();
+    private static ClusterTrust ToCoreRequired(Proto.ClusterTrust? cluster) => RequireNotNull(cluster).ToCore();
 
-    private static NextAuthority Required(Proto.NextAuthority? next) => RequireNotNull(next).ToCore();
+    private static NextAuthority ToCoreRequired(Proto.NextAuthority? next) => RequireNotNull(next).ToCore();
 
     private static Invitation ToCore(Proto.Invitation one) =>
         new(one.Id, one.Hash, [.. one.Roles], ToInstant(one.ExpiresAt), NullIfEmpty(one.SpentBy));

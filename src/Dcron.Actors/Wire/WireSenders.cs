@@ -8,7 +8,7 @@ namespace Dcron.Actors.Wire;
 /// nodes' requests.</summary>
 internal static class WireSenders
 {
-    private static readonly Type[] AnyNodeTypes =
+    private static readonly Type[] SentByAnyNode =
     [
         typeof(PortRefused),
         typeof(AskMembership),
@@ -17,7 +17,7 @@ internal static class WireSenders
         typeof(MemberReloaded),
     ];
 
-    private static readonly Type[] ExecutorTypes =
+    private static readonly Type[] SentByExecutors =
     [
         typeof(LedgerReport),
         typeof(OrdersTaken),
@@ -32,7 +32,7 @@ internal static class WireSenders
         typeof(CrontabReport),
     ];
 
-    private static readonly Type[] ApiNodeTypes =
+    private static readonly Type[] SentByApiNodes =
     [
         typeof(JobCommand),
         typeof(FindJob),
@@ -77,7 +77,7 @@ internal static class WireSenders
         typeof(DeleteOutput),
     ];
 
-    private static readonly Type[] SchedulerOnlyTypes =
+    private static readonly Type[] SentBySchedulers =
     [
         // Orders and updates.
         typeof(Hello),
@@ -166,19 +166,19 @@ internal static class WireSenders
     ];
 
     /// <summary>A sender needs any one of the type's roles. Empty if the type is in no list.</summary>
-    public static readonly FrozenDictionary<Type, string[]> AllowedRolesByType = WireTable.Rows.ToFrozenDictionary(
+    public static readonly FrozenDictionary<Type, string[]> AllowedRolesByType = WireTable.WireTypes.ToFrozenDictionary(
         row => row.Type,
         row => GetAllowedRoles(row.Type)
     );
 
     private static string[] GetAllowedRoles(Type type)
     {
-        if (SchedulerOnlyTypes.Any(type.IsAssignableTo))
+        if (SentBySchedulers.Any(type.IsAssignableTo))
             return [NodeRoles.Scheduler];
-        if (ApiNodeTypes.Any(type.IsAssignableTo))
+        if (SentByApiNodes.Any(type.IsAssignableTo))
             return [NodeRoles.Api];
-        if (ExecutorTypes.Any(type.IsAssignableTo))
+        if (SentByExecutors.Any(type.IsAssignableTo))
             return [NodeRoles.Executor];
-        return AnyNodeTypes.Any(type.IsAssignableTo) ? [.. NodeRoles.All] : [];
+        return SentByAnyNode.Any(type.IsAssignableTo) ? [.. NodeRoles.All] : [];
     }
 }

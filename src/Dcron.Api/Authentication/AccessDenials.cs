@@ -12,7 +12,7 @@ internal static class AccessDenials
         if (refusal.Kind == ProblemKind.Unauthenticated)
             response.Headers.WWWAuthenticate = "Bearer realm=\"dcron\"";
         if (refusal.Kind == ProblemKind.TooManyAttempts)
-            response.Headers.RetryAfter = $"{AuthenticationFailures.Window.TotalSeconds:0}";
+            response.Headers.RetryAfter = $"{AuthenticationFailures.FailureWindow.TotalSeconds:0}";
         return new ApiProblem(
             refusal.Kind,
             refusal.Message + (refusal.CanBeForced ? " To override this check, add ?force=true." : ""),

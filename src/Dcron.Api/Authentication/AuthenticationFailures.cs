@@ -8,10 +8,10 @@ public sealed class AuthenticationFailures(TimeProvider clock)
 {
     public const int MaxFailures = 10;
 
-    public static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan FailureWindow = TimeSpan.FromMinutes(1);
 
     // Addresses beyond this limit share one counter.
-    private const int MaxAddresses = 10_000;
+    private const int MaxTrackedAddresses = 10_000;
 
     private readonly Lock gate = new();
     private readonly Dictionary<IPAddress, int> failuresByAddress = [];
@@ -37,13 +37,13 @@ public sealed class AuthenticationFailures(TimeProvider clock)
 
     private IPAddress GetCounterKey(HttpContext http)
     {
-        while (expiryQueue.TryPeek(out var first) && clock.GetElapsedTime(first.Since) >= Window)
+        while (expiryQueue.TryPeek(out var first) && clock.GetElapsedTime(first.Since) >= FailureWindow)
             failuresByAddress.Remove(expiryQueue.Dequeue().Address);
         var address = RequestAuthentication.GetClientAddress(http);
         // Count by /64, because one IPv6 host typically controls a whole prefix.
         if (address.AddressFamily == AddressFamily.InterNetworkV6)
             address = new IPAddress([.. address.GetAddressBytes()[..8], .. new byte[8]]);
-        return failuresByAddress.Count < MaxAddresses || failuresByAddress.ContainsKey(address)
+        return failuresByAddress.Count < MaxTrackedAddresses || failuresByAddress.ContainsKey(address)
             ? address
             : IPAddress.None;
     }

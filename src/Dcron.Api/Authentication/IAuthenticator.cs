@@ -5,7 +5,7 @@ public sealed record AuthenticationResult(Caller? Caller, string? FailureReason)
 {
     public static AuthenticationResult Success(Caller caller) => new(caller, null);
 
-    public static AuthenticationResult Refused(string why) => new(null, why);
+    public static AuthenticationResult Failure(string why) => new(null, why);
 }
 
 /// <summary>An authentication method other than a header token. They are tried in registration order.</summary>

@@ -8,7 +8,7 @@ namespace Dcron.Api.Authentication;
 /// <param name="tokenImporter">Null if this node does not import tokens from files.</param>
 public sealed class RequestAuthentication(
     AccessSettings settings,
-    TokenCopy tokenCache,
+    TokenReplica tokenCache,
     ITokenClient tokenClient,
     AuthenticationFailures authenticationFailures,
     TimeProvider clock,
@@ -28,7 +28,7 @@ public sealed class RequestAuthentication(
             ? await AuthenticateAsync(http)
             : AuthenticationResult.Success(Caller.Anonymous);
         http.RequestServices.GetRequiredService<CallerContext>()
-            .SetCaller(result?.Caller, GetClientAddress(http).ToString(), GetAuditInterface(http.Request.Path));
+            .SetCaller(result?.Caller, GetClientAddress(http).ToString(), GetClientInterfaceName(http.Request.Path));
         return result;
     }
 
@@ -37,9 +37,9 @@ public sealed class RequestAuthentication(
     public async ValueTask<AuthenticationResult> CheckTokenAsync(HttpContext http, string text)
     {
         if (!Token.TryParse(text, out var presented, out var problem))
-            return AuthenticationResult.Refused(problem);
+            return AuthenticationResult.Failure(problem);
         if (presented.Kind == Token.JoinKind)
-            return AuthenticationResult.Refused(
+            return AuthenticationResult.Failure(
                 "This invitation is valid only for 'dcrond join'. Create an API token with 'dcron token create'."
             );
         // The token may be newer than this node's copy. Blocked addresses trigger no refresh, so that guessing cannot
@@ -59,9 +59,9 @@ public sealed class RequestAuthentication(
             || !presented.MatchesSecretHash(known.Hash)
             || presented.Kind != TokenFactory.GetKindName(known.Use)
         )
-            return AuthenticationResult.Refused(TokenState.UnknownTokenMessage);
+            return AuthenticationResult.Failure(TokenState.UnknownTokenMessage);
         if (known.GetInvalidReason(clock.GetUtcNow()) is { } ended)
-            return AuthenticationResult.Refused(ended);
+            return AuthenticationResult.Failure(ended);
         tokenCache.RecordUse(known.Id);
         return AuthenticationResult.Success(known.Caller);
     }
@@ -76,7 +76,7 @@ public sealed class RequestAuthentication(
         return credentials is null ? null : await CheckTokenAsync(http, credentials);
     }
 
-    private static string GetAuditInterface(PathString path)
+    private static string GetClientInterfaceName(PathString path)
     {
         if (IsUnder("/api/ops"))
             return "ops";

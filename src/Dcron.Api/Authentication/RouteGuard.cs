@@ -55,7 +55,7 @@ internal static class RouteGuard
         // assume the data is complete.
         await using var abortOnAccessEnd = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null
             ? default
-            : access.CredentialsExpired.Register(http.Abort);
+            : access.CredentialsExpiredToken.Register(http.Abort);
         await next(http);
     }
 

@@ -51,7 +51,7 @@ internal static class ApiDocument
             ["paths"] = paths,
             ["components"] = new JsonObject
             {
-                ["schemas"] = ApiSchemas.All.DeepClone(),
+                ["schemas"] = ApiSchemas.SchemasByName.DeepClone(),
                 ["examples"] = BuildProblemExamples(),
                 ["securitySchemes"] = new JsonObject
                 {
@@ -76,7 +76,7 @@ internal static class ApiDocument
             ["operationId"] = description.OperationId,
             ["summary"] = ToSentenceCase(description.OperationId),
             ["description"] =
-                UnwrapLines(description.Text)
+                UnwrapLines(description.Description)
                 + (right is { } needed ? $"\n\nMinimum role: {Rights.RulesByRight[needed].RequiredRoleText}." : ""),
             ["security"] = right is null
                 ? new JsonArray()
@@ -210,7 +210,7 @@ internal static class ApiDocument
         yield return ProblemKind.SchedulerUnavailable;
         if (path.Contains('{'))
             yield return ProblemKind.InvalidName;
-        foreach (var problem in description.Problems)
+        foreach (var problem in description.ProblemKinds)
             yield return problem;
         if (HttpMethods.IsGet(method))
             yield break;

@@ -9,7 +9,7 @@ internal static class ApiSchemas
 {
     private const string ResourceNamePrefix = "Dcron.Api.Description.Schemas.";
 
-    public static readonly JsonObject All = LoadAllSchemas();
+    public static readonly JsonObject SchemasByName = LoadAllSchemas();
 
     public static JsonObject CreateReference(string schema) => new() { ["$ref"] = "#/components/schemas/" + schema };
 
@@ -28,7 +28,7 @@ internal static class ApiSchemas
     /// <exception cref="InvalidOperationException">There is no such schema.</exception>
     public static IEnumerable<JsonNode> GetExamples(string schema)
     {
-        if (All[schema] is not { } found)
+        if (SchemasByName[schema] is not { } found)
             throw new InvalidOperationException(
                 $"There is no record {schema}Response, and no file of {ResourceNamePrefix} has a schema '{schema}'."
             );

@@ -6,7 +6,7 @@ namespace Dcron.Api.Description;
 /// parts common to all endpoints: path parameters, and the errors for unknown parameters, an unavailable scheduler or
 /// an unreadable body.</summary>
 /// <param name="OperationId">Used by generated clients, such as <c>runJob</c>. Never change it.</param>
-internal sealed record EndpointDescription(string OperationId, string Text)
+internal sealed record EndpointDescription(string OperationId, string Description)
 {
     public List<Parameter> Parameters { get; } = [];
 
@@ -19,7 +19,7 @@ internal sealed record EndpointDescription(string OperationId, string Text)
 
     public List<(int Status, string When)> EmptyResponses { get; } = [];
 
-    public List<ProblemKind> Problems { get; } = [];
+    public List<ProblemKind> ProblemKinds { get; } = [];
 
     public EndpointDescription WithParameters(params Parameter[] parameters)
     {
@@ -71,7 +71,7 @@ internal sealed record EndpointDescription(string OperationId, string Text)
     /// <summary>Declares problems in addition to those that every endpoint may return.</summary>
     public EndpointDescription ReturnsProblems(params ProblemKind[] problems)
     {
-        Problems.AddRange(problems);
+        ProblemKinds.AddRange(problems);
         return this;
     }
 }

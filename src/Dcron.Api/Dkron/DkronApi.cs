@@ -118,7 +118,7 @@ public static class DkronApi
 
     private static async Task<IResult> GetDebugVarsAsync(
         HttpContext http,
-        DkronJobs jobs,
+        DkronJobService jobs,
         DkronSettings settings,
         IDcronClient client
     )

@@ -37,7 +37,7 @@ internal static class DkronExecutionsApi
     private static async Task<IResult> ListAsync(
         HttpContext http,
         string job,
-        DkronJobs jobs,
+        DkronJobService jobs,
         DkronLiveOutput live,
         IDcronClient client
     )
@@ -81,12 +81,12 @@ internal static class DkronExecutionsApi
         return DkronReply.Empty(StatusCodes.Status404NotFound);
     }
 
-    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) =>
+    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobService jobs) =>
         await jobs.DeleteExecutionsAsync(job, http.RequestAborted) is { } left
             ? DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, left))
             : DkronReply.Empty(StatusCodes.Status404NotFound);
 
-    private static async Task<IResult> ListRunningAsync(HttpContext http, DkronJobs jobs, DkronLiveOutput live)
+    private static async Task<IResult> ListRunningAsync(HttpContext http, DkronJobService jobs, DkronLiveOutput live)
     {
         var attempts = (await jobs.ListUnfinishedExecutionsAsync(http.RequestAborted))
             .SelectMany(open => open.Attempts)

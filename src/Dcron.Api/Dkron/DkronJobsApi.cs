@@ -7,7 +7,7 @@ internal static class DkronJobsApi
 {
     /// <summary>Dkron responds after the run ends, and its clients then read the result. This wait covers short runs. A
     /// longer wait could make a client time out and start the job twice.</summary>
-    private static readonly TimeSpan MaxRunWait = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxWaitForRun = TimeSpan.FromMilliseconds(500);
 
     private static readonly string[] PostOrPatch = [HttpMethods.Post, HttpMethods.Patch];
 
@@ -21,11 +21,11 @@ internal static class DkronJobsApi
         v1.MapDelete("/jobs/{job}", DeleteAsync).Needs(Right.Edit);
         v1.MapPost("/jobs/{job}", RunAsync).Needs(Right.Operate);
         v1.MapPost("/jobs/{job}/run", RunAsync).Needs(Right.Operate);
-        v1.MapPost("/jobs/{job}/toggle", ToggleAsync).Needs(Right.Operate);
+        v1.MapPost("/jobs/{job}/toggle", ToggleDisabledAsync).Needs(Right.Operate);
         v1.MapPost("/restore", RestoreAsync).Needs(Right.Edit);
     }
 
-    private static async Task<IResult> ListAsync(HttpContext http, DkronJobs jobs)
+    private static async Task<IResult> ListAsync(HttpContext http, DkronJobService jobs)
     {
         var query = http.Request.Query;
         var views = await jobs.ListViewsAsync(http.RequestAborted);
@@ -35,10 +35,10 @@ internal static class DkronJobsApi
         return DkronReply.List(page, DkronJobWriter.Write, total);
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, string job, DkronJobs jobs) =>
+    private static async Task<IResult> ShowAsync(HttpContext http, string job, DkronJobService jobs) =>
         ToReply(await jobs.FindAsync(job, http.RequestAborted));
 
-    private static async Task<IResult> SaveAsync(HttpContext http, DkronJobs jobs, DkronSubmissions submissions)
+    private static async Task<IResult> SaveAsync(HttpContext http, DkronJobService jobs, DkronSubmissions submissions)
     {
         if (submissions.IsPaused)
             return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, "New job submissions are currently paused");
@@ -76,13 +76,16 @@ internal static class DkronJobsApi
         );
     }
 
-    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) =>
+    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobService jobs) =>
         ToReply(await jobs.DeleteAsync(job, http.RequestAborted));
 
-    private static async Task<IResult> RunAsync(HttpContext http, string job, DkronJobs jobs) =>
-        ToReply(await jobs.RunAsync(job, MaxRunWait, http.RequestAborted), http.Request.PathBase + http.Request.Path);
+    private static async Task<IResult> RunAsync(HttpContext http, string job, DkronJobService jobs) =>
+        ToReply(
+            await jobs.RunAsync(job, MaxWaitForRun, http.RequestAborted),
+            http.Request.PathBase + http.Request.Path
+        );
 
-    private static async Task<IResult> ToggleAsync(HttpContext http, string job, DkronJobs jobs) =>
+    private static async Task<IResult> ToggleDisabledAsync(HttpContext http, string job, DkronJobService jobs) =>
         ToReply(await jobs.ToggleEnabledAsync(job, http.RequestAborted), http.Request.PathBase + http.Request.Path);
 
     private static async Task<IResult> RestoreAsync(HttpContext http, DkronImporter importer)
@@ -91,7 +94,7 @@ internal static class DkronJobsApi
             return DkronReply.Empty(StatusCodes.Status404NotFound);
         try
         {
-            var results = await DkronRestore.RunAsync(file, importer, http.RequestAborted);
+            var results = await DkronRestore.ImportBackupAsync(file, importer, http.RequestAborted);
             // Dkron returns the JSON array encoded as a JSON string.
             return DkronReply.Json(StatusCodes.Status200OK, json => json.WriteStringValue(results));
         }
@@ -110,7 +113,7 @@ internal static class DkronJobsApi
     }
 
     // The job is already saved, so a failure to run it does not fail the request.
-    private static async Task<string[]> RunOnCreateAsync(DkronJobs jobs, string name, CancellationToken cancel)
+    private static async Task<string[]> RunOnCreateAsync(DkronJobService jobs, string name, CancellationToken cancel)
     {
         try
         {

@@ -42,7 +42,7 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
         var output = new StringBuilder();
         try
         {
-            var attempt = new AttemptId(execution.Execution, execution.Node, execution.Attempt);
+            var attempt = new AttemptId(execution.ExecutionId, execution.Node, execution.Attempt);
             await foreach (var part in client.ReadOutputAsync(attempt, 0, stop))
                 output.Append(part.Text);
         }
@@ -53,7 +53,7 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
 
         // Strip the HTTP status line, as for finished executions. Check the job type, because a command could print the
         // same line.
-        return jobs.Current.Find(execution.Execution.Job)?.Definition.Work is HttpWork
+        return jobs.Current.Find(execution.ExecutionId.Job)?.Definition.Work is HttpWork
             ? HttpOutput.WithoutStatusLine(output.ToString())
             : output.ToString();
     }

@@ -13,13 +13,13 @@ internal sealed class DkronReply : IResult
 
     private readonly int status;
     private readonly Action<Utf8JsonWriter>? writeJson;
-    private readonly string? text;
+    private readonly string? plainTextBody;
 
     private DkronReply(int status, Action<Utf8JsonWriter>? json, string? text)
     {
         this.status = status;
         writeJson = json;
-        this.text = text;
+        this.plainTextBody = text;
     }
 
     /// <summary>The item count before paging, for <c>X-Total-Count</c>. Null omits the header.</summary>
@@ -97,7 +97,7 @@ internal sealed class DkronReply : IResult
     private ReadOnlyMemory<byte> SerializeBody(bool pretty)
     {
         if (writeJson is null)
-            return text is null ? default : Encoding.UTF8.GetBytes(text);
+            return plainTextBody is null ? default : Encoding.UTF8.GetBytes(plainTextBody);
         var buffer = new ArrayBufferWriter<byte>(1024);
         var options = JobDocument.WriterOptions with { Indented = pretty, IndentSize = 4, NewLine = "\n" };
         using (var writer = new Utf8JsonWriter(buffer, options))

@@ -30,7 +30,7 @@ internal static class DkronRestore
     /// <returns>A JSON array with one result string per job.</returns>
     /// <exception cref="GoJsonException">The file is not a JSON array of jobs.</exception>
     /// <exception cref="DkronRefusal">A job is invalid.</exception>
-    public static async Task<string> RunAsync(IFormFile file, DkronImporter importer, CancellationToken cancel)
+    public static async Task<string> ImportBackupAsync(IFormFile file, DkronImporter importer, CancellationToken cancel)
     {
         var results = await importer.RestoreAsync(await ReadJobsAsync(file, cancel), cancel);
         var lines = results.ConvertAll(job => $"{(job.Saved ? "success" : "fail")} create {job.Name}");

@@ -5,7 +5,7 @@ namespace Dcron.Api.Dkron;
 internal static class DkronWording
 {
     // Applied in order. A message with interpolated values needs one row per changed phrase.
-    private static readonly (string Current, string Released)[] Phrases =
+    private static readonly (string Current, string Released)[] Replacements =
     [
         // Job validation
         ("' would never run: no date matches all of its fields", "' is never due: no day is in all of its fields"),
@@ -278,7 +278,7 @@ internal static class DkronWording
 
     /// <summary>Returns the message in the wording that <c>/v1</c> was released with.</summary>
     public static string ToReleasedWording(string message) =>
-        Phrases.Aggregate(message, (text, phrase) =>
+        Replacements.Aggregate(message, (text, phrase) =>
             text.Replace(phrase.Current, phrase.Released, StringComparison.Ordinal)
         );
 }

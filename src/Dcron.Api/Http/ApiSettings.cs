@@ -4,9 +4,9 @@ namespace Dcron.Api.Http;
 
 /// <summary>Node settings that the API needs.</summary>
 /// <param name="Host"><c>dcron.http.host</c>. Requests addressed to this host are accepted.</param>
-/// <param name="AllowInsecure"><c>dcron.security.allow-insecure</c>: accept requests addressed to any host
+/// <param name="AllowAnyHost"><c>dcron.security.allow-insecure</c>: accept requests addressed to any host
 /// name.</param>
-public sealed record ApiSettings(string Host, bool AllowInsecure)
+public sealed record ApiSettings(string Host, bool AllowAnyHost)
 {
     /// <summary><c>dcron.http.public-url</c>: the node's URL behind a reverse proxy, or null.</summary>
     public Uri? PublicUrl { get; init; }
@@ -20,5 +20,5 @@ public sealed record ApiSettings(string Host, bool AllowInsecure)
     /// <summary><c>dcron.http.public-badges</c>.</summary>
     public IReadOnlyList<string> PublicBadges { get; init; } = [];
 
-    public static readonly ApiSettings Loopback = new("localhost", AllowInsecure: false);
+    public static readonly ApiSettings Loopback = new("localhost", AllowAnyHost: false);
 }

@@ -14,7 +14,7 @@ internal sealed class BrowserGuard(ApiSettings settings)
 
     public ApiProblem? ValidateHost(HostString host)
     {
-        if (settings.AllowInsecure || IsTrustedHost(host.Host))
+        if (settings.AllowAnyHost || IsTrustedHost(host.Host))
             return null;
         return new ApiProblem(
             ProblemKind.ForeignHost,

@@ -9,7 +9,8 @@ namespace Dcron.Api.Http;
 /// brings back from the identity provider. ASP.NET's own keys are per node.
 /// </summary>
 /// <param name="getSharedKey">Returns the key that all API nodes share. Empty until this node has received it.</param>
-internal sealed class ClusterProtector(Func<ImmutableArray<byte>> getSharedKey, string purposes = "") : IDataProtector
+internal sealed class ClusterProtector(Func<ImmutableArray<byte>> getSharedKey, string purposeChain = "")
+    : IDataProtector
 {
     private ReadOnlySpan<byte> Key =>
         getSharedKey() is { IsEmpty: false } key
@@ -17,9 +18,9 @@ internal sealed class ClusterProtector(Func<ImmutableArray<byte>> getSharedKey, 
             : throw new CryptographicException("This node has not received the cluster key yet.");
 
     public IDataProtector CreateProtector(string purpose) =>
-        new ClusterProtector(getSharedKey, $"{purposes}\n{purpose}");
+        new ClusterProtector(getSharedKey, $"{purposeChain}\n{purpose}");
 
-    public byte[] Protect(byte[] plaintext) => Envelope.Encrypt(Key, purposes, plaintext);
+    public byte[] Protect(byte[] plaintext) => Envelope.Encrypt(Key, purposeChain, plaintext);
 
-    public byte[] Unprotect(byte[] protectedData) => Envelope.Decrypt(Key, purposes, protectedData);
+    public byte[] Unprotect(byte[] protectedData) => Envelope.Decrypt(Key, purposeChain, protectedData);
 }

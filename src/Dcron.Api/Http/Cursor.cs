@@ -68,7 +68,7 @@ public static class Cursor
 
     private static IDataProtector CreateProtector(HttpContext http, string list) =>
         new ClusterProtector(
-            () => http.RequestServices.GetRequiredService<TokenCopy>().SharedKey,
+            () => http.RequestServices.GetRequiredService<TokenReplica>().SharedKey,
             "cursor"
         ).CreateProtector(list);
 

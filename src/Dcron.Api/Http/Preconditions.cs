@@ -22,7 +22,7 @@ internal sealed record Preconditions(
         "With `*`, apply the change only if the job does not exist. With `ETag`s, only if none of them matches.",
         example: null
     );
-    public static readonly Parameter IfNoneMatchGetParameter = Parameter.Header(
+    public static readonly Parameter IfNoneMatchParameterForGet = Parameter.Header(
         "If-None-Match",
         "An `ETag` from an earlier response. Returns 304 with no body if the job's definition is unchanged.",
         example: null

@@ -20,17 +20,17 @@ internal sealed class StringFieldsBody
 
         var members = new StringFieldsBody();
         var advice = fields.Length == 0 ? "this request takes no fields" : "valid fields: " + string.Join(", ", fields);
-        var problems = JsonObjectReader.OpenFlatRequest(body.Root, fields, _ => advice, members.AddText).Problems;
+        var problems = JsonObjectReader.OpenFlatRequest(body.Root, fields, _ => advice, members.AddField).Problems;
         return problems.Count == 0 ? members : new StringFieldsBody { Error = ApiProblem.InvalidDocument(problems) };
     }
 
-    private Problem? AddText(string name, JsonElement value)
+    private Problem? AddField(string name, JsonElement value)
     {
         if (value.ValueKind is not (JsonValueKind.String or JsonValueKind.Null))
             return new Problem(name, "must be a string");
         var text = value.ValueKind == JsonValueKind.Null ? "" : JsonText.DecodeString(value);
         if (text is null)
-            return JsonObjectReader.InvalidUnicode;
+            return JsonObjectReader.InvalidUnicodeProblem;
         valuesByName[name] = text;
         return null;
     }

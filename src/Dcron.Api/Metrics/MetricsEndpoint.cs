@@ -45,7 +45,7 @@ public static class MetricsEndpoint
                 var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.ServiceKey);
                 var clock = provider.GetRequiredService<TimeProvider>();
                 IDcronClient GetClient() => provider.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
-                return new JobMeters(jobs, () => new JobWarner(GetClient(), jobs, jobs, clock), clock);
+                return new JobMeters(jobs, () => new JobWarningProvider(GetClient(), jobs, jobs, clock), clock);
             })
             .AddHostedService(provider => provider.GetRequiredService<JobMeters>());
 

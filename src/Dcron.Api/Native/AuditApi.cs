@@ -57,7 +57,7 @@ internal static class AuditApi
                 .. FilterParameters,
                 Parameter.Choice("format", "The output format. Defaults to `jsonl`.", ExportFormats),
             ])
-            .Returns(200, "AuditEntry", type: JobsBulkApi.NdjsonType)
+            .Returns(200, "AuditEntry", type: JobsBulkApi.NdjsonMediaType)
             .Returns(200, "AuditCsv", type: CsvMediaType)
             .ReturnsProblems(ProblemKind.ClusterRefused);
         api.MapGet("/jobs/{name}/audit", ListForJobAsync)
@@ -108,7 +108,7 @@ internal static class AuditApi
         var cancel = http.RequestAborted;
         var csv = format == "csv";
         var page = await audit.ListAsync(wanted, null, Parameter.MaxLimit, cancel);
-        var contentType = csv ? CsvMediaType + "; charset=utf-8" : JobsBulkApi.NdjsonType;
+        var contentType = csv ? CsvMediaType + "; charset=utf-8" : JobsBulkApi.NdjsonMediaType;
         return Results.Stream(WriteAsync, contentType, "audit." + format);
 
         async Task WriteAsync(Stream body)

@@ -23,7 +23,7 @@ internal static class BadgeApi
             .Describe("showBadge", "Returns a status badge that shows how many jobs are failing.")
             .WithParameters(RunReportApi.LabelParameter)
             .Returns(200, "Badge", type: SvgMediaType);
-        api.MapGet("/badge:public", ShowPublicAsync)
+        api.MapGet("/badge:public", ShowPublicBadgeAsync)
             .WithoutAuthentication()
             .Describe(
                 "showPublicBadge",
@@ -82,7 +82,7 @@ internal static class BadgeApi
     }
 
     // Unauthenticated, because an image embedded in another site cannot send a token.
-    private static async Task<IResult> ShowPublicAsync(
+    private static async Task<IResult> ShowPublicBadgeAsync(
         HttpContext http,
         ApiSettings settings,
         CallerViews sights,

@@ -101,8 +101,8 @@ internal static class ChangesApi
         var cancel = http.RequestAborted;
         if (!dryRun)
             return await RespondWhenCompleteAsync(await undo.UndoAsync(id, cancel), cancel);
-        var change = await undo.FindAsync(id, cancel);
-        var (foreseen, impacts) = await service.PreviewAsync(await undo.ProposeAsync(change, cancel), cancel);
+        var change = await undo.GetUndoableAsync(id, cancel);
+        var (foreseen, impacts) = await service.PreviewAsync(await undo.ProposeUndoAsync(change, cancel), cancel);
         return JsonReply.Create(ChangeResponses.ToForecast(foreseen, impacts, spread: null, change));
     }
 

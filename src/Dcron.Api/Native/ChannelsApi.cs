@@ -101,7 +101,7 @@ internal static class ChannelsApi
             info.Type,
             source,
             status,
-            info.Problem,
+            info.StatusReason,
             info.SubscriptionSummary,
             managed is null ? null : ChannelDocument.Write(managed.Settings),
             managed?.Credentials ?? [],

@@ -32,7 +32,7 @@ internal static class ClusterApi
         if (await StringFieldsBody.ReadAsync(http.Request) is { Error: { } badBody })
             return badBody;
         var synced = await jobs.GetSyncedWithSchedulerAsync(http.RequestAborted);
-        var reset = await service.ResetClockAsync(synced.Jobs, http.RequestAborted);
+        var reset = await service.ResetScheduleCursorsAsync(synced.Jobs, http.RequestAborted);
         return JsonReply.Create(new ClockResetResponse(reset.ToNameArray()));
     }
 

@@ -55,7 +55,7 @@ internal static class DeletedJobsApi
         string name,
         JobService jobs,
         IDcronClient client,
-        JobWarner warner
+        JobWarningProvider warner
     )
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)

@@ -5,7 +5,7 @@ namespace Dcron.Api.Native;
 
 internal static class DrainsApi
 {
-    private static readonly TimeSpan MaxWait = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MaxWaitForDrain = TimeSpan.FromHours(24);
 
     public static async Task<IResult> DrainAsync(
         HttpContext http,
@@ -16,7 +16,7 @@ internal static class DrainsApi
     )
     {
         var query = new QueryReader(http.Request, "wait");
-        var wait = query.GetDurationUpTo("wait", MaxWait);
+        var wait = query.GetDurationUpTo("wait", MaxWaitForDrain);
         if (query.ValidationError is { } refusal)
             return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
@@ -26,7 +26,7 @@ internal static class DrainsApi
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, lifetime.ApplicationStopping);
         var until = clock.GetUtcNow() + wait;
         var (answer, tied) = await nodes.DrainAsync(name, note, cancel);
-        var left = await nodes.WaitUntilEmptyAsync(name, until, stop.Token);
+        var left = await nodes.WaitForAttemptsToEndAsync(name, until, stop.Token);
         return JsonReply.Create(
             new NodeDrainedResponse(
                 name,

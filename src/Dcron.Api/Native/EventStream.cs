@@ -8,7 +8,7 @@ internal sealed class EventStream(
     UpdateRing updateBuffer,
     TimeProvider clock,
     EventFilter filter,
-    VisibleUpdates? visibilityFilter,
+    UpdateVisibilityFilter? visibilityFilter,
     CancellationToken shutdownToken
 ) : IResult
 {

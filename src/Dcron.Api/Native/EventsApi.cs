@@ -39,7 +39,7 @@ internal static class EventsApi
         if (query.ValidationError is { } refusal)
             return refusal;
         var visible = access.RequirePermission(Right.See).IsLimitedToLabels
-            ? ActivatorUtilities.CreateInstance<VisibleUpdates>(http.RequestServices)
+            ? ActivatorUtilities.CreateInstance<UpdateVisibilityFilter>(http.RequestServices)
             : null;
         return new EventStream(ring, clock, new EventFilter(types, job), visible, lifetime.ApplicationStopping);
     }

@@ -49,7 +49,7 @@ internal static class HealthApi
 
     private static async Task<IResult> CheckReadinessAsync(HttpContext http, HealthReader health)
     {
-        var report = await health.ProbeAsync(http.RequestAborted);
+        var report = await health.ReadForProbeAsync(http.RequestAborted);
         var ready = report.ToReadinessResponse(await IsAuthenticatedAsync(http));
         var status = ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         return JsonReply.Create(ready, status);

@@ -71,7 +71,7 @@ internal static class HistoryApi
             .Returns(200, "Timeline");
     }
 
-    private static async Task<IResult> ListAsync(HttpContext http, ExecutionList executions)
+    private static async Task<IResult> ListAsync(HttpContext http, ExecutionListReader executions)
     {
         string[] known = ["job", "node", "trigger", "state", "from", "to", "limit", "cursor"];
         var query = new QueryReader(http.Request, repeatable: ["outcome"], known);

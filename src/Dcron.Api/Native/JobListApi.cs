@@ -41,7 +41,7 @@ internal static class JobListApi
     public static async Task<IResult> ListAsync(
         HttpContext http,
         IJobProjection projection,
-        JobWarner warner,
+        JobWarningProvider warner,
         TimeProvider clock
     )
     {
@@ -58,7 +58,7 @@ internal static class JobListApi
         if (query.ValidationError is { } refusal)
             return refusal;
 
-        var jobs = await JobReads.ReadAllAsync(http, projection, clock);
+        var jobs = await JobReader.ReadAllAsync(http, projection, clock);
         if (onlyBlocked && await warner.ReadBlockersAsync(http.RequestAborted) is var blockers)
             wanted = wanted with { ExtraFilter = job => blockers.FindBlockingProblem(job) is not null };
         var found = jobs.SelectPage(wanted, after, limit);

@@ -45,7 +45,7 @@ internal static class JobsApi
                 the job comes from this node's read model, and `X-Dcron-Stale-Seconds` gives the age of the data.
                 """
             )
-            .WithParameters(Preconditions.IfNoneMatchGetParameter)
+            .WithParameters(Preconditions.IfNoneMatchParameterForGet)
             .Returns(200, "Job")
             .ReturnsNoBody(304, "The definition matches `If-None-Match`.")
             .ReturnsProblems(ProblemKind.JobNotFound);
@@ -96,7 +96,12 @@ internal static class JobsApi
             .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
     }
 
-    private static async Task<IResult> PutAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
+    private static async Task<IResult> PutAsync(
+        HttpContext http,
+        string name,
+        IDcronClient client,
+        JobWarningProvider warner
+    )
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
@@ -118,7 +123,7 @@ internal static class JobsApi
         string name,
         IDcronClient client,
         IJobProjection projection,
-        JobWarner warner,
+        JobWarningProvider warner,
         TimeProvider clock
     )
     {
@@ -127,7 +132,7 @@ internal static class JobsApi
         if (Preconditions.ReadFromHeaders(http.Request, out var conditions) is { } badTag)
             return badTag;
         conditions = conditions with { IfMatchTags = null };
-        var (view, exact) = await JobReads.ReadOneAsync(http, job, client, projection, clock);
+        var (view, exact) = await JobReader.ReadOneAsync(http, job, client, projection, clock);
         if (view is null)
             return ApiProblem.NotFound(job);
         JobETag.SetHeader(http, view);
@@ -157,7 +162,12 @@ internal static class JobsApi
         return JsonReply.Create(response);
     }
 
-    private static async Task<IResult> PauseAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
+    private static async Task<IResult> PauseAsync(
+        HttpContext http,
+        string name,
+        IDcronClient client,
+        JobWarningProvider warner
+    )
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
@@ -167,7 +177,12 @@ internal static class JobsApi
         return await RespondWithJobAsync(http, client, warner, job, reply);
     }
 
-    private static async Task<IResult> ResumeAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
+    private static async Task<IResult> ResumeAsync(
+        HttpContext http,
+        string name,
+        IDcronClient client,
+        JobWarningProvider warner
+    )
     {
         if (PathNames.Validate(http, name, out var job) is { } refusal)
             return refusal;
@@ -181,7 +196,7 @@ internal static class JobsApi
     internal static async Task<IResult> RespondWithJobAsync(
         HttpContext http,
         IDcronClient client,
-        JobWarner warner,
+        JobWarningProvider warner,
         JobId job,
         JobReply reply
     )

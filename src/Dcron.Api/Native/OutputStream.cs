@@ -9,7 +9,7 @@ internal sealed class OutputStream(
     CancellationToken cancellationToken
 ) : IResult
 {
-    private const string EventStreamType = "text/event-stream";
+    private const string EventStreamMediaType = "text/event-stream";
 
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(15);
 
@@ -17,7 +17,7 @@ internal sealed class OutputStream(
     {
         var response = httpContext.Response;
         var accept = httpContext.Request.Headers.Accept.ToString();
-        var events = accept.Contains(EventStreamType, StringComparison.OrdinalIgnoreCase);
+        var events = accept.Contains(EventStreamMediaType, StringComparison.OrdinalIgnoreCase);
         await using var reader = outputParts.GetAsyncEnumerator(cancellationToken);
         var next = reader.MoveNextAsync().AsTask();
         try
@@ -46,7 +46,7 @@ internal sealed class OutputStream(
 
     private void SetHeaders(HttpResponse response, bool events)
     {
-        response.ContentType = events ? EventStreamType : "text/plain; charset=utf-8";
+        response.ContentType = events ? EventStreamMediaType : "text/plain; charset=utf-8";
         response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
         var node = Uri.EscapeDataString(attempt.Node);
         response.Headers["X-Dcron-Attempt"] = string.Create(CultureInfo.InvariantCulture, $"{node}/{attempt.Number}");

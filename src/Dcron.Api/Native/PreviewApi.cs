@@ -25,7 +25,7 @@ internal static class PreviewApi
     private static async Task<IResult> PreviewAsync(
         HttpContext http,
         IDcronClient client,
-        JobWarner warner,
+        JobWarningProvider warner,
         TimeProvider clock
     )
     {
@@ -70,13 +70,13 @@ internal static class PreviewApi
         out IReadOnlyList<Problem> problems
     )
     {
-        using var document = JsonText.FindMember(root, "work") is null ? WithNoopWork(root) : null;
+        using var document = JsonText.FindMember(root, "work") is null ? CopyWithPlaceholderWork(root) : null;
         var name = JsonText.FindMember(root, "name") is null ? ScheduleApi.DefaultJobName : (JobId?)null;
         return JobDocument.TryRead(document?.RootElement ?? root, name, out job, out problems);
     }
 
     // Copies the other members verbatim, and replaces a missing or null "work" with a no-op.
-    private static JsonDocument WithNoopWork(JsonElement root)
+    private static JsonDocument CopyWithPlaceholderWork(JsonElement root)
     {
         var members = root.EnumerateObject().Select(member => member.ToString());
         var others = members.Where(member => !member.StartsWith("\"work\"", StringComparison.Ordinal));

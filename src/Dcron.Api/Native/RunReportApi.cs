@@ -150,12 +150,12 @@ internal static class RunReportApi
         {
             var asked = body.Deserialize<RerunRequest>(StrictJsonOptions);
             var found = new List<ExecutionId>();
-            if (asked?.DueTimes?.Length is not (> 0 and <= RunReportGroup.MaxReruns))
+            if (asked?.DueTimes?.Length is not (> 0 and <= RunReportGroup.MaxRerunTargets))
             {
-                var message = $"must list 1 to {RunReportGroup.MaxReruns} due times";
+                var message = $"must list 1 to {RunReportGroup.MaxRerunTargets} due times";
                 problems.Add(new Problem("dueTimes", message, $"[\"{ExampleDueTime}\"]"));
             }
-            foreach (var (i, text) in (asked?.DueTimes ?? []).Take(RunReportGroup.MaxReruns).Index())
+            foreach (var (i, text) in (asked?.DueTimes ?? []).Take(RunReportGroup.MaxRerunTargets).Index())
             {
                 if (ExecutionId.TryParse(text, out var id))
                     found.Add(id);

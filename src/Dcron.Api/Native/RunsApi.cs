@@ -75,7 +75,7 @@ internal static class RunsApi
             return refusal;
 
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
-        return await marks.MarkAsync(execution, note, http.RequestAborted) is { } mark
+        return await marks.MarkSucceededAsync(execution, note, http.RequestAborted) is { } mark
             ? JsonReply.Create(new MarkedResponse(mark.DueTime.ToString(), mark.Execution.ToString(), mark.IsNew))
             : ApiProblem.NotFound(execution);
     }

@@ -13,7 +13,7 @@ internal static class WhyApi
         HttpContext http,
         string name,
         IDcronClient client,
-        JobWarner warner,
+        JobWarningProvider warner,
         TimeProvider clock
     )
     {

@@ -58,10 +58,10 @@ public static class DcronPalette
             ]
         );
 
-    private static JobCommand.Pause CreatePause(OpsValues values) =>
+    private static JobCommand.Pause CreatePause(OpsArgumentValues values) =>
         new(ParseJob(values), values.GetOptional("reason") ?? "") { By = "ops" };
 
-    private static JobId ParseJob(OpsValues values) =>
+    private static JobId ParseJob(OpsArgumentValues values) =>
         JobId.TryParse(values["job"], out var job)
             ? job
             : throw new OpsRefusedException(
@@ -84,7 +84,7 @@ public static class DcronPalette
 
     private static async Task<IEnumerable<string>> RunJobAsync(
         IDcronClient client,
-        OpsValues values,
+        OpsArgumentValues values,
         CancellationToken cancel
     )
     {

@@ -25,7 +25,7 @@ internal static class LogPalette
             ]
         );
 
-    private static IEnumerable<string> ReadRecentLines(LogRing log, OpsValues values)
+    private static IEnumerable<string> ReadRecentLines(LogRing log, OpsArgumentValues values)
     {
         var after = log.LastSequenceNumber - values.GetNumber("lines", DefaultLineCount, LogRing.Capacity);
         return log.ReadAfter(after, LogRing.Capacity, out _, out _).Select(line => line.Text);

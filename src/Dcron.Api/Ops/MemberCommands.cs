@@ -26,14 +26,14 @@ internal static class MemberCommands
             OpsCommand.Create(
                 "down",
                 "mark an unreachable node as down",
-                (values, cancel) => DownAsync(nodes, values, cancel),
+                (values, cancel) => DownNodesAsync(nodes, values, cancel),
                 NodeArgument,
                 ReasonArgument
             ),
             OpsCommand.Create(
                 "down-unreachable",
                 "mark all unreachable nodes as down",
-                (values, cancel) => DownAsync(nodes, values, cancel),
+                (values, cancel) => DownNodesAsync(nodes, values, cancel),
                 ReasonArgument
             ),
         ];
@@ -75,7 +75,7 @@ internal static class MemberCommands
 
     private static async Task<IEnumerable<string>> LeaveAsync(
         NodeService nodes,
-        OpsValues values,
+        OpsArgumentValues values,
         CancellationToken cancel
     )
     {
@@ -83,9 +83,9 @@ internal static class MemberCommands
         return [$"{values["node"]} is leaving"];
     }
 
-    private static async Task<IEnumerable<string>> DownAsync(
+    private static async Task<IEnumerable<string>> DownNodesAsync(
         NodeService nodes,
-        OpsValues values,
+        OpsArgumentValues values,
         CancellationToken cancel
     ) =>
         (await nodes.MarkDownAsync(values.GetOptional("node"), CreateOperatorNote(values), force: false, cancel))
@@ -94,7 +94,7 @@ internal static class MemberCommands
 
     private static async Task<IEnumerable<string>> DrainAsync(
         NodeService nodes,
-        OpsValues values,
+        OpsArgumentValues values,
         CancellationToken cancel
     )
     {
@@ -105,5 +105,6 @@ internal static class MemberCommands
             : [message];
     }
 
-    private static OperatorNote CreateOperatorNote(OpsValues values) => new(values.GetOptional("reason") ?? "", "ops");
+    private static OperatorNote CreateOperatorNote(OpsArgumentValues values) =>
+        new(values.GetOptional("reason") ?? "", "ops");
 }

@@ -9,7 +9,7 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
 
     /// <summary>Parses a line such as <c>dcron pause nightly -r 'the disk is full'</c>.</summary>
     /// <exception cref="OpsRefusedException">The command is unknown, or its arguments are invalid.</exception>
-    public (OpsCommand Command, OpsValues Values) Parse(string line)
+    public (OpsCommand Command, OpsArgumentValues Values) Parse(string line)
     {
         var words = SplitWords(line);
         if (words is [] or [HelpCommandName, ..])
@@ -54,7 +54,7 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
             : $"; available: {string.Join(", ", all)}";
     }
 
-    private static OpsValues ParseArguments(OpsPalette palette, OpsCommand command, ReadOnlySpan<string> words)
+    private static OpsArgumentValues ParseArguments(OpsPalette palette, OpsCommand command, ReadOnlySpan<string> words)
     {
         var values = new Dictionary<string, string>();
         for (var i = 0; i < words.Length; i++)
@@ -77,7 +77,7 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
         foreach (var argument in command.Arguments)
             if (argument.Required && !values.ContainsKey(argument.Name))
                 throw UsageError($"Missing argument '{argument.Name}'");
-        return new OpsValues(values);
+        return new OpsArgumentValues(values);
 
         OpsRefusedException UsageError(string what) => new($"{what}. Usage: {FormatUsage(palette, command)}");
     }

@@ -9,7 +9,7 @@ internal sealed class OpsOutputStream : IResult
     private readonly IAsyncEnumerator<string> lines;
     private readonly bool runsUntilCancelled;
 
-    private OpsOutputStream(OpsCommand command, OpsValues values, CancellationTokenSource ended)
+    private OpsOutputStream(OpsCommand command, OpsArgumentValues values, CancellationTokenSource ended)
     {
         cancellation = ended;
         runsUntilCancelled = command.RunsUntilCancelled;
@@ -21,7 +21,7 @@ internal sealed class OpsOutputStream : IResult
     /// <exception cref="OpsRefusedException">The command cannot be executed.</exception>
     public static async Task<IResult> StartCommandAsync(
         OpsCommand command,
-        OpsValues values,
+        OpsArgumentValues values,
         CancellationToken aborted,
         CancellationToken stopping
     )

@@ -9,7 +9,7 @@ public sealed record OpsCommand(
     string Name,
     string Description,
     ImmutableArray<OpsArgument> Arguments,
-    Func<OpsValues, CancellationToken, IAsyncEnumerable<string>> Handler
+    Func<OpsArgumentValues, CancellationToken, IAsyncEnumerable<string>> Handler
 )
 {
     public bool RunsUntilCancelled { get; init; }
@@ -23,7 +23,7 @@ public sealed record OpsCommand(
     public static OpsCommand Create(
         string name,
         string description,
-        Func<OpsValues, CancellationToken, Task<IEnumerable<string>>> answer,
+        Func<OpsArgumentValues, CancellationToken, Task<IEnumerable<string>>> answer,
         params ImmutableArray<OpsArgument> arguments
     ) => new(name, description, arguments, (values, cancel) => StreamLinesAsync(answer(values, cancel)));
 
@@ -39,7 +39,7 @@ public sealed record OpsCommand(
 public sealed record OpsArgument(string Name, string ShortOption, string Description, bool Required = true);
 
 /// <summary>The argument values of one command invocation.</summary>
-public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
+public sealed class OpsArgumentValues(IReadOnlyDictionary<string, string> values)
 {
     /// <summary>The value of a required argument.</summary>
     public string this[string name] => values[name];

@@ -46,7 +46,7 @@ internal sealed class CertificateAuthenticator(
     {
         var name = CertificateChains.GetSubjectName(certificate);
         if (GetValidationError(certificate) is { } problem)
-            return AuthenticationResult.Refused(
+            return AuthenticationResult.Failure(
                 $"The client '{name}' could not be authenticated: {problem}. Use another certificate or an API token."
             );
         var groups = certificate
@@ -58,9 +58,9 @@ internal sealed class CertificateAuthenticator(
                 $"{SubjectAttributeNamesByOid[part.GetSingleElementType().Value!]}={part.GetSingleElementValue()}"
             )
             .ToList();
-        if (settings.Roles.FindGrants(groups) is not [var grant, ..])
-            return AuthenticationResult.Refused(
-                settings.Roles.ExplainNoRole(name, "the certificate's subject", groups)
+        if (settings.RoleMap.FindGrants(groups) is not [var grant, ..])
+            return AuthenticationResult.Failure(
+                settings.RoleMap.ExplainNoRole(name, "the certificate's subject", groups)
             );
         var caller = grant.ToCaller(CallerKind.Certificate, name, certificate.Subject);
         return AuthenticationResult.Success(caller with { ExpiresAt = CertificateChains.ValidUntil(certificate) });

@@ -34,7 +34,7 @@ public static class DcronSignIn
         if (settings.MachineJwt is { } machines)
             services.AddSingleton(machines).AddSingleton<IAuthenticator, JwtAuthenticator>();
         services.AddSingleton<IAuthenticator>(s => s.GetRequiredService<SessionCookie>());
-        if (settings.Certificates is not { } certificates)
+        if (settings.ClientCertificates is not { } certificates)
             return services;
         services.Configure<SslServerAuthenticationOptions>(CertificateAuthenticator.RequestClientCertificate);
         return services.AddSingleton(certificates).AddSingleton<IAuthenticator, CertificateAuthenticator>();

@@ -33,26 +33,26 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
             throw new SchedulerUnavailableException(problem);
         var result = await tokenHandler.ValidateTokenAsync(text, validationParameters);
         if (!result.IsValid || result.SecurityToken is not JsonWebToken jwt)
-            return AuthenticationResult.Refused(await ExplainFailureAsync(result.Exception, http.RequestAborted));
+            return AuthenticationResult.Failure(await ExplainFailureAsync(result.Exception, http.RequestAborted));
         if (GetLifetimeError(jwt) is { } lifetimeError)
-            return AuthenticationResult.Refused(lifetimeError);
+            return AuthenticationResult.Failure(lifetimeError);
 
         var claims = ClaimSet.FromJwtPayload(jwt.EncodedPayload);
         var name = claims.GetFirstValue("sub", "client_id");
         var groups = claims.GetValues(settings.RoleClaim);
         if (name.Length == 0)
-            return AuthenticationResult.Refused(
+            return AuthenticationResult.Failure(
                 "The JWT has no subject. Configure the identity provider to include the 'sub' claim."
             );
-        if (settings.Roles.FindGrants(groups) is [var grant, ..])
+        if (settings.RoleMap.FindGrants(groups) is [var grant, ..])
         {
             var caller = grant.ToCaller(CallerKind.Machine, name, $"{jwt.Issuer} {name}");
             return AuthenticationResult.Success(caller with { ExpiresAt = AsUtc(jwt.ValidTo) });
         }
 
-        var cause = new MissingClaim().ExplainWhyMissing(claims, settings.RoleClaim);
-        var reason = settings.Roles.ExplainNoRole(name, $"the claim '{settings.RoleClaim}'", groups, cause);
-        return AuthenticationResult.Refused(reason);
+        var cause = new MissingClaimExplainer().ExplainWhyMissing(claims, settings.RoleClaim);
+        var reason = settings.RoleMap.ExplainNoRole(name, $"the claim '{settings.RoleClaim}'", groups, cause);
+        return AuthenticationResult.Failure(reason);
     }
 
     private async Task<string> ExplainFailureAsync(Exception? fault, CancellationToken cancel) =>

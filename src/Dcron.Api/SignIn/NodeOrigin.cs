@@ -10,7 +10,7 @@ public sealed class NodeOrigin(ApiSettings settings)
 
     private readonly BrowserGuard browserGuard = new(settings);
 
-    public bool IsBehindHttps => settings.PublicUrl?.Scheme == Uri.UriSchemeHttps;
+    public bool IsPublicUrlHttps => settings.PublicUrl?.Scheme == Uri.UriSchemeHttps;
 
     /// <summary>The URL at which browsers reach the node, without a trailing slash.</summary>
     public string GetBaseUrl(HttpRequest request) =>

@@ -9,11 +9,11 @@ namespace Dcron.Api.SignIn;
 
 /// <summary>The result of an OpenID Connect sign-in.</summary>
 /// <param name="ReturnUrl">The page that the user originally requested.</param>
-/// <param name="Roles">The identities that the user may assume, each with the group that grants it. Empty if access is
+/// <param name="Identities">The identities that the user may assume, each with the group that grants it. Empty if access is
 /// denied.</param>
 public sealed record OidcResult(
     string? ReturnUrl,
-    IReadOnlyList<(string Group, Caller Caller)> Roles,
+    IReadOnlyList<(string Group, Caller Caller)> Identities,
     string? FailureReason
 );
 
@@ -60,7 +60,7 @@ public sealed class OidcFlow(
         options.ClientId = settings.ClientId;
         options.ClientSecret = settings.ClientSecret.Length > 0 ? settings.ClientSecret : null;
         options.ConfigurationManager = provider.Discovery;
-        options.Backchannel = provider.Http;
+        options.Backchannel = provider.HttpClient;
         options.TimeProvider = clock;
         options.TokenHandler = new KeyRefreshingTokenHandler(provider.Discovery);
         // A form_post response would be a cross-site POST, which browsers send without our cookies.
@@ -81,7 +81,7 @@ public sealed class OidcFlow(
         foreach (var cookie in new[] { options.NonceCookie, options.CorrelationCookie })
         {
             cookie.SameSite = SameSiteMode.Lax;
-            cookie.SecurePolicy = nodeOrigin.IsBehindHttps
+            cookie.SecurePolicy = nodeOrigin.IsPublicUrlHttps
                 ? CookieSecurePolicy.Always
                 : CookieSecurePolicy.SameAsRequest;
         }
@@ -92,25 +92,25 @@ public sealed class OidcFlow(
                 sent.ProtocolMessage.RedirectUri = nodeOrigin.GetBaseUrl(sent.Request) + CallbackPath;
                 return Task.CompletedTask;
             },
-            OnTokenValidated = told =>
-                SetHttpFeature(told.HttpContext, ClaimSet.FromJwtPayload(told.SecurityToken.RawPayload)),
-            OnUserInformationReceived = told =>
+            OnTokenValidated = received =>
+                SetHttpFeature(received.HttpContext, ClaimSet.FromJwtPayload(received.SecurityToken.RawPayload)),
+            OnUserInformationReceived = received =>
                 SetHttpFeature(
-                    told.HttpContext,
-                    told.HttpContext.Features.Get<ClaimSet>()!.WithDocument(told.User.RootElement)
+                    received.HttpContext,
+                    received.HttpContext.Features.Get<ClaimSet>()!.WithDocument(received.User.RootElement)
                 ),
-            OnTicketReceived = HandleTicket,
+            OnTicketReceived = HandleTicketReceived,
             OnRemoteFailure = HandleFailure,
         };
     }
 
-    private Task HandleTicket(TicketReceivedContext ticket)
+    private Task HandleTicketReceived(TicketReceivedContext ticket)
     {
         ticket.HandleResponse();
         var claims = ticket.HttpContext.Features.Get<ClaimSet>()!;
         var name = claims.GetFirstValue(settings.NameClaim, "email", "sub");
         var groups = claims.GetValues(settings.RoleClaim);
-        var grants = settings.Roles.FindGrants(groups);
+        var grants = settings.RoleMap.FindGrants(groups);
         if (grants.FirstOrDefault(grant => grant.Group == ticket.Properties?.GetString(GroupPropertyKey)) is { } chosen)
             grants = [chosen];
         var subject = $"{claims.GetFirstValue("iss")} {claims.GetFirstValue("sub")}";
@@ -118,8 +118,10 @@ public sealed class OidcFlow(
         string? refusal = null;
         if (grants.Count == 0)
         {
-            var cause = ticket.HttpContext.Features.Get<MissingClaim>()?.ExplainWhyMissing(claims, settings.RoleClaim);
-            refusal = settings.Roles.ExplainNoRole(name, $"the claim '{settings.RoleClaim}'", groups, cause);
+            var cause = ticket
+                .HttpContext.Features.Get<MissingClaimExplainer>()
+                ?.ExplainWhyMissing(claims, settings.RoleClaim);
+            refusal = settings.RoleMap.ExplainNoRole(name, $"the claim '{settings.RoleClaim}'", groups, cause);
         }
 
         return SetHttpFeature(ticket.HttpContext, new OidcResult(ticket.ReturnUri, [.. roles], refusal));

@@ -32,7 +32,7 @@ public sealed class OidcHandler(
         if (missing.Count == 0)
             return withIdToken;
 
-        Context.Features.Set(new MissingClaim(message.AccessToken));
+        Context.Features.Set(new MissingClaimExplainer(message.AccessToken));
         try
         {
             return await base.GetUserInformationAsync(message, jwt, principal, properties);
@@ -45,7 +45,7 @@ public sealed class OidcHandler(
                 string.Join(" and ", missing),
                 e.Message
             );
-            Context.Features.Set(new MissingClaim(message.AccessToken, UserInfoFailed: true));
+            Context.Features.Set(new MissingClaimExplainer(message.AccessToken, UserInfoRequestFailed: true));
             return withIdToken;
         }
     }

@@ -19,18 +19,18 @@ public sealed class OidcProvider : IDisposable
             UseCookies = false,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
         };
-        Http = new HttpClient(new ConnectionResetHandler(handler))
+        HttpClient = new HttpClient(new ConnectionResetHandler(handler))
         {
             Timeout = TimeSpan.FromSeconds(20),
             MaxResponseContentBufferSize = 1 << 20,
         };
-        Http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
-        var documents = new HttpDocumentRetriever(Http) { RequireHttps = issuer.Scheme == Uri.UriSchemeHttps };
+        HttpClient.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
+        var documents = new HttpDocumentRetriever(HttpClient) { RequireHttps = issuer.Scheme == Uri.UriSchemeHttps };
         // Stop accepting a key once the provider has withdrawn it.
         Discovery = new OidcDiscovery(issuer, documents, clock, log) { UseLastKnownGoodConfiguration = false };
     }
 
-    public HttpClient Http { get; }
+    public HttpClient HttpClient { get; }
 
     public OidcDiscovery Discovery { get; }
 
@@ -52,5 +52,5 @@ public sealed class OidcProvider : IDisposable
         }
     }
 
-    public void Dispose() => Http.Dispose();
+    public void Dispose() => HttpClient.Dispose();
 }

@@ -6,7 +6,7 @@ public sealed record Grant(string Group, Role Role, ImmutableArray<JobLabel> Lab
 {
     private const int MaxCallerNameLength = 100;
 
-    public bool Includes(Grant other) => Role >= other.Role && Labels.All(other.Labels.Contains);
+    public bool CoversPermissionsOf(Grant other) => Role >= other.Role && Labels.All(other.Labels.Contains);
 
     /// <param name="name">Untrusted input, which is sanitized for logs and lists.</param>
     public Caller ToCaller(CallerKind kind, string name, string subject) =>
@@ -30,7 +30,7 @@ public sealed record RoleMap(string ConfigKey, ImmutableArray<Grant> Grants)
         var theirs = Grants.Where(grant => groups.Contains(grant.Group));
         var highestFirst = theirs.OrderByDescending(g => g.Role).ThenBy(g => g.Labels.Length);
         foreach (var grant in highestFirst.ThenBy(g => g.Group, StringComparer.Ordinal))
-            if (!found.Exists(higher => higher.Includes(grant)))
+            if (!found.Exists(higher => higher.CoversPermissionsOf(grant)))
                 found.Add(grant);
         return found;
     }

@@ -22,7 +22,7 @@ public sealed class SessionCookie(
 
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
-        if (http.Request.Cookies[cookieName] is not { Length: > 0 } text || !IsAcceptedFor(http.Request))
+        if (http.Request.Cookies[cookieName] is not { Length: > 0 } text || !IsCookieAllowed(http.Request))
             return null;
         var result = await http.RequestServices.GetRequiredService<RequestAuthentication>().CheckTokenAsync(http, text);
         if (result.Caller is not null)
@@ -56,7 +56,7 @@ public sealed class SessionCookie(
 
     public void Remove(HttpContext http) => http.Response.Cookies.Delete(cookieName, CreateOptions(http.Request, null));
 
-    private bool IsAcceptedFor(HttpRequest request)
+    private bool IsCookieAllowed(HttpRequest request)
     {
         if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
             return !nodeOrigin.IsCrossOrigin(request);
@@ -69,7 +69,7 @@ public sealed class SessionCookie(
         new()
         {
             HttpOnly = true,
-            Secure = request.IsHttps || nodeOrigin.IsBehindHttps,
+            Secure = request.IsHttps || nodeOrigin.IsPublicUrlHttps,
             SameSite = SameSiteMode.Lax,
             Path = request.PathBase.HasValue ? request.PathBase.ToUriComponent() : "/",
             MaxAge = lasts,

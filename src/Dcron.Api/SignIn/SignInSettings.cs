@@ -8,7 +8,7 @@ public sealed record SignInSettings(
     Uri? Issuer,
     OidcSettings? UserOidc,
     JwtSettings? MachineJwt,
-    ClientCertificateSettings? Certificates
+    ClientCertificateSettings? ClientCertificates
 );
 
 /// <summary><c>dcron.auth.oidc</c>.</summary>
@@ -21,11 +21,11 @@ public sealed record OidcSettings(
     ImmutableArray<string> Scopes,
     string NameClaim,
     string RoleClaim,
-    RoleMap Roles
+    RoleMap RoleMap
 );
 
 /// <summary><c>dcron.auth.oidc.machines</c>.</summary>
-public sealed record JwtSettings(string Audience, TimeSpan MaxLifetime, string RoleClaim, RoleMap Roles);
+public sealed record JwtSettings(string Audience, TimeSpan MaxLifetime, string RoleClaim, RoleMap RoleMap);
 
 /// <summary><c>dcron.auth.certificates</c>.</summary>
 /// <param name="CaCertificates">Root and intermediate CA certificates.</param>
@@ -33,7 +33,7 @@ public sealed record JwtSettings(string Audience, TimeSpan MaxLifetime, string R
 public sealed record ClientCertificateSettings(
     ImmutableArray<X509Certificate2> CaCertificates,
     ImmutableHashSet<string> RevokedSerialNumbers,
-    RoleMap Roles
+    RoleMap RoleMap
 )
 {
     /// <summary>Normalizes the formats in which OpenSSL and browsers show serial numbers.</summary>

@@ -7,7 +7,7 @@ internal static class ChangeResponses
     public static ForecastResponse ToForecast(
         Proposal proposal,
         IEnumerable<Impact> impacts,
-        Spread? spread,
+        LoadSpreadPlan? spread,
         ChangeSummary? undoes
     ) =>
         new(
@@ -43,7 +43,7 @@ internal static class ChangeResponses
     private static ForecastImpact ToResponse(Impact impact) =>
         new(
             JsonNamingPolicy.KebabCaseLower.ConvertName(impact.Kind.ToString()),
-            impact.Text,
+            impact.Description,
             impact.IsHarmful,
             impact.JobCount,
             impact.RunCount,

@@ -60,7 +60,7 @@ internal static class ClusterResponses
 
     public static ClusterResponse ToResponse(
         this ClusterView cluster,
-        IEnumerable<MembersSeen> seen,
+        IEnumerable<ObservedMemberStatuses> seen,
         IReadOnlyList<AwaitedNode> awaited
     )
     {

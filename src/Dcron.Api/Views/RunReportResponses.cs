@@ -52,7 +52,7 @@ internal static class RunReportResponses
             group.NeedsAttention,
             group.FormatSummary(),
             group.Cause,
-            group.LaterEventsText,
+            group.SinceFailureSummary,
             group.Jobs.ToNameArray(),
             group.RootFailures.Length,
             group.DownstreamDueTimes.Select(due => due.Job).Distinct().ToNameArray(),
@@ -82,5 +82,5 @@ internal static class RunReportResponses
         );
 
     private static RunDifferenceResponse ToResponse(Difference difference) =>
-        new(difference.PropertyName, difference.Before, difference.After);
+        new(difference.PropertyName, difference.SuccessfulRunValue, difference.FailedRunValue);
 }

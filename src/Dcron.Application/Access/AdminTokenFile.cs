@@ -41,7 +41,11 @@ public static class AdminTokenFile
         ];
 
     /// <exception cref="InvalidDataException">The file contains no hash.</exception>
-    public static async Task<TokenCommand.Adopt> ReadAsync(string dataDir, string id, CancellationToken cancel) =>
+    public static async Task<TokenCommand.Adopt> ReadAdoptCommandAsync(
+        string dataDir,
+        string id,
+        CancellationToken cancel
+    ) =>
         (await File.ReadAllTextAsync(GetPath(dataDir, id), cancel)).Trim() is { Length: 64 } hash
         && hash.All(char.IsAsciiHexDigitLower)
             ? new TokenCommand.Adopt(id, hash)

@@ -14,24 +14,24 @@ public sealed class AdminTokenImporter(
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
-    private readonly ConcurrentDictionary<string, bool> failedIds = new();
+    private readonly ConcurrentDictionary<string, bool> failedTokenIds = new();
 
     /// <summary>Does nothing if there is no file for that token id.</summary>
     /// <exception cref="SchedulerUnavailableException">The file is kept for the next attempt.</exception>
     public async Task ImportAsync(string id, CancellationToken cancel)
     {
         var path = AdminTokenFile.GetPath(dataDir, id);
-        if (failedIds.ContainsKey(id) || !File.Exists(path))
+        if (failedTokenIds.ContainsKey(id) || !File.Exists(path))
             return;
         try
         {
-            await getTokenClient().SendAsync(await AdminTokenFile.ReadAsync(dataDir, id, cancel), cancel);
+            await getTokenClient().SendAsync(await AdminTokenFile.ReadAdoptCommandAsync(dataDir, id, cancel), cancel);
             File.Delete(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             // If the file is gone, a concurrent request has imported it.
-            if (File.Exists(path) && failedIds.TryAdd(id, true))
+            if (File.Exists(path) && failedTokenIds.TryAdd(id, true))
                 log.LogWarning(
                     "Cannot import and delete {Path}: {Reason} Delete the file and run 'dcrond admin-token' again",
                     path,

@@ -6,7 +6,7 @@ namespace Dcron.Application.Access;
 /// enabled, it grants nothing until <see cref="SetCaller"/> is called.</summary>
 public sealed class CallerContext(
     AccessSettings settings,
-    TokenCopy tokens,
+    TokenReplica tokens,
     TimeProvider clock,
     IAccessObserver? observer = null
 ) : IDisposable
@@ -31,7 +31,7 @@ public sealed class CallerContext(
 
     /// <summary>Cancelled when the caller's credentials expire or are revoked. Use it to end work that outlives a
     /// request.</summary>
-    public CancellationToken CredentialsExpired
+    public CancellationToken CredentialsExpiredToken
     {
         get
         {
@@ -45,17 +45,17 @@ public sealed class CallerContext(
     }
 
     /// <inheritdoc cref="TokenState.FindCreatorName"/>
-    public string? TokenCreator => Caller is { } caller ? tokens.Tokens.FindCreatorName(caller) : null;
+    public string? TokenCreatorName => Caller is { } caller ? tokens.Tokens.FindCreatorName(caller) : null;
 
     public Restrictions Restrictions => settings.Restrictions;
 
     public DateTimeOffset Now => clock.GetUtcNow();
 
-    public void SetCaller(Caller? caller, string from, string door)
+    public void SetCaller(Caller? caller, string from, string clientInterface)
     {
         Caller = caller;
         RemoteAddress = from;
-        ClientInterface = door;
+        ClientInterface = clientInterface;
     }
 
     public bool HasPermission(Right right) => Caller?.HasRight(right) == true && !AreCredentialsInvalid();
@@ -102,7 +102,7 @@ public sealed class CallerContext(
     {
         if (Caller is not { Kind: not CallerKind.Anonymous, Name: var name })
             return supplied;
-        var who = TokenCreator is { } creator ? $"{creator}'s token {name}" : name;
+        var who = TokenCreatorName is { } creator ? $"{creator}'s token {name}" : name;
         var author = supplied.Length == 0 || supplied == name || supplied == who ? who : $"{who} ({supplied})";
         return Excerpt.Truncate(author, OperatorNote.MaxAuthorLength);
     }

@@ -5,13 +5,18 @@ namespace Dcron.Application.Access;
 /// <summary>A read-only view of the cluster for callers with the same labels and the same access to masked values. It
 /// performs no authentication.</summary>
 /// <param name="Client">A client with the viewer role.</param>
-public sealed record CallerView(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner WarningProvider);
+public sealed record CallerView(
+    IDcronClient Client,
+    IJobProjection Jobs,
+    Timeline Timeline,
+    JobWarningProvider WarningProvider
+);
 
 /// <summary>Shares views among callers with the same visibility, so that filtering is done once.</summary>
 public sealed class CallerViews(
     [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient client,
     [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection jobs,
-    TokenCopy tokens,
+    TokenReplica tokens,
     TimeProvider clock
 )
 {
@@ -38,8 +43,21 @@ public sealed class CallerViews(
         var seesAll = caller.HasRight(Right.SeeValues) && !caller.IsLimitedToLabels;
         var visible = seesAll ? jobs : new JobReadModelFilter(jobs, caller.FilterVisible, caller.FilterVisible);
         var access = new CallerContext(AccessSettings.NoAuthentication, tokens, clock);
-        access.SetCaller(Caller.Anonymous with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
+        access.SetCaller(
+            Caller.Anonymous with
+            {
+                Role = Role.Viewer,
+                Labels = caller.Labels,
+            },
+            from: "",
+            clientInterface: ""
+        );
         var reader = new GuardedClient(client, jobs, visible, access);
-        return new(reader, visible, new Timeline(reader, visible, clock), new JobWarner(reader, visible, jobs, clock));
+        return new(
+            reader,
+            visible,
+            new Timeline(reader, visible, clock),
+            new JobWarningProvider(reader, visible, jobs, clock)
+        );
     }
 }

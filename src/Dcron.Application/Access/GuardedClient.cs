@@ -9,7 +9,7 @@ namespace Dcron.Application.Access;
 /// <param name="allJobs">For dry runs only, because the scheduler's rules consider every job.</param>
 /// <param name="recorder">If null, commands cannot be undone.</param>
 public sealed class GuardedClient(
-    [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient unguarded,
+    [FromKeyedServices(Unguarded.ServiceKey)] IDcronClient unguardedClient,
     [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection allJobs,
     IJobProjection jobs,
     CallerContext access,
@@ -20,20 +20,20 @@ public sealed class GuardedClient(
     private const int FilteredPageSize = 1000;
     private const int MaxPagesSearched = 20;
 
-    private readonly RecordingSender sender = new(unguarded, recorder);
+    private readonly RecordingSender sender = new(unguardedClient, recorder);
     private SchedulerSimulation? simulation;
     private JobReadModel? dryRunJobs;
 
-    private ChangeGuard Guard => new(this, unguarded, jobs, access);
+    private ChangeGuard Guard => new(this, unguardedClient, jobs, access);
 
-    private Caller AuthorizedReader => access.RequirePermission(Right.See);
+    private Caller CallerWithReadPermission => access.RequirePermission(Right.See);
 
     /// <summary>Creates a client for one dry run. It changes nothing and writes no audit entries.</summary>
     /// <param name="known">Jobs that need not be read from the scheduler. If null, every job is read.</param>
-    public GuardedClient DryRun(JobReadModel? known = null) =>
-        new(unguarded, allJobs, jobs, access.CopyWithoutAuditing())
+    public GuardedClient ForDryRun(JobReadModel? known = null) =>
+        new(unguardedClient, allJobs, jobs, access.CopyWithoutAuditing())
         {
-            simulation = new SchedulerSimulation(unguarded, allJobs, access.Now),
+            simulation = new SchedulerSimulation(unguardedClient, allJobs, access.Now),
             dryRunJobs = known,
         };
 
@@ -42,22 +42,22 @@ public sealed class GuardedClient(
 
     /// <param name="other">Null disables recording.</param>
     internal GuardedClient WithRecorder(ChangeRecorder? other) =>
-        new(unguarded, allJobs, jobs, access, other) { simulation = simulation, dryRunJobs = dryRunJobs };
+        new(unguardedClient, allJobs, jobs, access, other) { simulation = simulation, dryRunJobs = dryRunJobs };
 
     // Changes
 
     /// <summary>Reads a job before a change. If it is outside the caller's labels it is not found, and the attempt is
     /// audited as denied.</summary>
     /// <param name="action">The audit log action, such as <c>job.run</c>.</param>
-    public async Task<JobView?> FindToChangeAsync(JobId job, string action, CancellationToken cancel)
+    public async Task<JobView?> FindJobForChangeAsync(JobId job, string action, CancellationToken cancel)
     {
-        var caller = AuthorizedReader;
+        var caller = CallerWithReadPermission;
         var found = await FindUnfilteredJobAsync(job, cancel);
         var isOutsideScope = found is null
-            ? await Guard.HasOnlyTrashOutsideScopeAsync(caller, job, cancel)
+            ? await Guard.HasOnlyDeletedJobOutsideScopeAsync(caller, job, cancel)
             : !caller.CanAccess(found.Definition);
         if (isOutsideScope)
-            Guard.AuditOutsideLabels(caller, new Change(action, $"job/{job}"));
+            Guard.AuditScopeDenial(caller, new Change(action, $"job/{job}"));
         return caller.FilterVisible(found);
     }
 
@@ -71,9 +71,9 @@ public sealed class GuardedClient(
         var signed = Guard.WithCaller(command, caller);
         var needsJob = caller.IsLimitedToLabels || simulation is not null;
         var present = needsJob ? await FindUnfilteredJobAsync(command.Job, cancel) : null;
-        if (await Guard.RefuseOutsideLabelsAsync(signed, present, change, cancel) is { } hidden)
+        if (await Guard.CheckLabelScopeAsync(signed, present, change, cancel) is { } hidden)
             return hidden;
-        return await ApplyAsync(
+        return await ApplyOrSimulateAsync(
             right,
             change,
             () => sender.SendAsync(signed, present, cancel),
@@ -88,15 +88,15 @@ public sealed class GuardedClient(
         var caller = access.RequirePermission(Right.Edit, change);
         if (!await Guard.MayDeleteHistoryAsync(caller, job, change, cancel))
             return false;
-        return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
+        return await ApplyOrSimulateAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
 
         async Task<bool> DeleteAsync()
         {
             if (access.Caller is not { IsLimitedToLabels: true } by)
-                return await unguarded.DeleteHistoryAsync(job, cancel);
+                return await unguardedClient.DeleteHistoryAsync(job, cancel);
             if (!await IsOwnAsync(by))
                 return false;
-            await unguarded.DeleteHistoryAsync(job, cancel);
+            await unguardedClient.DeleteHistoryAsync(job, cancel);
             return true;
         }
 
@@ -104,29 +104,34 @@ public sealed class GuardedClient(
         // accepting or rejecting the counter reset. Also check the trash, because the Dkron API deletes the history
         // right after the job.
         async Task<bool> IsOwnAsync(Caller by) =>
-            await unguarded.SendAsync(Guard.WithCaller(new JobCommand.ResetCounters(job), by), cancel)
+            await unguardedClient.SendAsync(Guard.WithCaller(new JobCommand.ResetCounters(job), by), cancel)
                 is JobReply.Accepted
             || (
-                await FindDeletedJobAsync(job, cancel) is not null && await unguarded.FindJobAsync(job, cancel) is null
+                await FindDeletedJobAsync(job, cancel) is not null
+                && await unguardedClient.FindJobAsync(job, cancel) is null
             );
     }
 
-    public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
+    public async Task<OutputDeletionResult?> DeleteOutputAsync(
+        JobId job,
+        ExecutionId? execution,
+        CancellationToken cancel
+    )
     {
         var change = new Change("job.delete-output", $"job/{job}", execution?.ToString() ?? "all executions");
         var caller = access.RequirePermission(Right.Edit, change);
         // Executions of an earlier job with this name may be another team's.
         if (caller.IsLimitedToLabels && !await Guard.MayDeleteHistoryAsync(caller, job, change, cancel))
             return null;
-        if (caller.IsLimitedToLabels && !await Guard.IsJobOrTrashVisibleAsync(job, cancel))
+        if (caller.IsLimitedToLabels && !await Guard.IsJobOrDeletedJobVisibleAsync(job, cancel))
             return null;
-        return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
+        return await ApplyOrSimulateAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
 
-        async Task<DeletedOutput?> DeleteAsync()
+        async Task<OutputDeletionResult?> DeleteAsync()
         {
             try
             {
-                return await unguarded.DeleteOutputAsync(job, execution, cancel);
+                return await unguardedClient.DeleteOutputAsync(job, execution, cancel);
             }
             catch (NotSupportedException e)
             {
@@ -146,7 +151,13 @@ public sealed class GuardedClient(
             By = access.WithCallerAsAuthor(new OperatorNote(pause.Reason, pause.By, pause.Until)).Author,
             ByAdministrator = caller.Kind != CallerKind.Anonymous && caller.HasRight(Right.Administer),
         };
-        return await ApplyAsync(right, change, () => sender.PauseJobsAsync(signed, cancel), SimulatePause, cancel);
+        return await ApplyOrSimulateAsync(
+            right,
+            change,
+            () => sender.PauseJobsAsync(signed, cancel),
+            SimulatePause,
+            cancel
+        );
     }
 
     public async Task<PauseAnswer> RemovePauseAsync(string id, CancellationToken cancel)
@@ -154,7 +165,13 @@ public sealed class GuardedClient(
         var change = new Change("pause.lift", $"pause/{id}");
         await Guard.AuthorizePauseAsync(change, id, label: null, cancel);
         var right = RequiredRights.ForPause(id);
-        return await ApplyAsync(right, change, () => sender.LiftPauseAsync(id, cancel), SimulatePause, cancel);
+        return await ApplyOrSimulateAsync(
+            right,
+            change,
+            () => sender.RemovePauseAsync(id, cancel),
+            SimulatePause,
+            cancel
+        );
     }
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
@@ -166,7 +183,7 @@ public sealed class GuardedClient(
             _ => "calendar.put",
         };
         var change = new Change(action, $"calendar/{command.Calendar}", command);
-        return ApplyAsync(
+        return ApplyOrSimulateAsync(
             Right.EditAll,
             change,
             () => sender.SendAsync(command, cancel),
@@ -178,18 +195,18 @@ public sealed class GuardedClient(
     public Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel)
     {
         var change = new Change(rejoin ? "node.rejoin" : "node.leave", $"node/{node}", why);
-        var leave = () => unguarded.RequestNodeLeaveAsync(node, rejoin, why, cancel);
-        return ApplyAsync(Right.Administer, change, leave, simulate: null, cancel);
+        var leave = () => unguardedClient.RequestNodeLeaveAsync(node, rejoin, why, cancel);
+        return ApplyOrSimulateAsync(Right.Administer, change, leave, simulate: null, cancel);
     }
 
     public Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {
         var change = new Change("node.down", $"node/{string.Join(',', nodes)}", why);
-        return ApplyAsync(Right.Administer, change, DownNodesAsync, simulate: null, cancel);
+        return ApplyOrSimulateAsync(Right.Administer, change, DownNodesAsync, simulate: null, cancel);
 
         async Task<bool> DownNodesAsync()
         {
-            await unguarded.DownNodesAsync(nodes, why, cancel);
+            await unguardedClient.DownNodesAsync(nodes, why, cancel);
             return true;
         }
     }
@@ -199,20 +216,26 @@ public sealed class GuardedClient(
         var change = new Change("node.drain", $"node/{drain.Node}", drain);
         access.RequirePermission(Right.Administer, change);
         var signed = drain with { By = access.WithCallerAsAuthor(new OperatorNote(drain.Reason, drain.By)).Author };
-        var node = (await unguarded.ListNodesAsync(cancel)).GetNodeByName(drain.Node, jobs);
+        var node = (await unguardedClient.ListNodesAsync(cancel)).GetNodeByName(drain.Node, jobs);
         if (!node.Roles.Contains(NodeRoles.Executor))
             throw new RefusalException(
                 ProblemKind.ClusterRefused,
                 $"Node '{drain.Node}' cannot be drained because it does not have the executor role."
             );
         var send = () => sender.DrainNodeAsync(signed, node.Drain, cancel);
-        return await ApplyAsync(Right.Administer, change, send, SimulateDrain, cancel);
+        return await ApplyOrSimulateAsync(Right.Administer, change, send, SimulateDrain, cancel);
     }
 
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel)
     {
         var change = new Change("node.undrain", $"node/{node}");
-        return ApplyAsync(Right.Administer, change, () => sender.UndrainNodeAsync(node, cancel), SimulateDrain, cancel);
+        return ApplyOrSimulateAsync(
+            Right.Administer,
+            change,
+            () => sender.UndrainNodeAsync(node, cancel),
+            SimulateDrain,
+            cancel
+        );
     }
 
     private static string GetAuditAction(JobCommand command) =>
@@ -247,7 +270,7 @@ public sealed class GuardedClient(
 
     /// <summary>The last step of a change, and the only one that differs in a dry run.</summary>
     /// <param name="simulate">Null if the change does not support dry runs.</param>
-    private Task<T> ApplyAsync<T>(
+    private Task<T> ApplyOrSimulateAsync<T>(
         Right right,
         Change change,
         Func<Task<T>> act,
@@ -264,25 +287,26 @@ public sealed class GuardedClient(
     // Reads of jobs, calendars and nodes
 
     public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) =>
-        AuthorizedReader.FilterVisible(await FindUnfilteredJobAsync(job, cancel));
+        CallerWithReadPermission.FilterVisible(await FindUnfilteredJobAsync(job, cancel));
 
     internal async Task<JobView?> FindUnfilteredJobAsync(JobId job, CancellationToken cancel) =>
-        dryRunJobs?.Find(job) ?? await unguarded.FindJobAsync(job, cancel);
+        dryRunJobs?.Find(job) ?? await unguardedClient.FindJobAsync(job, cancel);
 
     public async Task<DeletedJob?> FindDeletedJobAsync(JobId job, CancellationToken cancel) =>
-        AuthorizedReader.FilterVisible(await unguarded.FindDeletedJobAsync(job, cancel));
+        CallerWithReadPermission.FilterVisible(await unguardedClient.FindDeletedJobAsync(job, cancel));
 
     public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierDefinitionsAsync(
         JobId job,
         CancellationToken cancel
     ) =>
-        await MaySeeAsync(job, cancel) && await unguarded.ListEarlierDefinitionsAsync(job, cancel) is { } earlier
-            ? AuthorizedReader.FilterVisible(earlier)
+        await IsJobVisibleAsync(job, cancel)
+        && await unguardedClient.ListEarlierDefinitionsAsync(job, cancel) is { } earlier
+            ? CallerWithReadPermission.FilterVisible(earlier)
             : null;
 
     public Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel) =>
         ListFilteredAsync(
-            unguarded.ListJobsAsync,
+            unguardedClient.ListJobsAsync,
             Visibility.FilterVisible,
             job => job.Definition.Name,
             after,
@@ -292,7 +316,7 @@ public sealed class GuardedClient(
 
     public Task<Page<DeletedJob>> ListDeletedJobsAsync(JobId? after, int limit, CancellationToken cancel) =>
         ListFilteredAsync(
-            unguarded.ListDeletedJobsAsync,
+            unguardedClient.ListDeletedJobsAsync,
             Visibility.FilterVisible,
             job => job.Name,
             after,
@@ -302,9 +326,9 @@ public sealed class GuardedClient(
 
     public async Task<QueueShown> GetQueueAsync(int limit, CancellationToken cancel)
     {
-        if (!AuthorizedReader.IsLimitedToLabels)
-            return await unguarded.GetQueueAsync(limit, cancel);
-        var queue = await unguarded.GetQueueAsync(FilteredPageSize, cancel);
+        if (!CallerWithReadPermission.IsLimitedToLabels)
+            return await unguardedClient.GetQueueAsync(limit, cancel);
+        var queue = await unguardedClient.GetQueueAsync(FilteredPageSize, cancel);
         var visibleJobs = await jobs.GetWithLocalChangesAsync(cancel);
         return queue with
         {
@@ -314,8 +338,8 @@ public sealed class GuardedClient(
 
     public async Task<NodeAttempts?> GetNodeAttemptsAsync(string node, CancellationToken cancel)
     {
-        var caller = AuthorizedReader;
-        var attempts = await unguarded.GetNodeAttemptsAsync(node, cancel);
+        var caller = CallerWithReadPermission;
+        var attempts = await unguardedClient.GetNodeAttemptsAsync(node, cancel);
         if (attempts is null || !caller.IsLimitedToLabels)
             return attempts;
         var visibleJobs = jobs.Current;
@@ -326,18 +350,18 @@ public sealed class GuardedClient(
     }
 
     public Task<ImmutableArray<PauseRule>> ListPausesAsync(CancellationToken cancel) =>
-        ReadUnfilteredAsync(unguarded.ListPausesAsync, cancel);
+        ReadUnfilteredAsync(unguardedClient.ListPausesAsync, cancel);
 
     public Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) =>
-        ReadUnfilteredAsync(stop => unguarded.FindCalendarAsync(calendar, stop), cancel);
+        ReadUnfilteredAsync(stop => unguardedClient.FindCalendarAsync(calendar, stop), cancel);
 
     public Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
-        ReadUnfilteredAsync(unguarded.ListCalendarsAsync, cancel);
+        ReadUnfilteredAsync(unguardedClient.ListCalendarsAsync, cancel);
 
     public async Task<ClusterView> GetClusterStatusAsync(CancellationToken cancel)
     {
-        var caller = AuthorizedReader;
-        var cluster = await unguarded.GetClusterStatusAsync(cancel);
+        var caller = CallerWithReadPermission;
+        var cluster = await unguardedClient.GetClusterStatusAsync(cancel);
         if (!caller.IsLimitedToLabels)
             return cluster;
         cluster = cluster with { Members = caller.FilterVisible(cluster.Members) };
@@ -351,13 +375,13 @@ public sealed class GuardedClient(
     }
 
     public Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel) =>
-        ReadUnfilteredAsync(unguarded.CheckHistoryHealthAsync, cancel);
+        ReadUnfilteredAsync(unguardedClient.CheckHistoryHealthAsync, cancel);
 
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) =>
-        AuthorizedReader.FilterVisible(await unguarded.ListNodesAsync(cancel));
+        CallerWithReadPermission.FilterVisible(await unguardedClient.ListNodesAsync(cancel));
 
-    public Task<ImmutableArray<MembersSeen>> GetMembershipViewsAsync(CancellationToken cancel) =>
-        ReadUnfilteredAsync(unguarded.GetMembershipViewsAsync, cancel);
+    public Task<ImmutableArray<ObservedMemberStatuses>> GetMembershipViewsAsync(CancellationToken cancel) =>
+        ReadUnfilteredAsync(unguardedClient.GetMembershipViewsAsync, cancel);
 
     // For data that needs no filtering, only read permission.
     private async Task<T> ReadUnfilteredAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancel)
@@ -366,8 +390,8 @@ public sealed class GuardedClient(
         return await read(cancel);
     }
 
-    private async Task<bool> MaySeeAsync(JobId job, CancellationToken cancel) =>
-        !AuthorizedReader.IsLimitedToLabels || await FindJobAsync(job, cancel) is not null;
+    private async Task<bool> IsJobVisibleAsync(JobId job, CancellationToken cancel) =>
+        !CallerWithReadPermission.IsLimitedToLabels || await FindJobAsync(job, cancel) is not null;
 
     // Reads until the page is full, because consumers treat an empty page as the end and continue after a page's last
     // name.
@@ -381,7 +405,7 @@ public sealed class GuardedClient(
     )
         where T : class
     {
-        var caller = AuthorizedReader;
+        var caller = CallerWithReadPermission;
         var found = new List<T>();
         while (true)
         {
@@ -399,8 +423,8 @@ public sealed class GuardedClient(
 
     public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
     {
-        var caller = AuthorizedReader;
-        var execution = await unguarded.FindExecutionAsync(id, cancel);
+        var caller = CallerWithReadPermission;
+        var execution = await unguardedClient.FindExecutionAsync(id, cancel);
         return caller.FilterVisible(execution, caller.IsLimitedToLabels ? await FindJobAsync(id.Job, cancel) : null);
     }
 
@@ -411,8 +435,8 @@ public sealed class GuardedClient(
         CancellationToken cancel
     )
     {
-        var caller = AuthorizedReader;
-        var page = await unguarded.ListExecutionsAsync(job, cursor, limit, cancel);
+        var caller = CallerWithReadPermission;
+        var page = await unguardedClient.ListExecutionsAsync(job, cursor, limit, cancel);
         var view = caller.IsLimitedToLabels ? await FindJobAsync(job, cancel) : null;
         if (caller.IsLimitedToLabels && view is null)
             return new Page<ExecutionView>([], null);
@@ -420,21 +444,21 @@ public sealed class GuardedClient(
         return page with { Items = [.. visible] };
     }
 
-    public async Task<Page<ExecutionView>> FindExecutionsAsync(
+    public async Task<Page<ExecutionView>> SearchExecutionsAsync(
         ExecutionQuery query,
         string? cursor,
         int limit,
         CancellationToken cancel
     )
     {
-        var caller = AuthorizedReader;
+        var caller = CallerWithReadPermission;
         var found = new List<ExecutionView>();
-        if (query.Job is { } job && !await MaySeeAsync(job, cancel))
+        if (query.Job is { } job && !await IsJobVisibleAsync(job, cancel))
             return new Page<ExecutionView>([], null);
         var visibleJobs = caller.IsLimitedToLabels ? await jobs.GetWithLocalChangesAsync(cancel) : null;
         for (var pages = 1; ; pages++)
         {
-            var page = await unguarded.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
+            var page = await unguardedClient.SearchExecutionsAsync(query, cursor, limit - found.Count, cancel);
             var visible = page.Items.Select(run => caller.FilterVisible(run, visibleJobs?.Find(run.Id.Job)));
             found.AddRange(visible.OfType<ExecutionView>());
             cursor = page.Next;
@@ -451,21 +475,21 @@ public sealed class GuardedClient(
         CancellationToken cancel
     )
     {
-        if (!AuthorizedReader.IsLimitedToLabels)
-            return await unguarded.GetHistoryChartAsync(from, to, step, job, cancel);
-        var charts = new ScopedChartReader(unguarded, access, from, to, step);
+        if (!CallerWithReadPermission.IsLimitedToLabels)
+            return await unguardedClient.GetHistoryChartAsync(from, to, step, job, cancel);
+        var charts = new ScopedChartReader(unguardedClient, access, from, to, step);
         if (job is not { } name)
-            return await charts.ReadJobsAsync(jobs, cancel);
+            return await charts.ReadCombinedChartAsync(jobs, cancel);
         return await FindJobAsync(name, cancel) is { } view
-            ? await charts.ReadJobAsync(view, cancel)
+            ? await charts.ReadJobChartAsync(view, cancel)
             : new ChartBuilder(from, to, step).Build();
     }
 
     public IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) =>
-        StreamVisibleOutputAsync(attempt, () => unguarded.FollowOutputAsync(attempt, offset, cancel), cancel);
+        StreamVisibleOutputAsync(attempt, () => unguardedClient.FollowOutputAsync(attempt, offset, cancel), cancel);
 
     public IAsyncEnumerable<OutputPart> ReadOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) =>
-        StreamVisibleOutputAsync(attempt, () => unguarded.ReadOutputAsync(attempt, offset, cancel), cancel);
+        StreamVisibleOutputAsync(attempt, () => unguardedClient.ReadOutputAsync(attempt, offset, cancel), cancel);
 
     public async Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(
         JobId job,
@@ -474,12 +498,12 @@ public sealed class GuardedClient(
         CancellationToken cancel
     )
     {
-        if (!AuthorizedReader.IsLimitedToLabels)
-            return await unguarded.ListDueTimeOutcomesAsync(job, from, to, cancel);
+        if (!CallerWithReadPermission.IsLimitedToLabels)
+            return await unguardedClient.ListDueTimeOutcomesAsync(job, from, to, cancel);
         return
             await FindJobAsync(job, cancel) is { } view
-            && await unguarded.ListDueTimeOutcomesAsync(job, from, to, cancel) is { } all
-            ? AuthorizedReader.FilterVisible(all, view)
+            && await unguardedClient.ListDueTimeOutcomesAsync(job, from, to, cancel) is { } all
+            ? CallerWithReadPermission.FilterVisible(all, view)
             : null;
     }
 
@@ -489,24 +513,24 @@ public sealed class GuardedClient(
         CancellationToken cancel
     )
     {
-        if (!AuthorizedReader.IsLimitedToLabels)
-            return await unguarded.SummarizeExecutionsAsync(after, through, cancel);
-        if (await unguarded.SummarizeExecutionsAsync(after, through, cancel) is not { } all)
+        if (!CallerWithReadPermission.IsLimitedToLabels)
+            return await unguardedClient.SummarizeExecutionsAsync(after, through, cancel);
+        if (await unguardedClient.SummarizeExecutionsAsync(after, through, cancel) is not { } all)
             return null;
-        var caller = AuthorizedReader;
+        var caller = CallerWithReadPermission;
         var visibleJobs = await jobs.GetWithLocalChangesAsync(cancel);
         var visible = all.Select(summary => caller.FilterVisible(summary, visibleJobs.Find(summary.Job)));
         return [.. visible.OfType<JobSummary>()];
     }
 
     public async Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel) =>
-        await MaySeeAsync(job, cancel)
-        && await unguarded.ExplainRunsAsync(job, question, cancel) is { } answer
-        && AuthorizedReader.FilterVisible(answer.Job) is { } view
+        await IsJobVisibleAsync(job, cancel)
+        && await unguardedClient.ExplainRunsAsync(job, question, cancel) is { } answer
+        && CallerWithReadPermission.FilterVisible(answer.Job) is { } view
             ? answer with
             {
                 Job = view,
-                Entries = AuthorizedReader.FilterVisible(answer.Entries, view),
+                Entries = CallerWithReadPermission.FilterVisible(answer.Entries, view),
             }
             : null;
 
@@ -515,7 +539,7 @@ public sealed class GuardedClient(
         DateTimeOffset from,
         DateTimeOffset to,
         CancellationToken cancel
-    ) => await MaySeeAsync(job, cancel) ? await unguarded.PlanBackfillAsync(job, from, to, cancel) : null;
+    ) => await IsJobVisibleAsync(job, cancel) ? await unguardedClient.PlanBackfillAsync(job, from, to, cancel) : null;
 
     private async IAsyncEnumerable<OutputPart> StreamVisibleOutputAsync(
         AttemptId attempt,
@@ -523,9 +547,9 @@ public sealed class GuardedClient(
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var job = AuthorizedReader.IsLimitedToLabels ? await FindJobAsync(attempt.Execution.Job, cancel) : null;
+        var job = CallerWithReadPermission.IsLimitedToLabels ? await FindJobAsync(attempt.Execution.Job, cancel) : null;
         if (
-            AuthorizedReader.IsLimitedToLabels
+            CallerWithReadPermission.IsLimitedToLabels
             && (job is null || await FindExecutionAsync(attempt.Execution, cancel) is null)
         )
             yield break;
@@ -535,7 +559,7 @@ public sealed class GuardedClient(
             if (job is not null && !await IsStillVisibleAsync(job, cancel))
                 throw access.RecordDenial(
                     new Change("request", "output"),
-                    $"Job '{job.Definition.Name}' is outside the label scope of '{AuthorizedReader.Name}'."
+                    $"Job '{job.Definition.Name}' is outside the label scope of '{CallerWithReadPermission.Name}'."
                 );
             yield return part;
         }
@@ -548,9 +572,9 @@ public sealed class GuardedClient(
         var name = job.Definition.Name;
         if (jobs.Current.Find(name)?.CreatedAt == job.CreatedAt)
             return true;
-        if (await unguarded.FindJobAsync(name, cancel) is { } present)
-            return AuthorizedReader.CanAccess(present.Definition);
-        return await unguarded.FindDeletedJobAsync(name, cancel) is not { } deleted
-            || AuthorizedReader.CanAccessRevision(deleted.Definitions[0]);
+        if (await unguardedClient.FindJobAsync(name, cancel) is { } present)
+            return CallerWithReadPermission.CanAccess(present.Definition);
+        return await unguardedClient.FindDeletedJobAsync(name, cancel) is not { } deleted
+            || CallerWithReadPermission.CanAccessRevision(deleted.Definitions[0]);
     }
 }

@@ -11,7 +11,7 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
     private readonly Lock fileLock = new();
     private readonly string path = Path.Combine(dataDir, "keys", "token-hashes");
 
-    public void SaveOnChange(TokenCopy copy) =>
+    public void SaveOnChange(TokenReplica copy) =>
         copy.Changed += (_, _) =>
             _ = Task.Run(() =>
             {

@@ -2,12 +2,12 @@ namespace Dcron.Application.Access;
 
 /// <summary>Sends the commands that <see cref="GuardedClient"/> has authorized, and records them for undo.</summary>
 /// <param name="recorder">If null, commands are only sent.</param>
-internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? recorder)
+internal sealed class RecordingSender(IDcronClient unguardedClient, ChangeRecorder? recorder)
 {
     /// <param name="known">The job, if it has already been read.</param>
     public async Task<JobReply> SendAsync(JobCommand command, JobView? known, CancellationToken cancel)
     {
-        Func<Task<JobReply>> send = () => unguarded.SendAsync(command, cancel);
+        Func<Task<JobReply>> send = () => unguardedClient.SendAsync(command, cancel);
         var isUndoable = command is JobCommand.Put or JobCommand.Delete or JobCommand.Pause or JobCommand.Resume;
         if (recorder is null || !isUndoable)
             return await send();
@@ -16,7 +16,7 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
         try
         {
             if (command is not JobCommand.Put { Expected.Revision: 0 })
-                present ??= await unguarded.FindJobAsync(command.Job, cancel);
+                present ??= await unguardedClient.FindJobAsync(command.Job, cancel);
         }
         catch (SchedulerUnavailableException e) when (e.InnerException is null)
         {
@@ -34,8 +34,8 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
     public async Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
     {
         if (recorder is null)
-            return await unguarded.SendAsync(command, cancel);
-        var before = await unguarded.FindCalendarAsync(command.Calendar, cancel);
+            return await unguardedClient.SendAsync(command, cancel);
+        var before = await unguardedClient.FindCalendarAsync(command.Calendar, cancel);
         var decision = CalendarRules.Decide(CalendarCatalogue.Create(0, before is null ? [] : [before]), command);
         var steps =
             decision.Change == JobChange.None
@@ -43,28 +43,30 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
                 : RecordedStep.ForCalendar(command.Calendar, before, decision.CalendarToSave);
         return await recorder.RecordAsync(
             steps,
-            () => unguarded.SendAsync(command, cancel),
+            () => unguardedClient.SendAsync(command, cancel),
             reply => reply is CalendarReply.Accepted { Change: not JobChange.None } ? steps : []
         );
     }
 
     public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)
     {
-        var send = () => unguarded.PauseJobsAsync(pause, cancel);
+        var send = () => unguardedClient.PauseJobsAsync(pause, cancel);
         if (recorder is null)
             return await send();
-        var before = new PauseRules(0, await unguarded.ListPausesAsync(cancel)).Find(PauseRule.GetId(pause.Label));
+        var before = new PauseRules(0, await unguardedClient.ListPausesAsync(cancel)).Find(
+            PauseRule.GetId(pause.Label)
+        );
         var after = new Pause(default, pause.Reason) { By = pause.By, Until = pause.Until };
         var steps = RecordedStep.ForLabelPause(pause.Label, PauseConversions.FromRule(before), after);
         return await recorder.RecordAsync(steps, send, answer => answer.Change == JobChange.None ? [] : steps);
     }
 
-    public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
+    public async Task<PauseAnswer> RemovePauseAsync(string id, CancellationToken cancel)
     {
-        var send = () => unguarded.RemovePauseAsync(id, cancel);
+        var send = () => unguardedClient.RemovePauseAsync(id, cancel);
         if (recorder is null)
             return await send();
-        var before = new PauseRules(0, await unguarded.ListPausesAsync(cancel)).Find(id);
+        var before = new PauseRules(0, await unguardedClient.ListPausesAsync(cancel)).Find(id);
         return await recorder.RecordAsync(ToLiftSteps(before), send, answer => ToLiftSteps(answer.Rule));
 
         static IReadOnlyList<RecordedStep> ToLiftSteps(PauseRule? rule) =>
@@ -73,7 +75,7 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
 
     public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, Drain? before, CancellationToken cancel)
     {
-        var send = () => unguarded.DrainNodeAsync(drain, cancel);
+        var send = () => unguardedClient.DrainNodeAsync(drain, cancel);
         var after = new Pause(default, drain.Reason) { By = drain.By };
         var steps = RecordedStep.ForDrain(drain.Node, PauseConversions.FromDrain(before), after);
         return recorder?.RecordAsync(steps, send, answer => answer.Change == JobChange.None ? [] : steps) ?? send();
@@ -83,8 +85,8 @@ internal sealed class RecordingSender(IDcronClient unguarded, ChangeRecorder? re
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
         recorder?.RecordAsync(
             [],
-            () => unguarded.UndrainNodeAsync(node, cancel),
+            () => unguardedClient.UndrainNodeAsync(node, cancel),
             answer => RecordedStep.ForDrain(node, PauseConversions.FromDrain(answer.Drain), null)
         )
-        ?? unguarded.UndrainNodeAsync(node, cancel);
+        ?? unguardedClient.UndrainNodeAsync(node, cancel);
 }

@@ -2,7 +2,7 @@ namespace Dcron.Application.Access;
 
 /// <summary>Assembles a label-restricted caller's run chart job by job, because the history has no labels.</summary>
 internal sealed class ScopedChartReader(
-    IDcronClient unguarded,
+    IDcronClient unguardedClient,
     CallerContext access,
     DateTimeOffset from,
     DateTimeOffset to,
@@ -11,9 +11,9 @@ internal sealed class ScopedChartReader(
 {
     private const int MaxJobsCharted = 200;
     private const int MaxParallelCharts = 4;
-    private const int MaxEarlyRunsCharted = 500;
+    private const int MaxRunsBeforeCreation = 500;
 
-    public async Task<HistoryChart> ReadJobsAsync(IJobProjection visibleJobs, CancellationToken cancel)
+    public async Task<HistoryChart> ReadCombinedChartAsync(IJobProjection visibleJobs, CancellationToken cancel)
     {
         var sum = new ChartBuilder(from, to, step).Build();
         var jobs = (await visibleJobs.GetWithLocalChangesAsync(cancel)).Jobs;
@@ -23,19 +23,19 @@ internal sealed class ScopedChartReader(
                 $"With label-restricted access, a chart can cover at most {MaxJobsCharted} jobs. Specify a job."
             );
         foreach (var batch in jobs.Chunk(MaxParallelCharts))
-        foreach (var chart in await Task.WhenAll(batch.Select(job => ReadJobAsync(job, cancel))))
+        foreach (var chart in await Task.WhenAll(batch.Select(job => ReadJobChartAsync(job, cancel))))
             sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, AddOutcomes)] };
         return sum;
     }
 
     // Runs that were due no later than the job's creation are either its own backfills or belong to an earlier job with
     // the same name. Each must be checked individually.
-    public async Task<HistoryChart> ReadJobAsync(JobView job, CancellationToken cancel)
+    public async Task<HistoryChart> ReadJobChartAsync(JobView job, CancellationToken cancel)
     {
         var name = job.Definition.Name;
         var created = DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds());
-        var chart = await unguarded.GetHistoryChartAsync(from, to, step, name, cancel);
-        if (!chart.Steps.Any(one => one.From <= created && one.Total > 0))
+        var chart = await unguardedClient.GetHistoryChartAsync(from, to, step, name, cancel);
+        if (!chart.Steps.Any(one => one.From <= created && one.TotalCount > 0))
             return chart;
 
         var last = chart.Steps.Count(one => one.From <= created) - 1;
@@ -47,7 +47,7 @@ internal sealed class ScopedChartReader(
             From = from,
             To = split.AddSeconds(-1),
         };
-        var early = await unguarded.FindExecutionsAsync(query, cursor: null, MaxEarlyRunsCharted, cancel);
+        var early = await unguardedClient.SearchExecutionsAsync(query, cursor: null, MaxRunsBeforeCreation, cancel);
         var own = early
             .Items.Where(run => access.RequirePermission(Right.See).FilterVisible(run, job) is not null)
             .ToList();
@@ -61,7 +61,7 @@ internal sealed class ScopedChartReader(
         var steps = recount.Build().Steps;
         if (split < end)
         {
-            var rest = (await unguarded.GetHistoryChartAsync(split, end, end - split, name, cancel)).Steps[0];
+            var rest = (await unguardedClient.GetHistoryChartAsync(split, end, end - split, name, cancel)).Steps[0];
             steps = steps.SetItem(last, AddOutcomes(rest with { From = steps[last].From }, steps[last]));
         }
 

@@ -2,9 +2,9 @@ namespace Dcron.Application.Access;
 
 /// <summary>Issues session tokens to signed-in users. They are valid on every API node for at most
 /// <see cref="TokenRules.SessionLifetime"/>.</summary>
-public sealed class Sessions(ITokenClient tokenClient, TokenCopy tokens, TokenFactory tokenFactory)
+public sealed class Sessions(ITokenClient tokenClient, TokenReplica tokens, TokenFactory tokenFactory)
 {
-    /// <inheritdoc cref="TokenCopy.SharedKey"/>
+    /// <inheritdoc cref="TokenReplica.SharedKey"/>
     public ImmutableArray<byte> SharedKey => tokens.SharedKey;
 
     /// <inheritdoc cref="TokenState.FindCreatorName"/>

@@ -8,10 +8,10 @@ internal sealed class SignInWatch : IDisposable
     // Not disposed: it holds no resources, and a check may still run after Dispose.
     private readonly CancellationTokenSource signInEndedSource = new();
     private readonly Func<bool> hasSignInEnded;
-    private readonly TokenCopy tokens;
+    private readonly TokenReplica tokens;
     private readonly ITimer timer;
 
-    public SignInWatch(Func<bool> hasEnded, TokenCopy tokens, TimeProvider clock)
+    public SignInWatch(Func<bool> hasEnded, TokenReplica tokens, TimeProvider clock)
     {
         hasSignInEnded = hasEnded;
         this.tokens = tokens;

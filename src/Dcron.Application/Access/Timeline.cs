@@ -24,7 +24,7 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
         var plan =
             past.Steps[^1].From + step > now
                 ? await CountFutureDueTimesAsync(past, job, now, cancel)
-                : new DuePlan([.. new int[past.Steps.Length]], 0);
+                : new DueTimeHistogram([.. new int[past.Steps.Length]], 0);
         var steps = past.Steps.Zip(plan.CountsPerStep, (s, due) => new TimelineStep(s, due));
         return new TimelineView(step, [.. steps], plan.OmittedJobCount);
     }
@@ -42,10 +42,10 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
         if (to <= now)
             return [];
         var planned = GetPlannedJobs(job, await GetCachedCalendarsAsync(now, cancel));
-        return await Task.Run(() => DuePlan.FindJobsDue(planned, from, to, now, limit, cancel), cancel);
+        return await Task.Run(() => DueTimeHistogram.FindJobsDue(planned, from, to, now, limit, cancel), cancel);
     }
 
-    private async Task<DuePlan> CountFutureDueTimesAsync(
+    private async Task<DueTimeHistogram> CountFutureDueTimesAsync(
         HistoryChart past,
         JobId? job,
         DateTimeOffset now,
@@ -54,7 +54,15 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     {
         var planned = GetPlannedJobs(job, await GetCachedCalendarsAsync(now, cancel));
         return await Task.Run(
-            () => DuePlan.Compute(planned, past.Steps[0].From, past.StepLength, past.Steps.Length, now, cancel: cancel),
+            () =>
+                DueTimeHistogram.Compute(
+                    planned,
+                    past.Steps[0].From,
+                    past.StepLength,
+                    past.Steps.Length,
+                    now,
+                    cancel: cancel
+                ),
             cancel
         );
     }

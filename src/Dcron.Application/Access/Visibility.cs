@@ -76,7 +76,7 @@ public static class Visibility
         if (job is null)
             return null;
         var isOwn =
-            summary.SuccessfulDueTimes.All(series => series.First >= job.CreatedAt.ToUnixTimeSeconds())
+            summary.SuccessfulDueTimes.All(series => series.FirstUnixSeconds >= job.CreatedAt.ToUnixTimeSeconds())
             && summary.OtherRecords.Executions.All(run => run.Id.Due > job.CreatedAt)
             && summary.OtherRecords.Skips.All(skip => JobExistedAt(job, skip.After));
         return isOwn ? summary : JobSummary.Omitted(summary.Job);

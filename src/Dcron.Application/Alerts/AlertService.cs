@@ -6,7 +6,7 @@ namespace Dcron.Application.Alerts;
 /// <summary>Alert operations for the API and the UI.</summary>
 public sealed class AlertService(CallerContext callerContext, IAlertClient alertClient, TimeProvider clock)
 {
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan TestAlertTimeout = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A label-restricted caller sees only their jobs' alerts, with no names of other jobs.</summary>
@@ -57,7 +57,7 @@ public sealed class AlertService(CallerContext callerContext, IAlertClient alert
         var made = await callerContext.RunAuthorizedChangeAsync(Right.Administer, change, send, cancel);
         var tests = made.Deliveries;
         var since = clock.GetTimestamp();
-        while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestTimeout)
+        while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestAlertTimeout)
         {
             await Task.Delay(PollInterval, clock, cancel);
             var all = (await GetAlertsAsync(null, null, 0, cancel)).Deliveries;

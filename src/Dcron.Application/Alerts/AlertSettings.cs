@@ -62,7 +62,7 @@ public sealed class HttpTarget
     public int MaxBodyBytes { get; init; }
 
     /// <summary>Whether the body of an error response is a short code, as with Slack.</summary>
-    public bool ReturnsErrorCodes { get; init; }
+    public bool HasErrorCodeInBody { get; init; }
 }
 
 public sealed class SmtpSettings
@@ -99,4 +99,4 @@ public sealed class OAuthSettings
 }
 
 /// <param name="ReportWindow">The time window, in the syntax of the run report.</param>
-public sealed record DigestSettings(string ReportWindow, TimeZoneInfo Zone, JobLabel? Label, string? Owner);
+public sealed record DigestSettings(string ReportWindow, TimeZoneInfo Zone, JobLabel? LabelFilter, string? OwnerFilter);

@@ -5,7 +5,7 @@ namespace Dcron.Application.Alerts;
 
 /// <summary>Publishes job states as gauges from the read model, so a scrape never waits for the scheduler.</summary>
 /// <param name="createWarningProvider">Called in StartAsync, because its client needs a running actor system.</param>
-public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarningProvider, TimeProvider clock)
+public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> createWarningProvider, TimeProvider clock)
     : IHostedService,
         IDisposable
 {
@@ -19,11 +19,11 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarning
     private static readonly TimeSpan SampleLifetime = TimeSpan.FromSeconds(10);
 
     private readonly Meter meter = new(MeterName);
-    private readonly Lazy<JobWarner> warningProvider = new(createWarningProvider);
+    private readonly Lazy<JobWarningProvider> warningProvider = new(createWarningProvider);
     private volatile Sample? latestSample;
 
-    private Sample? RecentSample =>
-        latestSample is { } known && clock.GetElapsedTime(known.TakenAt) < SampleLifetime ? known : null;
+    private Sample? UnexpiredSample =>
+        latestSample is { } known && clock.GetElapsedTime(known.TakenTimestamp) < SampleLifetime ? known : null;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -36,13 +36,13 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarning
         );
         meter.CreateObservableGauge(
             "dcron.job.last_success.timestamp",
-            () => GetSample().LastSuccess,
+            () => GetSample().LastSuccessTimes,
             "s",
             "Unix time at which an attempt last succeeded, by job_name."
         );
         meter.CreateObservableGauge(
             "dcron.job.last_duration",
-            () => GetSample().LastDuration,
+            () => GetSample().LastDurations,
             "s",
             "Duration of the last attempt that succeeded, failed or timed out, by job_name."
         );
@@ -51,7 +51,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarning
 
     /// <summary>Refreshes the node list, so that jobs are not evaluated against the last scrape's nodes.</summary>
     public Task RefreshBeforeScrapeAsync(CancellationToken cancel) =>
-        RecentSample is null ? warningProvider.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
+        UnexpiredSample is null ? warningProvider.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -59,11 +59,11 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarning
 
     private Sample GetSample()
     {
-        if (RecentSample is { } known)
+        if (UnexpiredSample is { } known)
             return known;
 
         // Without a scheduler the state is unknown, and a stale value would look healthy.
-        if (jobs.Current is not { IsComplete: true, StaleSince: null } readModel)
+        if (jobs.Current is not { IsFullyLoaded: true, StaleSince: null } readModel)
             return new Sample(0, [], [], []);
         var blockers = warningProvider.Value.GetBlockersFromCache();
         return latestSample = new Sample(
@@ -87,15 +87,15 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarning
 
     private static double? GetHealthValue(JobView job, JobProblem? blocker)
     {
-        if (JobFindings.IsStoppedOnPurpose(job, blocker))
+        if (JobFindings.IsIntentionallyStopped(job, blocker))
             return null;
         return JobFindings.Evaluate(job, blocker) is null ? 1 : 0;
     }
 
     private sealed record Sample(
-        long TakenAt,
+        long TakenTimestamp,
         Measurement<double>[] Health,
-        Measurement<double>[] LastSuccess,
-        Measurement<double>[] LastDuration
+        Measurement<double>[] LastSuccessTimes,
+        Measurement<double>[] LastDurations
     );
 }

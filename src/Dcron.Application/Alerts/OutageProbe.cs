@@ -12,7 +12,7 @@ public sealed record Outage(string? SchedulerError, string? StoreError, string? 
     public bool IsStalled { get; init; }
 
     /// <summary>True for a reported error, as opposed to a timeout that a starting node could explain.</summary>
-    public bool IsConfirmed { get; init; }
+    public bool HasReportedError { get; init; }
 }
 
 /// <summary>The checks that <see cref="OutageWatch"/> performs.</summary>
@@ -69,7 +69,7 @@ public sealed class OutageProbe(
             return new Outage(null, history ?? journal, warning)
             {
                 IsStalled = cluster.Stalls?.Any(stall => stall.AffectsWholeNode) == true,
-                IsConfirmed = history is not null,
+                HasReportedError = history is not null,
             };
         }
         catch (SchedulerUnavailableException)
@@ -89,7 +89,7 @@ public sealed class OutageProbe(
             var histories = await client.CheckHistoryHealthAsync(cancel);
             if (histories.FirstOrDefault(history => history.Failing is not null)?.Failing is { } why)
                 return Redaction.RedactText(why);
-            await client.FindExecutionsAsync(ProbeQuery, null, 1, cancel);
+            await client.SearchExecutionsAsync(ProbeQuery, null, 1, cancel);
             return null;
         }
         catch (SchedulerUnavailableException e)

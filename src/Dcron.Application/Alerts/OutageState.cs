@@ -20,16 +20,16 @@ public sealed partial class OutageState
     {
         this.options = options;
         this.log = log;
-        State = new AlertState(options.NodeName);
-        TryFileOperation(() => State.Apply(ReadFile() ?? new()));
-        HasUnrecordedChanges = State.Alerts.Count > 0;
+        AlertState = new AlertState(options.NodeName);
+        TryFileOperation(() => AlertState.Apply(ReadFile() ?? new()));
+        HasUnrecordedChanges = AlertState.Alerts.Count > 0;
     }
 
-    public AlertState State { get; private set; }
+    public AlertState AlertState { get; private set; }
 
     /// <summary>When each outage began. It is kept here because an outage can outlast several host restarts within one
     /// process.</summary>
-    internal ClusterIncidents Incidents { get; } = new();
+    internal ClusterIncidentDetector Incidents { get; } = new();
 
     /// <summary>Whether there are alerts or deliveries that the scheduler has not recorded.</summary>
     public bool HasUnrecordedChanges { get; private set; }
@@ -40,7 +40,7 @@ public sealed partial class OutageState
     {
         if (entry.IsEmpty)
             return;
-        State.Apply(entry);
+        AlertState.Apply(entry);
         HasUnrecordedChanges = true;
         Save();
     }
@@ -48,10 +48,10 @@ public sealed partial class OutageState
     public void MarkRecordedByScheduler()
     {
         HasUnrecordedChanges = false;
-        var hasPendingDeliveries = State.Deliveries.Values.Any(delivery => !delivery.IsOver);
-        if (hasPendingDeliveries || State.StatesBySubject.Values.Any(watch => !watch.Open.IsEmpty))
+        var hasPendingDeliveries = AlertState.Deliveries.Values.Any(delivery => !delivery.IsOver);
+        if (hasPendingDeliveries || AlertState.StatesBySubject.Values.Any(watch => !watch.Open.IsEmpty))
             return;
-        State = new AlertState(options.NodeName);
+        AlertState = new AlertState(options.NodeName);
         TryFileOperation(() => File.Delete(FilePath));
     }
 
@@ -62,7 +62,7 @@ public sealed partial class OutageState
         TryFileOperation(() =>
         {
             PrivateFile.CreateFolder(options.DataDir);
-            PrivateFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(State.Snapshot, JsonOptions));
+            PrivateFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(AlertState.Snapshot, JsonOptions));
         });
 
     // File errors must not block alerts: a full disk may be the very incident to report.

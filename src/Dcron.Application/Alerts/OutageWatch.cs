@@ -9,7 +9,7 @@ public sealed partial class OutageWatch(
     Reloadable<AlertSettings> settings,
     DcronSettings nodeSettings,
     OutageState outageState,
-    Alerting alerting,
+    AlertDependencies alerting,
     IServiceProvider services,
     TimeProvider clock,
     ILogger<OutageWatch> log
@@ -33,14 +33,14 @@ public sealed partial class OutageWatch(
             AlertMeters.InitializeFailureCounters(alerting.Policy);
             try
             {
-                var isIdle = wasEverHealthy && !probe.IsNotifyingNode && outageState.State.Alerts.Count == 0;
+                var isIdle = wasEverHealthy && !probe.IsNotifyingNode && outageState.AlertState.Alerts.Count == 0;
                 var outage = isIdle ? new Outage(null, null, null) : await probe.CheckAsync(stoppingToken);
                 UpdateOutageAlerts(outage, probe.IsNotifyingNode);
                 await SendDueNotificationsAsync(stoppingToken);
                 if (!outageState.HasUnrecordedChanges || outage is not { SchedulerError: null, StoreError: null })
                     continue;
                 var alertClient = services.GetRequiredService<IAlertClient>();
-                var state = outageState.State;
+                var state = outageState.AlertState;
                 await alertClient.AskAsync(
                     new RecordAlerts([.. state.Alerts.Values], [.. state.Deliveries.Values]),
                     stoppingToken
@@ -63,12 +63,13 @@ public sealed partial class OutageWatch(
     {
         wasEverHealthy |= outage is { SchedulerError: null, StoreError: null };
         var grace =
-            wasEverHealthy || outage.IsConfirmed || settings.Value.OutageGracePeriod > StartupGrace
+            wasEverHealthy || outage.HasReportedError || settings.Value.OutageGracePeriod > StartupGrace
                 ? settings.Value.OutageGracePeriod
                 : StartupGrace;
         var store = outage.StoreError ?? outage.StoreWarning;
         // If a store failure is the confirmed cause, do not also alert that the scheduler is missing.
-        var isStoreCause = outage is { IsConfirmed: true, StoreError: not null } && !IsFiring(AlertKind.NoScheduler);
+        var isStoreCause =
+            outage is { HasReportedError: true, StoreError: not null } && !IsFiring(AlertKind.NoScheduler);
         UpdateAlert(AlertKind.NoScheduler, isStoreCause ? null : outage.SchedulerError);
         // Only a scheduler can confirm that the journal accepts writes again.
         if (outage.SchedulerError is null || !IsFiring(AlertKind.StoreTrouble))
@@ -78,33 +79,49 @@ public sealed partial class OutageWatch(
         {
             var now = clock.GetUtcNow();
             var found = outageState.Incidents.EvaluateClusterCondition(
-                outageState.State,
+                outageState.AlertState,
                 kind,
                 nodeSettings.ClusterName,
                 isNotifyingNode || IsFiring(kind) ? problem : null,
                 grace,
                 now
             );
-            outageState.ApplyAndSave(Routing.RouteAlerts(outageState.State, found, alerting.Policy, now));
+            outageState.ApplyAndSave(Routing.RouteAlerts(outageState.AlertState, found, alerting.Policy, now));
             AlertMeters.RecordRaisedAlerts(found.Alerts);
         }
     }
 
     private bool IsFiring(AlertKind kind) =>
-        outageState.State.StatesBySubject.Values.Any(watch => watch.FindFiringAlert(kind) is not null);
+        outageState.AlertState.StatesBySubject.Values.Any(watch => watch.FindFiringAlert(kind) is not null);
 
     private async Task SendDueNotificationsAsync(CancellationToken cancel)
     {
         var none = ImmutableHashSet<string>.Empty;
         outageState.ApplyAndSave(
-            NotificationQueue.ConsolidatePendingDeliveries(outageState.State, alerting.Policy, none, clock.GetUtcNow())
+            NotificationQueue.ConsolidatePendingDeliveries(
+                outageState.AlertState,
+                alerting.Policy,
+                none,
+                clock.GetUtcNow()
+            )
         );
-        var due = Dispatch.StartDueDeliveries(outageState.State, alerting.Policy, none, clock.GetUtcNow());
+        var due = DeliveryScheduler.StartDueDeliveries(
+            outageState.AlertState,
+            alerting.Policy,
+            none,
+            clock.GetUtcNow()
+        );
         outageState.ApplyAndSave(due);
         await foreach (var tried in Task.WhenEach([.. due.Deliveries.Select(TryAsync)]))
         {
             var (delivery, receipt) = await tried;
-            var entry = Dispatch.RecordResult(outageState.State, delivery, receipt, alerting.Policy, clock.GetUtcNow());
+            var entry = DeliveryScheduler.RecordDeliveryResult(
+                outageState.AlertState,
+                delivery,
+                receipt,
+                alerting.Policy,
+                clock.GetUtcNow()
+            );
             outageState.ApplyAndSave(entry);
             var settled = entry.Deliveries[0];
             AlertMeters.RecordDeliveryAttempt(settled);
@@ -112,8 +129,8 @@ public sealed partial class OutageWatch(
                 LogNotificationFailed(log, settled.Channel, settled.Title, settled.Detail);
         }
 
-        async Task<(Delivery, Receipt)> TryAsync(Delivery delivery) =>
-            (delivery, await alerting.GetSender().SendAsync(outageState.State.GetMessage(delivery), cancel));
+        async Task<(Delivery, DeliveryResult)> TryAsync(Delivery delivery) =>
+            (delivery, await alerting.GetSender().SendAsync(outageState.AlertState.GetMessage(delivery), cancel));
     }
 
     [LoggerMessage(LogLevel.Error, "Failed to check the scheduler and store for outage alerts; retrying")]

@@ -69,7 +69,7 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
             : [];
         if (all.Any(silence => silence.Id == id && !silence.IsLimitedToLabels(caller.Labels)))
         {
-            AuditDenial(caller, change);
+            RecordOutOfScopeDenial(caller, change);
             throw notFound;
         }
 
@@ -96,10 +96,10 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         var change = new Change(note is null ? "alert.unacknowledge" : "alert.acknowledge", thing, note?.Reason);
         var caller = access.RequirePermission(Right.Operate, change);
         if (caller.IsLimitedToLabels && isNode)
-            AuditDenial(caller, change);
+            RecordOutOfScopeDenial(caller, change);
         if (
             caller.IsLimitedToLabels
-            && (isNode || await client.FindToChangeAsync(JobId.Parse(subject), change.Action, cancel) is null)
+            && (isNode || await client.FindJobForChangeAsync(JobId.Parse(subject), change.Action, cancel) is null)
         )
             return [];
         var given = note is null
@@ -113,7 +113,7 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
     }
 
     // Only the audit log shows the denial. The response does not reveal that the resource exists.
-    private void AuditDenial(Caller caller, Change change) =>
+    private void RecordOutOfScopeDenial(Caller caller, Change change) =>
         _ = access.RecordDenial(
             change,
             $"'{caller.Name}' has the role {caller.RoleDescription}, and this is outside that label scope."

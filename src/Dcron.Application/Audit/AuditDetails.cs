@@ -45,7 +45,7 @@ internal static class AuditDetails
             ChannelAnswer { Changed: false } => WithChangeOutcome(entry, JobChange.None),
             AlertsShown { Open.IsEmpty: true } when entry.Action.EndsWith("acknowledge", StringComparison.Ordinal) =>
                 Failed(entry, "no alert is firing"),
-            DeletedOutput deleted => Done(entry, $"executions with output: {deleted.ExecutionCount}"),
+            OutputDeletionResult deleted => Done(entry, $"executions with output: {deleted.ExecutionCount}"),
             null when entry.Action == "job.delete-output" => Failed(entry, "not found"),
             DrainAnswer drain => WithChangeOutcome(entry, drain.Change),
             TrustAnswer { Refusal: { } why } => Failed(entry, why),

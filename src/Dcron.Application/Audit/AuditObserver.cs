@@ -43,7 +43,7 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Ser
         new AuditEntry(access.Caller.ToAuditCaller(access.RemoteAddress, access.ClientInterface), action, thing)
         {
             Detail = detail,
-        }.WithTokenCreator(access.TokenCreator);
+        }.WithTokenCreator(access.TokenCreatorName);
 
     // These actions proceed without the audit log: they repair a cluster without a scheduler, lock out an intruder, or
     // save the data of a full store.

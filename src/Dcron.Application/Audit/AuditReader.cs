@@ -26,7 +26,7 @@ public sealed class AuditReader(IAudit audit, CallerContext access)
             return page;
         var seen = page.Items.Where(entry =>
             entry.Outcome != AuditOutcome.Denied
-            && caller.CanAccessAllWith([.. entry.Labels.Select(label => new JobLabel(label.Key, label.Value))])
+            && caller.CanAccessJobsWithLabels([.. entry.Labels.Select(label => new JobLabel(label.Key, label.Value))])
         );
         return page with
         {

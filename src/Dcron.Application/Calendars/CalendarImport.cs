@@ -5,7 +5,7 @@ namespace Dcron.Application.Calendars;
 
 /// <summary>The days to import from an iCalendar file, from 1 January of this year until a number of years from
 /// today.</summary>
-public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
+public sealed record CalendarImport(IcalDates ParsedDates, DateOnly From, DateOnly To)
 {
     public const int MaxBytes = 1024 * 1024;
     public const int DefaultYears = 5;

@@ -37,11 +37,13 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
             var normalized = new StringBuilder("BEGIN:VCALENDAR\nVERSION:2.0\nPRODID:dcron\n");
             var events = IcalFile.Read(text);
             var timed = events.Count(each => !each.TryWriteAllDayEvent(normalized));
-            var rules = events.Where(each => each.Rule is not null).ToLookup(each => each.Uid, each => each.Rule!);
-            long EstimateCost(IcalRule rule) => rule.EstimateCost(from.AddYears(-1), to);
+            var rules = events
+                .Where(each => each.RecurrenceRule is not null)
+                .ToLookup(each => each.Uid, each => each.RecurrenceRule!);
+            long EstimateCost(IcalRule rule) => rule.EstimateDaysExamined(from.AddYears(-1), to);
             if (rules.FirstOrDefault(series => series.Sum(EstimateCost) > MaxSeriesCost) is { } costly)
                 throw new IcalException(
-                    costly.First().Line,
+                    costly.First().LineNumber,
                     "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID"
                 );
             var calendars = CalendarCollection.Load(normalized.Append("END:VCALENDAR\n").ToString());
@@ -101,7 +103,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
             catch (EvaluationException) when (rules[series.Key ?? ""].FirstOrDefault() is { } rule)
             {
                 throw new IcalException(
-                    rule.Line,
+                    rule.LineNumber,
                     "the RRULE specifies a date that never occurs, such as 30 February; correct it or remove the event"
                 );
             }

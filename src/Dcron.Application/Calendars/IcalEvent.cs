@@ -22,7 +22,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
         );
 
     /// <summary>Null if the event does not recur, or before <see cref="TryWriteAllDayEvent"/> has written it.</summary>
-    public IcalRule? Rule { get; private set; }
+    public IcalRule? RecurrenceRule { get; private set; }
 
     private bool IsMarkedAllDay => FindProperty("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
 
@@ -36,7 +36,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
     {
         var start = FindProperty("DTSTART")
             ?? throw new IcalException(startLineNumber, "the event has no start date (DTSTART)");
-        zone = FindZone(start.Zone) ?? FindZone(calendarZone);
+        zone = FindZone(start.TimeZoneId) ?? FindZone(calendarZone);
         var days = GetAllDayRange(start);
         if (days is null && zone is not null)
         {
@@ -49,7 +49,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
         {
             if (IsMarkedAllDay)
                 throw new IcalException(
-                    start.Number,
+                    start.LineNumber,
                     $"the event is marked as all-day but starts at {start.Value}; export the calendar with its time zone"
                 );
             return false;
@@ -64,7 +64,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
                 .Replace(rule.Value.ToUpperInvariant(), match =>
                     "UNTIL=" + ToDateText(rule, match.Groups["until"].Value)
                 );
-            Rule = new IcalRule(rule.Number, withDates, DateOnly.FromDateTime(first));
+            RecurrenceRule = new IcalRule(rule.LineNumber, withDates, DateOnly.FromDateTime(first));
         }
 
         foreach (var each in lines)
@@ -73,7 +73,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
             {
                 "RDATE" or "EXDATE" or "RECURRENCE-ID" =>
                     $"{each.Name};VALUE=DATE:{string.Join(',', each.Value.Split(',').Select(value => ToDateText(each, value)))}\n",
-                "RRULE" => $"RRULE:{Rule}\n",
+                "RRULE" => $"RRULE:{RecurrenceRule}\n",
                 "STATUS" => $"STATUS:{each.Value}\n",
                 _ => "",
             };
@@ -102,7 +102,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
         var shape = DurationPattern().Match(duration.Value);
         if (!shape.Success)
             throw new IcalException(
-                duration.Number,
+                duration.LineNumber,
                 $"'{Excerpt.TruncateForErrorMessage(duration.Value)}' is not a valid duration, such as P1D"
             );
         long GetUnit(string unit) =>
@@ -119,9 +119,9 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
         var time = ParseTime(source, text);
         // The date of a UTC time depends on the zone: late evening in UTC is already the next day further east.
         var needsZone = text.EndsWith('Z') && time.TimeOfDay != default;
-        if (needsZone && zone is null && FindProperty("DTSTART")?.Zone is { } unknown)
+        if (needsZone && zone is null && FindProperty("DTSTART")?.TimeZoneId is { } unknown)
             throw new IcalException(
-                source.Number,
+                source.LineNumber,
                 $"cannot determine the date of '{text}': unknown time zone '{Excerpt.TruncateForErrorMessage(unknown)}'"
             );
         return time.ToString("yyyyMMdd", CultureInfo.InvariantCulture);
@@ -133,7 +133,7 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
         var text = value.TrimEnd('Z', 'z');
         if (!DateTime.TryParseExact(text, format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
             throw new IcalException(
-                source.Number,
+                source.LineNumber,
                 $"'{Excerpt.TruncateForErrorMessage(value)}' in {source.Name} is not a valid date, such as 20261225 or 20261225T000000"
             );
         if (!value.EndsWith('Z') || zone is null)

@@ -26,16 +26,22 @@ internal static class IcalFile
                 case "BEGIN":
                     open.Push(line);
                     if (open.Count > MaxNestingDepth)
-                        throw new IcalException(line.Number, $"components are nested more than {MaxNestingDepth} deep");
+                        throw new IcalException(
+                            line.LineNumber,
+                            $"components are nested more than {MaxNestingDepth} deep"
+                        );
                     if (++components > MaxEvents + 100)
-                        throw new IcalException(line.Number, $"there are more than {MaxEvents} events; split the file");
+                        throw new IcalException(
+                            line.LineNumber,
+                            $"there are more than {MaxEvents} events; split the file"
+                        );
                     if (IsInnermostComponent(open, "VEVENT"))
-                        events.Add(new IcalEvent(line.Number, zone));
+                        events.Add(new IcalEvent(line.LineNumber, zone));
                     break;
                 case "END":
                     if (!IsInnermostComponent(open, line.Value))
                         throw new IcalException(
-                            line.Number,
+                            line.LineNumber,
                             $"END:{Excerpt.TruncateForErrorMessage(line.Value)} has no matching BEGIN"
                         );
                     open.Pop();
@@ -50,7 +56,7 @@ internal static class IcalFile
                         dateLines++;
                     if (dateLines > MaxDateLines)
                         throw new IcalException(
-                            line.Number,
+                            line.LineNumber,
                             $"there are more than {MaxDateLines} RDATE and EXDATE lines"
                         );
                     ValidateRecurrenceRule(line, events[^1]);
@@ -61,7 +67,7 @@ internal static class IcalFile
 
         if (open.TryPeek(out var left))
             throw new IcalException(
-                left.Number,
+                left.LineNumber,
                 $"BEGIN:{Excerpt.TruncateForErrorMessage(left.Value)} has no END; is the file complete?"
             );
         return events;
@@ -73,11 +79,14 @@ internal static class IcalFile
     private static void ValidateRecurrenceRule(IcalLine line, IcalEvent calendarEvent)
     {
         if (line.Name == "EXRULE")
-            throw new IcalException(line.Number, "EXRULE is not supported; list the exceptions with EXDATE");
+            throw new IcalException(line.LineNumber, "EXRULE is not supported; list the exceptions with EXDATE");
         if (line.Name != "RRULE")
             return;
         if (calendarEvent.HasProperty("RRULE"))
-            throw new IcalException(line.Number, "the event has more than one RRULE; use a separate event for each");
+            throw new IcalException(
+                line.LineNumber,
+                "the event has more than one RRULE; use a separate event for each"
+            );
         var value = line.Value.ToUpperInvariant();
         var parts = value.Split(';').Select(part => part.Trim());
         var frequency = parts
@@ -85,7 +94,7 @@ internal static class IcalFile
             ?["FREQ=".Length..];
         if (frequency is null || !SupportedFrequencies.Contains(frequency))
             throw new IcalException(
-                line.Number,
+                line.LineNumber,
                 $"unsupported frequency '{Excerpt.TruncateForErrorMessage(frequency ?? value)}'; use one of {string.Join(", ", SupportedFrequencies)}"
             );
     }

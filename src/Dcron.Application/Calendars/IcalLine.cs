@@ -1,10 +1,10 @@
 namespace Dcron.Application.Calendars;
 
 /// <summary>One property of an iCalendar file, with its value trimmed.</summary>
-/// <param name="Number">The 1-based number of its first line.</param>
+/// <param name="LineNumber">The 1-based number of its first line.</param>
 /// <param name="Name">In upper case.</param>
-/// <param name="Zone">The TZID parameter, or null.</param>
-internal sealed partial record IcalLine(int Number, string Name, string? Zone, string Value)
+/// <param name="TimeZoneId">The TZID parameter, or null.</param>
+internal sealed partial record IcalLine(int LineNumber, string Name, string? TimeZoneId, string Value)
 {
     // Long enough for the properties that are used. Longer ones, such as descriptions, are truncated.
     private const int MaxUnfoldedLength = 4096;

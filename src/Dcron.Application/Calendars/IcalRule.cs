@@ -5,8 +5,8 @@ namespace Dcron.Application.Calendars;
 /// <summary>The RRULE of an all-day event, and the cost of expanding it. The library cannot be interrupted, so the cost
 /// is checked beforehand.</summary>
 /// <param name="value">In upper case.</param>
-/// <param name="start">The first day of the event.</param>
-internal sealed class IcalRule(int line, string value, DateOnly start)
+/// <param name="eventStartDate">The first day of the event.</param>
+internal sealed class IcalRule(int line, string value, DateOnly eventStartDate)
 {
     // Omits times of day, which RFC 5545 ignores in a rule for dates, and duplicate values. Both would multiply the
     // work.
@@ -21,10 +21,10 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
         ),
     ];
 
-    public int Line => line;
+    public int LineNumber => line;
 
     /// <summary>Estimates how many days are examined to find the occurrences between the two dates.</summary>
-    public long EstimateCost(DateOnly from, DateOnly to)
+    public long EstimateDaysExamined(DateOnly from, DateOnly to)
     {
         var period = FindPartValue("FREQ") switch
         {
@@ -33,14 +33,15 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
             "WEEKLY" => 7,
             _ => 1,
         };
-        var steps = Math.Max(0, to.DayNumber - start.DayNumber) / period;
+        var steps = Math.Max(0, to.DayNumber - eventStartDate.DayNumber) / period;
         var countText = FindPartValue("COUNT");
         var hasCount = int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var count);
         if (!parts.Exists(part => part.Name.StartsWith("BY", StringComparison.Ordinal)))
             return hasCount ? Math.Min(steps, count) : steps;
 
         // With a count, every occurrence since the start has to be found. Without one, earlier periods are skipped.
-        return steps + Math.Max(0, to.DayNumber - (hasCount || start > from ? start : from).DayNumber);
+        return steps
+            + Math.Max(0, to.DayNumber - (hasCount || eventStartDate > from ? eventStartDate : from).DayNumber);
     }
 
     public override string ToString() => string.Join(';', parts.Select(part => $"{part.Name}={part.Value}"));

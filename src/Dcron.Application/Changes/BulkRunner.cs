@@ -7,7 +7,7 @@ internal sealed class BulkRunner
     // Batches are filled by weight, which grows with a document's size from 1 to MaxDocumentWeight. Two batches of
     // small documents fit in the 1,000 messages that are buffered during a failover. At most 64 large documents are in
     // flight.
-    private const int BatchWeight = 384,
+    private const int MaxBatchWeight = 384,
         BytesPerWeightUnit = 512,
         MaxDocumentWeight = 12;
 
@@ -23,8 +23,8 @@ internal sealed class BulkRunner
     {
         var runner = new BulkRunner();
         foreach (var i in Enumerable.Range(0, count))
-            await runner.EnqueueAsync(() => step(i), 2 * BatchWeight / maxInFlight);
-        await runner.FinishAsync();
+            await runner.EnqueueAsync(() => step(i), 2 * MaxBatchWeight / maxInFlight);
+        await runner.WaitForAllRepliesAsync();
     }
 
     /// <summary>For documents that arrive as a stream. Completes when there is room for another.</summary>
@@ -41,7 +41,7 @@ internal sealed class BulkRunner
     }
 
     /// <summary>Completes when every command has its reply.</summary>
-    public Task FinishAsync()
+    public Task WaitForAllRepliesAsync()
     {
         Flush();
         return Task.WhenAll(inFlightCommands.Select(one => one.Put));
@@ -52,9 +52,9 @@ internal sealed class BulkRunner
         unsentBatch.Add((put, weight));
         unsentWeight = unsentWeight + weight;
         outstandingWeight = outstandingWeight + weight;
-        if (unsentWeight >= BatchWeight)
+        if (unsentWeight >= MaxBatchWeight)
             Flush();
-        while (outstandingWeight >= 2 * BatchWeight)
+        while (outstandingWeight >= 2 * MaxBatchWeight)
         {
             var oldest = inFlightCommands.Dequeue();
             await oldest.Put;

@@ -115,5 +115,7 @@ public sealed class ChangeRun
     }
 
     private Remark? ToRejection(StepResult? result, int step) =>
-        result?.RejectionReason is { } why ? new Remark(getStepName(step), why) { IsPartial = result.IsPartial } : null;
+        result?.RejectionReason is { } why
+            ? new Remark(getStepName(step), why) { IsPartial = result.IsPartiallyRejected }
+            : null;
 }

@@ -16,7 +16,10 @@ public sealed class ChangeService(
 )
 {
     /// <summary>Resolves a request against the current jobs and nodes.</summary>
-    public async Task<(Proposal Proposal, Spread? Spread)> ProposeAsync(ChangeRequest request, CancellationToken cancel)
+    public async Task<(Proposal Proposal, LoadSpreadPlan? Spread)> ProposeAsync(
+        ChangeRequest request,
+        CancellationToken cancel
+    )
     {
         if (request.Edit is { EditedFieldNames: "" })
             throw RefusalException.ValidationFailed(
@@ -24,13 +27,13 @@ public sealed class ChangeService(
             );
         access.RequirePermission(request.RequiredRight);
         if (request.NodeToDrain is { } node)
-            await client.DryRun().DrainNodeAsync(new DrainNode(node, request.Reason, request.RequestedBy), cancel);
+            await client.ForDryRun().DrainNodeAsync(new DrainNode(node, request.Reason, request.RequestedBy), cancel);
         var readModel = await jobs.GetWithLocalChangesAsync(cancel);
         if (request.Jobs?.RemoveAll(job => readModel.Find(job) is not null) is [var missing, ..])
         {
             // Audits a denial if the job belongs to another team.
             var action = request.Action is "edit" or "spread" ? "job.put" : $"job.{request.Action}";
-            await client.FindToChangeAsync(missing, action, cancel);
+            await client.FindJobForChangeAsync(missing, action, cancel);
             throw RefusalException.JobNotFound(missing);
         }
 
@@ -52,7 +55,7 @@ public sealed class ChangeService(
         CancellationToken cancel
     )
     {
-        var executor = CreateExecutor(proposal, client.DryRun(await jobs.GetWithLocalChangesAsync(cancel)));
+        var executor = CreateExecutor(proposal, client.ForDryRun(await jobs.GetWithLocalChangesAsync(cancel)));
         // In an undo that also reverts jobs, assume that deleting a calendar succeeds. A dry run does not save the
         // reverted jobs, so the calendar would wrongly appear to be still in use.
         var freesCalendars = proposal.IsUndo && proposal.Steps.Any(step => step is ChangeStep.Job);
@@ -72,13 +75,13 @@ public sealed class ChangeService(
         return (proposal with { SkippedJobs = [.. earlier, .. run.RejectedSteps] }, impacts);
     }
 
-    public Task<Spread> PlanLoadSpreadAsync(
+    public Task<LoadSpreadPlan> PlanLoadSpreadAsync(
         DateTimeOffset hour,
         Func<JobDefinition, bool> mayMove,
         CancellationToken cancel
     ) =>
         ComputeForecastAsync(
-            (situation, all) => Spread.Compute(situation, all, mayMove, hour, clock.GetUtcNow()),
+            (situation, all) => LoadSpreadPlan.Compute(situation, all, mayMove, hour, clock.GetUtcNow()),
             cancel
         );
 
@@ -103,7 +106,7 @@ public sealed class ChangeService(
         return runningChanges.Track(header.Id, isUndo: false, run, Report, Summarize);
 
         ChangeUpdate Report(ChangeProgress progress) =>
-            new(header) { Doing = (progress with { LeftOut = proposal.SkippedJobs }).ToTruncated() };
+            new(header) { Doing = (progress with { LeftOut = proposal.SkippedJobs }).TruncateForStorage() };
 
         // The summary is built here instead of read from the change log, because the change has succeeded even if that
         // log is unavailable.
@@ -120,7 +123,7 @@ public sealed class ChangeService(
     private static Proposal CreateProposal(ChangeRequest asked, IEnumerable<JobView> chosen) =>
         asked.Action switch
         {
-            "edit" => Proposal.Edit(chosen, asked.Edit!),
+            "edit" => Proposal.EditJob(chosen, asked.Edit!),
             "pause" => Proposal.Pause(chosen, asked.Reason, asked.RequestedBy, asked.PauseExpiresAt),
             "resume" => Proposal.Resume(chosen),
             "delete" => Proposal.Delete(chosen),

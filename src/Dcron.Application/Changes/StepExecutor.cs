@@ -34,7 +34,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
     private async Task<StepResult> ExecuteAsync(ChangeStep.Job step)
     {
         var action = step.After is null ? "job.delete" : "job.put";
-        if (await client.FindToChangeAsync(step.Name, action, NeverCancelled) is not { } present)
+        if (await client.FindJobForChangeAsync(step.Name, action, NeverCancelled) is not { } present)
             return step.Before is null ? await RestoreDeletedJobAsync(step) : DeletedResult;
         if (present.Definition.Equals(step.After))
             return StepResult.Success;
@@ -71,7 +71,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
     private async Task<StepResult> ExecuteAsync(ChangeStep.JobPause step)
     {
         var action = step.After is null ? "job.resume" : "job.pause";
-        if (await client.FindToChangeAsync(step.Name, action, NeverCancelled) is not { } job)
+        if (await client.FindJobForChangeAsync(step.Name, action, NeverCancelled) is not { } job)
             return DeletedResult;
         if (ResolveWithoutCommand(ref step, PauseConversions.FromJob(job)) is { } settled)
             return settled;

@@ -14,7 +14,7 @@ internal sealed record StepResult(string? RejectionReason)
     public bool HasTimedOut { get; init; }
 
     /// <summary>Whether only some fields were rejected.</summary>
-    public bool IsPartial { get; init; }
+    public bool IsPartiallyRejected { get; init; }
 
     public static StepResult FromReply(JobReply reply) =>
         new(JobReplies.GetError(reply)) { UnconfirmedNodes = (reply as JobReply.Accepted)?.Unreached ?? [] };

@@ -27,7 +27,7 @@ public sealed class UndoService(
     /// <param name="id">A change id, or <see cref="FindChange.LatestChangeId"/> for the caller's newest change that is not
     /// fully undone.</param>
     /// <exception cref="RefusalException">The change does not exist, or cannot be undone.</exception>
-    public async Task<ChangeSummary> FindAsync(string id, CancellationToken cancel)
+    public async Task<ChangeSummary> GetUndoableAsync(string id, CancellationToken cancel)
     {
         var change = GetChangeOrThrow(await changeLog.AskAsync(new FindChange(Caller, id), cancel), id);
         var isLatest = id == FindChange.LatestChangeId;
@@ -48,7 +48,7 @@ public sealed class UndoService(
 
     /// <summary>Returns the steps that an undo would send. Conflicts are in
     /// <see cref="Proposal.SkippedJobs"/>.</summary>
-    public async Task<Proposal> ProposeAsync(ChangeSummary change, CancellationToken cancel)
+    public async Task<Proposal> ProposeUndoAsync(ChangeSummary change, CancellationToken cancel)
     {
         var items = await ReadChangedItemsAsync(change.Header.Id, cancel);
         var readModel = await jobs.GetWithLocalChangesAsync(cancel);
@@ -70,7 +70,7 @@ public sealed class UndoService(
     /// node, and awaited otherwise. Concurrent callers on any nodes share one undo.</summary>
     public async Task<RunningChange> UndoAsync(string id, CancellationToken cancel)
     {
-        var change = await FindAsync(id, cancel);
+        var change = await GetUndoableAsync(id, cancel);
         id = change.Header.Id;
         var runId = ChangeRecorder.NewId();
         var sawOtherUndo = false;
@@ -100,7 +100,7 @@ public sealed class UndoService(
                 await changeLog.AddAsync(new ChangeUpdate(change.Header) { Undoing = claim });
             }
 
-            change = await FindAsync(id, cancel);
+            change = await GetUndoableAsync(id, cancel);
         }
 
         return StartUndo(change, runId, await ReadChangedItemsAsync(id, cancel));
@@ -122,13 +122,13 @@ public sealed class UndoService(
     {
         // The change's author can read the undo's stored errors. Withhold their text if it could name jobs outside the
         // author's labels.
-        var seesMoreThanAuthor = !change.Header.Caller.CanAccessAllWith(Caller.Labels);
+        var seesMoreThanAuthor = !change.Header.Caller.CanAccessJobsWithLabels(Caller.Labels);
         var executor = new StepExecutor(client.WithRecorder(null), clock, isUndo: true);
         var run = new ChangeRun(
             items.Length,
             i => items[i].Subject,
             i => RevertAsync(change.Header, items[i], executor),
-            i => items[i].UndoPhase
+            i => items[i].UndoOrder
         );
         return runningChanges.Track(change.Header.Id, isUndo: true, run, Report, progress =>
             change with
@@ -143,7 +143,7 @@ public sealed class UndoService(
 
         ChangeUpdate Report(ChangeProgress progress)
         {
-            var stored = progress.ToTruncated() with { RunId = runId };
+            var stored = progress.TruncateForStorage() with { RunId = runId };
             if (seesMoreThanAuthor)
                 stored = stored with
                 {
@@ -158,14 +158,14 @@ public sealed class UndoService(
         {
             var reversal = await PlanReversalAsync(
                 item,
-                job => client.FindToChangeAsync(job, "job.put", CancellationToken.None),
+                job => client.FindJobForChangeAsync(job, "job.put", CancellationToken.None),
                 CancellationToken.None
             );
             var result = reversal.Step is { } step ? await executor.ExecuteAsync(step) : StepResult.Success;
             if (result.RejectionReason is not null)
                 return result;
             if (reversal.ConflictMessage is { } why)
-                return result with { RejectionReason = why, IsPartial = reversal.Step is not null };
+                return result with { RejectionReason = why, IsPartiallyRejected = reversal.Step is not null };
             // This update need not be awaited, because the final progress report is queued after it and is awaited.
             var update = new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] };
             _ = changeLog.AddAsync(update);
@@ -177,7 +177,7 @@ public sealed class UndoService(
         Func<JobId, Task<JobView?>> findJob,
         CancellationToken cancel
     ) =>
-        item.Target switch
+        item.TargetKind switch
         {
             StepTarget.Job => item.Revert((await findJob(JobId.Parse(item.Name)))?.Definition),
             StepTarget.Calendar => item.Revert(await client.FindCalendarAsync(CalendarId.Parse(item.Name), cancel)),

@@ -6,7 +6,7 @@ namespace Dcron.Application.Dkron;
 /// <param name="FinishedAt">Null while it runs.</param>
 /// <param name="Output">Null if it has not been read.</param>
 public sealed record DkronExecution(
-    ExecutionId Execution,
+    ExecutionId ExecutionId,
     string Node,
     int Attempt,
     DateTimeOffset StartedAt,
@@ -25,8 +25,12 @@ public sealed record DkronExecution(
     /// <summary>Shared by all attempts of one Dcron execution. Manual runs within the same second differ in the
     /// sub-second digits.</summary>
     private long GroupId =>
-        ToUnixNanoseconds(Execution.Due)
-        + (string.IsNullOrEmpty(Execution.Suffix) ? 0 : (long)(StableHash.Compute(Execution.Suffix) % 1_000_000_000));
+        ToUnixNanoseconds(ExecutionId.Due)
+        + (
+            string.IsNullOrEmpty(ExecutionId.Suffix)
+                ? 0
+                : (long)(StableHash.Compute(ExecutionId.Suffix) % 1_000_000_000)
+        );
 
     /// <summary>Returns null for an attempt that is pending or was cancelled before it started. Dkron has no execution
     /// for those.</summary>
@@ -74,9 +78,12 @@ public sealed record DkronExecution(
     {
         json.WriteStartObject();
         json.WriteString("id"u8, Id);
-        json.WriteString("job_name"u8, Execution.Job.Value);
+        json.WriteString("job_name"u8, ExecutionId.Job.Value);
         json.WriteString("started_at"u8, GoTime.Format(StartedAt, zone));
-        json.WriteString("finished_at"u8, FinishedAt is { } finished ? GoTime.Format(finished, zone) : GoTime.Zero);
+        json.WriteString(
+            "finished_at"u8,
+            FinishedAt is { } finished ? GoTime.Format(finished, zone) : GoTime.ZeroTimeText
+        );
         json.WriteBoolean("success"u8, Success);
         if (!string.IsNullOrEmpty(Output))
             json.WriteString("output"u8, Output);

@@ -15,13 +15,13 @@ internal sealed class DkronExtraFields
 
     private DkronExtraFields(DkronJob job, ImmutableSortedSet<string> storedFields)
     {
-        Job = job;
+        FieldValues = job;
         this.storedFields = storedFields;
     }
 
     /// <summary>The stored fields as a Dkron job, whose other properties have no meaning. Its counters count only runs
     /// from outside Dcron.</summary>
-    public DkronJob Job { get; }
+    public DkronJob FieldValues { get; }
 
     public static DkronExtraFields FromDefinition(JobDefinition definition)
     {
@@ -75,17 +75,17 @@ internal sealed class DkronExtraFields
 
     /// <summary>Removes the counters of runs from outside Dcron.</summary>
     public DkronExtraFields WithoutCounters() =>
-        new(Job, storedFields.Except(["success_count", "error_count", "last_success", "last_error"]));
+        new(FieldValues, storedFields.Except(["success_count", "error_count", "last_success", "last_error"]));
 
     /// <summary>Removes the fields that may contain passwords.</summary>
     public DkronExtraFields WithoutSecrets() =>
-        new(Job, storedFields.Except(["executor", "executor_config", "processors"]));
+        new(FieldValues, storedFields.Except(["executor", "executor_config", "processors"]));
 
     public DkronExtraFields WithoutDependent(string dependent)
     {
-        var left = (Job.DependentJobs ?? []).Remove(dependent);
+        var left = (FieldValues.DependentJobs ?? []).Remove(dependent);
         var fields = left.IsEmpty ? storedFields.Remove("dependent_jobs") : storedFields;
-        return new DkronExtraFields(Job with { DependentJobs = left }, fields);
+        return new DkronExtraFields(FieldValues with { DependentJobs = left }, fields);
     }
 
     public JobDefinition StoreIn(JobDefinition definition) =>
@@ -98,7 +98,7 @@ internal sealed class DkronExtraFields
 
     private string ToJson()
     {
-        using var whole = JsonDocument.Parse(Serialize(json => DkronJobWriter.Write(json, Job)));
+        using var whole = JsonDocument.Parse(Serialize(json => DkronJobWriter.Write(json, FieldValues)));
         var stored = Serialize(json =>
         {
             json.WriteStartObject();

@@ -3,8 +3,8 @@ namespace Dcron.Application.Dkron;
 /// <summary>A job in Dkron's JSON format. Maps and lists keep their JSON nulls.</summary>
 public sealed record DkronJob
 {
-    public const string AllowConcurrency = "allow";
-    public const string ForbidConcurrency = "forbid";
+    public const string ConcurrencyAllow = "allow";
+    public const string ConcurrencyForbid = "forbid";
 
     public string Name { get; init; } = "";
     public string DisplayName { get; init; } = "";
@@ -23,7 +23,7 @@ public sealed record DkronJob
     public ImmutableArray<string>? DependentJobs { get; init; }
     public string ParentJob { get; init; } = "";
     public ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>? Processors { get; init; }
-    public string Concurrency { get; init; } = AllowConcurrency;
+    public string Concurrency { get; init; } = ConcurrencyAllow;
     public string Executor { get; init; } = "";
     public ImmutableSortedDictionary<string, string>? ExecutorConfig { get; init; }
     public string Status { get; init; } = "";

@@ -35,7 +35,7 @@ public static class DkronJobWriter
         json.WriteString("executor"u8, job.Executor);
         WriteMap(json, "executor_config"u8, job.ExecutorConfig);
         json.WriteString("status"u8, job.Status);
-        json.WriteString("next"u8, job.NextRunAt is { } next ? GoTime.Format(next) : GoTime.Zero);
+        json.WriteString("next"u8, job.NextRunAt is { } next ? GoTime.Format(next) : GoTime.ZeroTimeText);
         json.WriteBoolean("ephemeral"u8, job.Ephemeral);
         WriteTime(json, "starts_at"u8, job.StartsAt);
         WriteTime(json, "expires_at"u8, job.ExpiresAt);

@@ -17,7 +17,7 @@ internal static class DkronProcessors
         ("syslog", OutputPlace.Syslog),
     ];
 
-    public static ImmutableArray<OutputCopy> Read(Processors? processors) =>
+    public static ImmutableArray<OutputCopy> ToOutputCopies(Processors? processors) =>
         [
             .. (processors ?? Processors.Empty)
                 .Where(p => GetUnsupportedReason(p.Key, p.Value) is null)
@@ -49,7 +49,10 @@ internal static class DkronProcessors
     public static Processors? MergeWithOutputCopies(Processors? written, ImmutableArray<OutputCopy> copies)
     {
         // Ignore BodyOnly: copies stored by the first release include the whole response.
-        if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true })))
+        if (
+            written is null
+            || ToOutputCopies(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true }))
+        )
             return written ?? ToProcessors(copies);
         return written
             .Where(p => GetUnsupportedReason(p.Key, p.Value) is not null)

@@ -21,7 +21,7 @@ internal static class DkronSchedule
     /// <param name="parent">Empty if there is none. A job with a parent runs after it, regardless of its own
     /// schedule.</param>
     /// <exception cref="DkronRefusal">The schedule or time zone is invalid. The message matches Dkron's.</exception>
-    public static Schedule Read(string text, string timeZone, JobId job, string parent)
+    public static Schedule ToSchedule(string text, string timeZone, JobId job, string parent)
     {
         if (text.Length == 0 && parent.Length == 0)
             throw CreateInvalidScheduleError("empty spec string");
@@ -107,7 +107,7 @@ internal static class DkronSchedule
             return spec;
         if (!zoned && spec.StartsWith("@at ", StringComparison.Ordinal))
             return TranslateAt(spec[4..]);
-        if (!zoned && spec.StartsWith(DkronAfter.Prefix, StringComparison.Ordinal))
+        if (!zoned && spec.StartsWith(DkronAfterSchedule.Prefix, StringComparison.Ordinal))
             return TranslateAfter(spec);
         if (spec.StartsWith("@every ", StringComparison.Ordinal))
             return TranslateEvery(spec);
@@ -167,7 +167,7 @@ internal static class DkronSchedule
     {
         try
         {
-            return $"{OnceSchedule.Keyword} {Instants.Format(DkronAfter.Parse(spec).DueAt)}";
+            return $"{OnceSchedule.Keyword} {Instants.Format(DkronAfterSchedule.Parse(spec).DueAt)}";
         }
         catch (FormatException e)
         {

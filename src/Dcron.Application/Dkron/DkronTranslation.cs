@@ -26,8 +26,8 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         var shown = stored is null ? null : DkronView.FromJob(stored, now);
         var schedule = HasSameSchedule(sent, shown)
             ? stored!.Definition.Schedule
-            : DkronSchedule.Read(sent.Schedule, sent.TimeZone, name, sent.ParentJob);
-        if (sent.Concurrency is not (DkronJob.AllowConcurrency or DkronJob.ForbidConcurrency or ""))
+            : DkronSchedule.ToSchedule(sent.Schedule, sent.TimeZone, name, sent.ParentJob);
+        if (sent.Concurrency is not (DkronJob.ConcurrencyAllow or DkronJob.ConcurrencyForbid or ""))
             throw CreateValidationError("invalid concurrency policy value, use \"allow\" or \"forbid\"");
 
         // Translate unsupported work again, because it may be supported by now.
@@ -64,7 +64,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             CopyOutput =
                 shown is not null && DkronProcessors.AreEqual(shown.Processors, sent.Processors)
                     ? stored!.Definition.CopyOutput
-                    : DkronProcessors.Read(sent.Processors),
+                    : DkronProcessors.ToOutputCopies(sent.Processors),
             StartsAt = sent.StartsAt,
             ExpiresAt = sent.ExpiresAt,
         };
@@ -114,7 +114,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     // Dkron has no queue or replace policy, so a job that has one keeps it while its concurrency is "forbid".
     private static OverlapPolicy GetOverlapPolicy(DkronJob sent, JobView? stored)
     {
-        if (sent.Concurrency != DkronJob.ForbidConcurrency)
+        if (sent.Concurrency != DkronJob.ConcurrencyForbid)
             return OverlapPolicy.Allow;
         return stored is { Definition.Overlap: not OverlapPolicy.Allow }
             ? stored.Definition.Overlap
@@ -127,9 +127,9 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     {
         if (HasSameSchedule(sent, shown))
             return stored;
-        if (DkronAfter.FromJob(sent) is { } after)
+        if (DkronAfterSchedule.FromJob(sent) is { } after)
             return after.Misfire;
-        var cameFromGracePeriod = DkronAfter.FromJob(shown)?.Misfire == stored;
+        var cameFromGracePeriod = DkronAfterSchedule.FromJob(shown)?.Misfire == stored;
         return cameFromGracePeriod ? MisfirePolicy.Default : stored;
     }
 
@@ -154,8 +154,10 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         var merged = sent with
         {
             // As in Dkron, stored values take precedence and counters never decrease.
-            Status = stored is null ? sent.Status : before.Job.Status,
-            DependentJobs = shown?.DependentJobs is { IsEmpty: false } ? before.Job.DependentJobs : sent.DependentJobs,
+            Status = stored is null ? sent.Status : before.FieldValues.Status,
+            DependentJobs = shown?.DependentJobs is { IsEmpty: false }
+                ? before.FieldValues.DependentJobs
+                : sent.DependentJobs,
             SuccessCount = Math.Max(sent.SuccessCount, shown?.SuccessCount ?? 0) - tally.Succeeded,
             ErrorCount = Math.Max(sent.ErrorCount, shown?.ErrorCount ?? 0) - tally.Failed,
             LastSuccessAt = GetLatestExternalRunTime(sent.LastSuccessAt, shown?.LastSuccessAt, tally.LastSuccess),
@@ -183,17 +185,17 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     }
 
     // Each note is a response header, and clients and proxies limit their number.
-    private const int MaxDependentNotes = 5;
+    private const int MaxDependentJobNotes = 5;
 
     private static IEnumerable<string> DescribeIgnoredFields(DkronJob sent, JobView? stored)
     {
         var children = (sent.DependentJobs ?? [])
             .Where(child => stored?.Dependents.Any(f => f.Value == child) != true)
             .ToList();
-        foreach (var child in children.Take(MaxDependentNotes))
+        foreach (var child in children.Take(MaxDependentJobNotes))
             yield return $"dependent_jobs: {child} runs after this job once it names it as its parent_job; until then it is only kept in the list";
-        if (children.Count > MaxDependentNotes)
-            yield return $"dependent_jobs: and so do {children.Count - MaxDependentNotes} more";
+        if (children.Count > MaxDependentJobNotes)
+            yield return $"dependent_jobs: and so do {children.Count - MaxDependentJobNotes} more";
         foreach (var idle in DkronProcessors.DescribeUnsupported(sent.Processors))
             yield return idle;
         foreach (var field in sent.UnknownFields.Take(10))

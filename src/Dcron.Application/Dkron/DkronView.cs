@@ -17,12 +17,12 @@ internal static class DkronView
         {
             Disabled = view.Pause is { Rule: null },
             // Keep the dependent jobs in the order in which the client listed them.
-            DependentJobs = [.. (extra.Job.DependentJobs ?? []).Union(view.Dependents.Select(f => f.Value))],
-            Status = GetStatus(view) ?? extra.Job.Status,
-            SuccessCount = tally.Succeeded + extra.Job.SuccessCount,
-            ErrorCount = tally.Failed + extra.Job.ErrorCount,
-            LastSuccessAt = Instants.Latest(tally.LastSuccess, extra.Job.LastSuccessAt),
-            LastErrorAt = Instants.Latest(tally.LastFailure, extra.Job.LastErrorAt),
+            DependentJobs = [.. (extra.FieldValues.DependentJobs ?? []).Union(view.Dependents.Select(f => f.Value))],
+            Status = GetStatus(view) ?? extra.FieldValues.Status,
+            SuccessCount = tally.Succeeded + extra.FieldValues.SuccessCount,
+            ErrorCount = tally.Failed + extra.FieldValues.ErrorCount,
+            LastSuccessAt = Instants.Latest(tally.LastSuccess, extra.FieldValues.LastSuccessAt),
+            LastErrorAt = Instants.Latest(tally.LastFailure, extra.FieldValues.LastErrorAt),
             NextRunAt = GetNextRunTime(view, now),
         };
     }
@@ -45,7 +45,7 @@ internal static class DkronView
                 : job.Labels,
             Retries = job.Retry.Attempts - 1,
             Processors = DkronProcessors.ToProcessors(job.CopyOutput),
-            Concurrency = job.Overlap == OverlapPolicy.Allow ? DkronJob.AllowConcurrency : DkronJob.ForbidConcurrency,
+            Concurrency = job.Overlap == OverlapPolicy.Allow ? DkronJob.ConcurrencyAllow : DkronJob.ConcurrencyForbid,
             Executor = executor,
             ExecutorConfig = config,
             Ephemeral = job.Ephemeral,
@@ -56,7 +56,7 @@ internal static class DkronView
 
     private static DkronJob ApplyExtraFields(DkronJob plain, DkronExtraFields extra, JobDefinition definition)
     {
-        var written = extra.Job with { Name = plain.Name };
+        var written = extra.FieldValues with { Name = plain.Name };
         var job = plain with
         {
             DisplayName = written.DisplayName,
@@ -64,21 +64,21 @@ internal static class DkronView
         };
         if (
             extra.HasField("schedule")
-            && IsEquivalent(definition.Schedule, () =>
-                DkronSchedule.Read(written.Schedule, written.TimeZone, definition.Name, plain.ParentJob)
+            && MatchesParsedValue(definition.Schedule, () =>
+                DkronSchedule.ToSchedule(written.Schedule, written.TimeZone, definition.Name, plain.ParentJob)
             )
         )
             job = job with { Schedule = written.Schedule, TimeZone = written.TimeZone };
         if (
             extra.HasField("executor")
-            && IsEquivalent((definition.Work, definition.Timeout), () =>
+            && MatchesParsedValue((definition.Work, definition.Timeout), () =>
                 DkronWork.FromDkronJob(written) is var work ? (work.Work, work.Timeout) : default
             )
         )
             job = job with { Executor = written.Executor, ExecutorConfig = written.ExecutorConfig };
         if (
             extra.HasField("tags")
-            && IsEquivalent(definition.Target, () =>
+            && MatchesParsedValue(definition.Target, () =>
                 DkronTags.ToTarget(written.Tags, definition.Target.Tags.ContainsKey)
             )
         )
@@ -88,7 +88,7 @@ internal static class DkronView
         return job;
     }
 
-    private static bool IsEquivalent<T>(T present, Func<T> written)
+    private static bool MatchesParsedValue<T>(T present, Func<T> written)
     {
         try
         {

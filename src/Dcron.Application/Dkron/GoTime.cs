@@ -6,11 +6,11 @@ namespace Dcron.Application.Dkron;
 public static class GoTime
 {
     /// <summary>Go's zero time, which means "no time".</summary>
-    public const string Zero = "0001-01-01T00:00:00Z";
+    public const string ZeroTimeText = "0001-01-01T00:00:00Z";
 
-    private const string FormatWithOffset = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
+    private const string OffsetFormat = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
 
-    private static readonly string[] InputFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", FormatWithOffset];
+    private static readonly string[] InputFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", OffsetFormat];
 
     public static string Format(DateTimeOffset time) => Instants.FormatWithFullPrecision(time);
 
@@ -21,7 +21,7 @@ public static class GoTime
         var local = zone is null ? time : TimeZoneInfo.ConvertTime(time, zone);
         return local.Offset == TimeSpan.Zero
             ? Format(time)
-            : local.ToString(FormatWithOffset, CultureInfo.InvariantCulture);
+            : local.ToString(OffsetFormat, CultureInfo.InvariantCulture);
     }
 
     /// <summary>Parses RFC 3339. The zero time becomes null.</summary>

@@ -8,7 +8,7 @@ public class NumberedRing<T>(int capacity)
     private readonly Lock gate = new();
     private readonly T[] ring = new T[capacity];
     private long lastSequenceNumber;
-    private TaskCompletionSource itemsAdded = CreateCompletionSource();
+    private TaskCompletionSource itemsAddedSignal = CreateCompletionSource();
 
     public long LastSequenceNumber
     {
@@ -31,8 +31,8 @@ public class NumberedRing<T>(int capacity)
                 ring[lastSequenceNumber % ring.Length] = create(lastSequenceNumber, one);
             }
 
-            waiting = itemsAdded;
-            itemsAdded = CreateCompletionSource();
+            waiting = itemsAddedSignal;
+            itemsAddedSignal = CreateCompletionSource();
         }
 
         waiting.TrySetResult();
@@ -45,7 +45,7 @@ public class NumberedRing<T>(int capacity)
     {
         lock (gate)
         {
-            changed = itemsAdded.Task;
+            changed = itemsAddedSignal.Task;
             var first = Math.Max(1, lastSequenceNumber - ring.Length + 1);
             missed = number + 1 < first;
             var from = Math.Max(number + 1, first);

@@ -59,8 +59,8 @@ public static class UpdateJson
         update switch
         {
             Update.JobChanged u => head with { Change = u.Change.ToString().ToLowerInvariant(), Revision = u.Revision },
-            Update.AttemptStarted u => WithAttempt(head, u.Attempt),
-            Update.AttemptFinished u => WithAttempt(head, u.Attempt) with { Outcome = u.Outcome.ToString() },
+            Update.AttemptStarted u => WithAttemptDetails(head, u.Attempt),
+            Update.AttemptFinished u => WithAttemptDetails(head, u.Attempt) with { Outcome = u.Outcome.ToString() },
             Update.DueTimesSkipped u => head with { Through = u.Through, Reason = u.Reason },
             Update.NodeUp u => head with { Node = u.Node, Address = u.Address },
             Update.NodeGone u => head with { Node = u.Node, Address = u.Address },
@@ -75,7 +75,7 @@ public static class UpdateJson
             _ => head,
         };
 
-    private static ClusterEvent WithAttempt(ClusterEvent head, AttemptId attempt) =>
+    private static ClusterEvent WithAttemptDetails(ClusterEvent head, AttemptId attempt) =>
         head with
         {
             ExecutionId = attempt.Execution.ToString(),

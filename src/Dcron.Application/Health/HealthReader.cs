@@ -26,7 +26,7 @@ public sealed class HealthReader(
 
     /// <summary>Runs only the cheap checks. The only job problems that it reports are those that keep a job from
     /// running.</summary>
-    public Task<HealthReport> ProbeAsync(CancellationToken cancel) =>
+    public Task<HealthReport> ReadForProbeAsync(CancellationToken cancel) =>
         ReadAsync(Caller.Anonymous, ProbeTimeout, isProbe: true, cancel);
 
     private async Task<HealthReport> ReadAsync(Caller caller, TimeSpan timeout, bool isProbe, CancellationToken cancel)

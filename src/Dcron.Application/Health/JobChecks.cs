@@ -70,9 +70,9 @@ internal static class JobChecks
     private static Finding ToFinding(ChannelInfo channel)
     {
         if (channel.Status != ChannelStatus.Failing)
-            return Warning("channel-broken", $"{channel.Name} cannot send: {channel.Problem}", "");
+            return Warning("channel-broken", $"{channel.Name} cannot send: {channel.StatusReason}", "");
         var fix = $"Correct the channel or its receiver, and run 'dcron alert channel test {channel.Name}'.";
-        return Warning("channel-failing", $"{channel.Name} is failing, because {channel.Problem}", fix);
+        return Warning("channel-failing", $"{channel.Name} is failing, because {channel.StatusReason}", fix);
 
         Finding Warning(string code, string cause, string remedy) =>
             new("channels", code, Severity.Warning, cause, remedy) { Subject = $"channel/{channel.Name}" };

@@ -14,7 +14,7 @@ internal static class NodeChecks
     /// files.</param>
     public static IEnumerable<Finding> CheckCrontabs(NodeCrontabs crontabs, bool hidesCause)
     {
-        if (crontabs.WhyNoLineRuns is { } why)
+        if (crontabs.InvalidCrontabError is { } why)
         {
             var cause = $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}";
             return [new("cron", "no-valid-line", Severity.Critical, cause, "Correct the file.")];
@@ -22,11 +22,20 @@ internal static class NodeChecks
         if (crontabs.Settings.StandaloneCrontabPath is not null)
             return [];
 
-        var behavior = $"This node runs crontabs as {crontabs.Settings.Flavor.Title} does";
+        var behavior = $"This node runs crontabs as {crontabs.Settings.Flavor.DisplayName} does";
         if (crontabs.Settings.SuggestedFlavor is { } own)
         {
             var remedy = $"Set dcron.crontabs.flavor = {own.Name}, and restart the node.";
-            return [new("cron", "cron-flavor", Severity.Advice, $"{behavior}, but its system has {own.Title}", remedy)];
+            return
+            [
+                new(
+                    "cron",
+                    "cron-flavor",
+                    Severity.Advice,
+                    $"{behavior}, but its system has {own.DisplayName}",
+                    remedy
+                ),
+            ];
         }
 
         if (crontabs.MisnamedFiles is [] || hidesCause)
@@ -42,7 +51,7 @@ internal static class NodeChecks
     public static IEnumerable<Finding> CheckNodes(ImmutableArray<NodeView> all, MemberList? list, DateTimeOffset now)
     {
         List<NodeView> nodes = [.. all];
-        var members = CheckMembers(nodes)
+        var members = CheckReachabilityAndExecutors(nodes)
             ?? CheckDownedNodes(nodes, list, now)
             ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count} reachable");
         return
@@ -55,7 +64,7 @@ internal static class NodeChecks
         ];
     }
 
-    private static Finding? CheckMembers(List<NodeView> nodes)
+    private static Finding? CheckReachabilityAndExecutors(List<NodeView> nodes)
     {
         const string remedy = "Restart them, or check the network between the nodes.";
         if (nodes.FindAll(IsUnreachableOrDown) is { Count: > 0 } away)

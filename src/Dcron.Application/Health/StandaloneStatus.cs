@@ -43,7 +43,7 @@ public sealed class StandaloneStatus(string nodeName) : IOutageProbe
         var (code, cause) = latestFailure;
         var description = DescribeFailure(cause);
         var storeFailure = code == NodeExitCode.StoreUnavailable ? description : null;
-        return Task.FromResult(new Outage(description, storeFailure, null) { IsConfirmed = true });
+        return Task.FromResult(new Outage(description, storeFailure, null) { HasReportedError = true });
     }
 
     private string DescribeFailure(string cause) => $"Node {nodeName} runs only its plain crontab lines. {cause}";

@@ -6,7 +6,7 @@ namespace Dcron.Application.Jobs;
 /// <param name="Problems">Why the document was rejected. Empty if it was applied.</param>
 public sealed record AppliedJob(
     int? ItemNumber,
-    string Job,
+    string JobName,
     string Result,
     IReadOnlyList<Problem> Problems,
     IReadOnlyList<string> UnconfirmedNodes
@@ -16,7 +16,7 @@ public sealed record AppliedJob(
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The calendar's name, or null if the document is a job.</summary>
-    public string? Calendar { get; init; }
+    public string? CalendarName { get; init; }
 
     public static readonly string[] ResultNames = ["created", "changed", "unchanged", "deleted", "refused"];
 
@@ -32,7 +32,7 @@ public sealed record AppliedJob(
         CalendarId calendar,
         JobChange change,
         IReadOnlyList<string> unreached
-    ) => new(item, "", ToResultName(change), [], unreached) { Calendar = calendar.Value };
+    ) => new(item, "", ToResultName(change), [], unreached) { CalendarName = calendar.Value };
 
     public static AppliedJob CreateRejected(int? item, string job, params IReadOnlyList<Problem> problems) =>
         new(item, job, "refused", problems, []);

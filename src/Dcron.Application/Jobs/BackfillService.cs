@@ -14,7 +14,7 @@ public sealed class BackfillService(GuardedClient client)
         CancellationToken cancel
     )
     {
-        var found = await client.FindToChangeAsync(job, "job.backfill", cancel);
+        var found = await client.FindJobForChangeAsync(job, "job.backfill", cancel);
         var definition = (found ?? throw RefusalException.JobNotFound(job)).Definition;
         if (WatchedJobs.WhyRerunRefused(definition) is { } why)
             throw RefusalException.FromReply(new JobReply.Refused(why));
@@ -35,7 +35,7 @@ public sealed class BackfillService(GuardedClient client)
             var end = due.Length < plan.MissingDueTimes.Length ? due[^1] : to;
             return (
                 plan,
-                new JobCommand.Backfill(job, RunSuffix.CreateForBackfill(), plan.Revision, from, end, due, 1)
+                new JobCommand.Backfill(job, RunSuffix.CreateForBackfill(), plan.JobRevision, from, end, due, 1)
             );
         }
         catch (TooManyDueTimesException e)
@@ -67,7 +67,7 @@ public sealed class BackfillService(GuardedClient client)
         command = command with { MaxParallel = maxParallel };
         // A dry run with an empty plan is not an error: clients use it to check that nothing is missing.
         if (!dryRun || !command.DueTimes.IsEmpty)
-            await SendAsync(dryRun ? client.DryRun() : client, command, plan, cancel);
+            await SendBackfillAsync(dryRun ? client.ForDryRun() : client, command, plan, cancel);
         return plan;
     }
 
@@ -81,10 +81,10 @@ public sealed class BackfillService(GuardedClient client)
                 ProblemKind.Refused,
                 "The backfill was not started because some of these due times are no longer missing. Preview it again."
             );
-        await SendAsync(client, command, plan, cancel);
+        await SendBackfillAsync(client, command, plan, cancel);
     }
 
-    private static async Task SendAsync(
+    private static async Task SendBackfillAsync(
         GuardedClient target,
         JobCommand.Backfill command,
         BackfillPlan plan,

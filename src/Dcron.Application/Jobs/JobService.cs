@@ -40,11 +40,11 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     }
 
     /// <summary>Resets and returns the jobs whose schedule position a wrong clock moved far ahead.</summary>
-    public async Task<List<JobId>> ResetClockAsync(IReadOnlyList<JobView> jobs, CancellationToken cancel)
+    public async Task<List<JobId>> ResetScheduleCursorsAsync(IReadOnlyList<JobView> jobs, CancellationToken cancel)
     {
         List<JobId> reset = [];
         var affected = jobs.Where(job =>
-            job.Problem?.Reason == MissReason.ClockSetBack || ClockResets.IsAhead(job.ScheduleCursor, access.Now)
+            job.Problem?.Reason == MissReason.ClockSetBack || ClockResets.IsTooFarAhead(job.ScheduleCursor, access.Now)
         );
         foreach (var some in affected.Select(job => job.Definition.Name).Chunk(MaxParallelClockResets))
         {
@@ -70,7 +70,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     {
         if (await client.FindDeletedJobAsync(job, cancel) is not { } deleted)
         {
-            var restored = await client.FindToChangeAsync(job, "job.restore", cancel);
+            var restored = await client.FindJobForChangeAsync(job, "job.restore", cancel);
             return restored is null
                 ? new JobReply.NotFound(job)
                 : new JobReply.Accepted(JobChange.None, restored.Revision, []);

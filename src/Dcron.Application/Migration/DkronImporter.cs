@@ -7,7 +7,7 @@ using Dcron.Contracts.Dkron;
 namespace Dcron.Application.Migration;
 
 /// <summary>Imports Dkron jobs from a running server or from a backup.</summary>
-public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
+public sealed class DkronImporter(DkronJobService jobs, CallerContext access)
 {
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(30);
 

@@ -117,13 +117,17 @@ public sealed class NodeService(
     {
         var nodes = await client.ListNodesAsync(cancel);
         var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.Author), cancel);
-        if (jobs.Current is not { IsComplete: true } all)
+        if (jobs.Current is not { IsFullyLoaded: true } all)
             return (answer, null);
         return (answer, PinnedJobs.FindJobsPinnedTo(nodes.GetNodeByName(name, jobs), nodes, all.Jobs));
     }
 
     /// <returns>The attempts that remain on the node, or null if it does not respond.</returns>
-    public async Task<NodeAttempts?> WaitUntilEmptyAsync(string name, DateTimeOffset until, CancellationToken cancel)
+    public async Task<NodeAttempts?> WaitForAttemptsToEndAsync(
+        string name,
+        DateTimeOffset until,
+        CancellationToken cancel
+    )
     {
         while (true)
         {

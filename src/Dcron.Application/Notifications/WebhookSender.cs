@@ -6,7 +6,7 @@ namespace Dcron.Application.Notifications;
 public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, ILogger<WebhookSender> log) : IDisposable
 {
     /// <summary>How long after the first try a notification is abandoned.</summary>
-    public static readonly TimeSpan RetryPeriod = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan MaxRetryDuration = TimeSpan.FromMinutes(10);
 
     private const int MaxConcurrentRequests = 16;
 
@@ -40,9 +40,9 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         var delay = TimeSpan.FromSeconds(1);
         while (await TrySendAsync(createRequest, execution, cancel) is { } failure)
         {
-            if (clock.GetElapsedTime(since) + delay > RetryPeriod)
+            if (clock.GetElapsedTime(since) + delay > MaxRetryDuration)
             {
-                LogRetriesExhausted(log, execution, RetryPeriod.TotalMinutes, failure);
+                LogRetriesExhausted(log, execution, MaxRetryDuration.TotalMinutes, failure);
                 return;
             }
 

@@ -38,13 +38,13 @@ internal sealed class DueTimeCounter(
     public async Task<RunReportTally> CountAsync(IEnumerable<JobView> jobs, JobReadModel all, CancellationToken cancel)
     {
         var bulk = new BulkAccounting(tally, window, clock.GetUtcNow(), areViewsCurrent: all.StaleSince is null);
-        var left = new List<ScheduledJob>();
+        var left = new List<JobDueTimes>();
         var asked = 0;
         var records = 0L;
         var cost = 0L;
         foreach (var view in jobs)
         {
-            var job = bulk.GetScheduledJob(view);
+            var job = bulk.GetJobDueTimes(view);
             asked = asked + 1;
             records = records + job.EstimatedRecordCount;
             if (view.CreatedAt >= window.To || bulk.TryCountFromRecentOutcomes(job))
@@ -55,7 +55,7 @@ internal sealed class DueTimeCounter(
 
         // A summary query also reads the jobs that were not requested, so its cost depends on the records of all jobs.
         if (cost > SummaryQueryCost && asked < all.Count)
-            records = all.Jobs.Sum(job => (long)bulk.GetScheduledJob(job).EstimatedRecordCount);
+            records = all.Jobs.Sum(job => (long)bulk.GetJobDueTimes(job).EstimatedRecordCount);
         var summaryCost = SummaryQueryCost + (SummarizedRecordCost * records);
         if (cost > summaryCost && await SummarizeHistoryAsync(records, cancel) is { } read)
         {
@@ -73,7 +73,7 @@ internal sealed class DueTimeCounter(
         bool HasFailedOrSkipped(JobView job) =>
             job.Counters.LastFailure >= window.From || job.RecentOutcomes.Contains(Outcome.Skipped);
 
-        bool TryCount(ScheduledJob job, JobId name)
+        bool TryCount(JobDueTimes job, JobId name)
         {
             var isRecorded = all.LeftoversByJob.IsEmpty || !all.LeftoversByJob.ContainsKey(name);
             if (

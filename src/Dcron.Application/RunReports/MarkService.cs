@@ -5,7 +5,7 @@ namespace Dcron.Application.RunReports;
 
 /// <param name="Execution">The execution that records the mark in the history.</param>
 /// <param name="IsNew">False if the due time was already marked. It then keeps its first reason.</param>
-public sealed record Mark(ExecutionId DueTime, ExecutionId Execution, bool IsNew);
+public sealed record MarkResult(ExecutionId DueTime, ExecutionId Execution, bool IsNew);
 
 /// <summary>Marks a due time that was repaired outside Dcron as succeeded, after checking its current state.</summary>
 public sealed class MarkService(GuardedClient client, TimeProvider clock)
@@ -13,13 +13,13 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
     /// <param name="id">Any execution of the due time, or the ID that a skipped one would have had.</param>
     /// <returns>Null if the job, execution or due time does not exist.</returns>
     /// <exception cref="RefusalException">The due time cannot be marked.</exception>
-    public async Task<Mark?> MarkAsync(ExecutionId id, OperatorNote note, CancellationToken cancel)
+    public async Task<MarkResult?> MarkSucceededAsync(ExecutionId id, OperatorNote note, CancellationToken cancel)
     {
         Problem[] missing = string.IsNullOrWhiteSpace(note.Reason)
             ? [new Problem("reason", "is required", "loaded the file manually")]
             : [];
         RefusalException.ThrowIfAny([.. missing, .. note.Validate(clock.GetUtcNow())]);
-        if (await client.FindToChangeAsync(id.Job, "job.mark-succeeded", cancel) is not { } job)
+        if (await client.FindJobForChangeAsync(id.Job, "job.mark-succeeded", cancel) is not { } job)
             return null;
         if (WatchedJobs.WhyMarkSucceededRefused(job.Definition) is { } local)
             throw CreateRejectionError(local);
@@ -27,11 +27,11 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
         var original = (await client.FindExecutionAsync(id, cancel))?.InPlaceOf ?? id;
         if (original.Due > clock.GetUtcNow())
             throw CreateRejectionError($"{id} cannot be marked as succeeded because it is not due yet");
-        if (await new WorkflowReader(client, clock).GetStateAsync(job, original, cancel) is not { } due)
+        if (await new WorkflowReader(client, clock).GetDueTimeStateAsync(job, original, cancel) is not { } due)
             return null;
         if (due is { Fate: Fate.Marked, Entry.Execution: { } earlier })
-            return new Mark(due.RerunTarget, earlier, IsNew: false);
-        if (!due.CanBeMarked)
+            return new MarkResult(due.RerunTarget, earlier, IsNew: false);
+        if (!due.CanBeMarkedSucceeded)
             throw CreateRejectionError($"{id} cannot be marked as succeeded because {DescribeWhyNotMarkable(due)}");
 
         var failed = due.Entry.Execution ?? due.RerunTarget;
@@ -46,7 +46,7 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
         var execution = due.RerunTarget with { Suffix = mark.Suffix };
         return await client.SendAsync(mark, cancel) switch
         {
-            JobReply.Accepted accepted => new Mark(due.RerunTarget, execution, accepted.Change != JobChange.None),
+            JobReply.Accepted accepted => new MarkResult(due.RerunTarget, execution, accepted.Change != JobChange.None),
             JobReply.NotFound => null,
             var reply => throw RefusalException.FromReply(reply),
         };

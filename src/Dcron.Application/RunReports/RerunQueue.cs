@@ -15,7 +15,7 @@ public sealed record QueuedRerun(
 {
     /// <summary>The identity of the caller, if that caller is restricted to labels and so gets only a share of the
     /// queue. Null for other callers.</summary>
-    public string? Owner { get; init; }
+    public string? QuotaSubject { get; init; }
 }
 
 /// <summary>
@@ -90,7 +90,7 @@ public sealed class RerunQueue(
             throw;
         }
 
-        LogQueued(results);
+        LogQueuedReruns(results);
         lock (gate)
         {
             if (queuedByDueTime.Count > 0 && !isPolling)
@@ -106,7 +106,7 @@ public sealed class RerunQueue(
     internal async Task StartReadyRerunsAsync(CancellationToken cancel)
     {
         var jobs = await allJobs.GetWithLocalChangesAsync(cancel);
-        if (jobs is not { IsComplete: true, StaleSince: null })
+        if (jobs is not { IsFullyLoaded: true, StaleSince: null })
             return;
         var workflows = new Workflows(jobs);
         var next = new List<QueuedRerun>();
@@ -157,7 +157,7 @@ public sealed class RerunQueue(
             return Rejected("this node is stopping; try again on another node");
         if (queuedByDueTime.Count >= MaxQueued)
             return Rejected($"this node already has {MaxQueued:N0} queued reruns; try again later");
-        if (!HasRoomFor(rerun.Owner))
+        if (!HasRoomFor(rerun.QuotaSubject))
             return Rejected("you have used your share of this node's queued reruns; try again later");
         if (!queuedByDueTime.TryAdd(rerun.DueTime, rerun))
             return Rejected("it is already queued");
@@ -169,7 +169,7 @@ public sealed class RerunQueue(
     private bool HasRoomFor(string? owner) =>
         owner is null
         || FairShare.AllowsOneMore(
-            queuedByDueTime.Values.Count(one => one.Owner == owner),
+            queuedByDueTime.Values.Count(one => one.QuotaSubject == owner),
             queuedByDueTime.Count,
             MaxQueued
         );
@@ -184,14 +184,14 @@ public sealed class RerunQueue(
         )
             unconfirmedStartTimes.Remove(id);
         foreach (var (id, sentAt) in unconfirmedStartTimes)
-            if (now - sentAt > RerunOrder.DependentStartTimeout)
+            if (now - sentAt > RerunReadiness.DependentStartTimeout)
                 unconfirmedStartTimes.Remove(id);
         var awaited = unconfirmedStartTimes.Keys.Where(id => id.Due < due).Select(id => id.Job).ToHashSet();
         var starting = next.Select(one => one.DueTime.Job).ToHashSet();
-        return RerunOrder.IsWorkflowReadyForRerun(workflow, due, now)
+        return RerunReadiness.IsWorkflowReadyForRerun(workflow, due, now)
             && !workflow.Any(job =>
                 awaited.Contains(job.Definition.Name)
-                || (starting.Contains(job.Definition.Name) && RerunOrder.WouldOverlap(job, now))
+                || (starting.Contains(job.Definition.Name) && RerunReadiness.WouldOverlap(job, now))
             );
     }
 
@@ -241,7 +241,7 @@ public sealed class RerunQueue(
     }
 
     // After a crash, this log line is the only trace of the queue.
-    private void LogQueued(List<Rerun> results)
+    private void LogQueuedReruns(List<Rerun> results)
     {
         var queued = results.Where(result => result.IsQueued).Select(result => result.DueTime);
         foreach (var job in queued.GroupBy(id => id.Job, id => id.Due))
@@ -271,7 +271,7 @@ public sealed class RerunQueue(
     /// <summary>Returns the same list instance for all jobs of a workflow, so that it can serve as a key.</summary>
     private sealed class Workflows(JobReadModel jobs)
     {
-        private readonly JobChains chains = new(jobs.Find);
+        private readonly VisibleJobGraph chains = new(jobs.Find);
         private readonly Dictionary<JobId, IReadOnlyList<JobView>> workflowByJob = [];
 
         public IReadOnlyList<JobView> GetWorkflow(JobId job)

@@ -60,9 +60,13 @@ public sealed class RerunService(
             var due =
                 id.Due > now
                     ? null
-                    : await workflowReader.GetStateAsync(job, id, cancel)
-                        ?? await workflowReader.GetStateAsync(job, ExecutionId.Scheduled(id.Job, id.Due), cancel);
-            if (WhyNotRerunnable(job, due) is { } refusal)
+                    : await workflowReader.GetDueTimeStateAsync(job, id, cancel)
+                        ?? await workflowReader.GetDueTimeStateAsync(
+                            job,
+                            ExecutionId.Scheduled(id.Job, id.Due),
+                            cancel
+                        );
+            if (GetRejectionReason(job, due) is { } refusal)
                 done.Add(new Rerun(id, null, refusal));
             else
                 wanted.Add(due!);
@@ -82,7 +86,7 @@ public sealed class RerunService(
             && wanted.TrueForAll(due => due.Entry.Suffix.Length == 0)
         )
         {
-            var suffix = CreateSuffix(job, wanted);
+            var suffix = CreateRunSuffix(job, wanted);
             ImmutableArray<DateTimeOffset> times = [.. wanted.Select(due => due.Due)];
             var backfill = new JobCommand.Backfill(asked.Key, suffix, job.Revision, times[0], times[^1], times, 1);
             var refusal = GetError(await client.SendAsync(backfill, cancel));
@@ -94,7 +98,7 @@ public sealed class RerunService(
         var planned = new List<QueuedRerun>();
         foreach (var (due, overrides) in wanted.Zip(given))
         {
-            var run = new JobCommand.Run(due.Job, CreateSuffix(job, [due]))
+            var run = new JobCommand.Run(due.Job, CreateRunSuffix(job, [due]))
             {
                 InPlaceOf = due.RerunTarget,
                 By = by,
@@ -113,7 +117,10 @@ public sealed class RerunService(
             var execution = due.RerunTarget with { Suffix = run.Suffix };
             var owner = access?.Caller is { IsLimitedToLabels: true } limited ? limited.Subject : null;
             planned.Add(
-                new(due.RerunTarget, execution, stop => RevalidateAndStartAsync(due, run, stop)) { Owner = owner }
+                new(due.RerunTarget, execution, stop => RevalidateAndStartAsync(due, run, stop))
+                {
+                    QuotaSubject = owner,
+                }
             );
         }
 
@@ -134,25 +141,25 @@ public sealed class RerunService(
     {
         if (await client.FindJobAsync(run.Job, cancel) is not { } job)
             return JobNotFoundMessage;
-        var due = await workflowReader.GetStateAsync(job, asked.RerunTarget, cancel);
-        if (WhyNotRerunnable(job, due) is { } refusal)
+        var due = await workflowReader.GetDueTimeStateAsync(job, asked.RerunTarget, cancel);
+        if (GetRejectionReason(job, due) is { } refusal)
             return refusal;
         if (due!.Entry.Execution != asked.Entry.Execution)
             return "it has been rerun in the meantime";
-        return job.Definition.Overlap == OverlapPolicy.Replace && RerunOrder.WouldOverlap(job, clock.GetUtcNow())
+        return job.Definition.Overlap == OverlapPolicy.Replace && RerunReadiness.WouldOverlap(job, clock.GetUtcNow())
             ? "the job's overlap policy allows only one run at a time; try again when the current run finishes"
             : GetError(await client.SendAsync(run, cancel));
     }
 
-    private static string? WhyNotRerunnable(JobView job, DueFate? due) =>
+    private static string? GetRejectionReason(JobView job, DueFate? due) =>
         due switch
         {
             null => "the job was not due at that time",
             { IsBlockedByUpstream: true } => "it is waiting for an upstream job; rerun from that job",
             { Fate: Fate.Ran } => "it already succeeded",
             { Fate: Fate.Marked } => "it was marked as succeeded",
-            { IsLocal: true } => WatchedJobs.WhyRerunRefused(job.Definition),
-            { CanRunAgain: false } => $"it is {RunReportFormatter.State(due)}",
+            { IsPerNodeLine: true } => WatchedJobs.WhyRerunRefused(job.Definition),
+            { CanRunAgain: false } => $"it is {RunReportFormatter.FormatState(due)}",
             _ when job.Pause is not null => "the job is paused; resume it first",
             _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,
         };
@@ -160,7 +167,7 @@ public sealed class RerunService(
     // Derives the rerun's ID suffix from the failures that it repairs. If a finished run already has that suffix
     // although the failure remains, that rerun never started its command, so the suffix is hashed again to get a new
     // ID.
-    private static string CreateSuffix(JobView job, List<DueFate> failures)
+    private static string CreateRunSuffix(JobView job, List<DueFate> failures)
     {
         var suffix = string.Join(' ', failures.Select(due => due.Entry.Execution ?? due.RerunTarget));
         do suffix = $"r{StableHash.Compute(suffix):x16}";

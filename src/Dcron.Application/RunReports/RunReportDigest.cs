@@ -41,7 +41,7 @@ public sealed record RunReportDigest(string Subject, string Text, string Html, b
                 );
         var reader = new RunReportReader(client, edits, clock)
         {
-            CountTimeout = TimeSpan.FromMinutes(2),
+            DueTimeCountTimeout = TimeSpan.FromMinutes(2),
             MaskSecrets = true,
             AlertClient = alerts,
         };
@@ -52,7 +52,7 @@ public sealed record RunReportDigest(string Subject, string Text, string Html, b
     }
 
     public static string GetPermalink(Uri site, RunReportQuery question) =>
-        $"{site.AbsoluteUri.TrimEnd('/')}/{GetPagePath(question.Window.AbsoluteRangeText, question.Label?.ToString(), question.Owner)}";
+        $"{site.AbsoluteUri.TrimEnd('/')}/{GetPagePath(question.Window.UtcRangeText, question.Label?.ToString(), question.Owner)}";
 
     public static string GetPagePath(string? when, string? label, string? owner)
     {

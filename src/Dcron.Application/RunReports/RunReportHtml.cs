@@ -61,7 +61,7 @@ public static class RunReportHtml
             {cause}{RenderParagraph(EncodeWithBoldNames(group.DescribeBlockedJobs()))}
             {RenderParagraph(Encode(group.FormatRunDetails(window)), MutedTextStyle + "font-size:13px")}
             {RenderParagraph(string.Join(" → ", steps))}
-            {string.Concat(changes)}{RenderParagraph(EncodeWithBoldNames(group.LaterEventsText), MutedTextStyle)}
+            {string.Concat(changes)}{RenderParagraph(EncodeWithBoldNames(group.SinceFailureSummary), MutedTextStyle)}
             {rerunButton}
             </div>
             """;
@@ -101,7 +101,7 @@ public static class RunReportHtml
     {
         var (text, tint, _) = GetColours(step.Result?.Fate);
         return $"<span style=\"display:inline-block;margin:3px 0;padding:4px 10px;border-radius:8px;font-size:13px;color:{text};background:{tint}\">"
-            + $"<b>{Encode(step.Job.Value)}</b> {step.State}</span>";
+            + $"<b>{Encode(step.Job.Value)}</b> {step.DisplayState}</span>";
     }
 
     private static string RenderCount(long count, string word, string colour) =>

@@ -9,14 +9,14 @@ public sealed record ExecutionCause(DueFate DueTimeState, RunReportGroup? RootCa
 /// <summary>Builds the run report on demand, for the jobs that its client can see. Nothing is precomputed.</summary>
 public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, TimeProvider clock)
 {
-    private const int MaxOutputsPerJob = 20;
-    private const int MaxOutputs = 1000;
+    private const int MaxOutputReadsPerJob = 20;
+    private const int MaxOutputReads = 1000;
     private const int MaxRelatedJobs = 500;
 
     private readonly WorkflowReader workflowReader = new(client, clock);
 
     /// <summary>The time limit for counting due times. The default suits an interactive request.</summary>
-    public TimeSpan CountTimeout { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan DueTimeCountTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Set this if the client does not check permissions itself. It hides values that a viewer may not see,
     /// and the output and edits of jobs outside the report's filter.</summary>
@@ -32,14 +32,14 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     /// open are counted as open.</param>
     public async Task<RunReport> ReadAsync(RunReportQuery question, JobReadModel jobs, CancellationToken cancel)
     {
-        var chains = new JobChains(jobs.Find);
+        var chains = new VisibleJobGraph(jobs.Find);
         var selected = jobs.Jobs.Where(job => question.MatchesJob(job.Definition)).ToList();
         // Include upstream jobs, because the root cause may be another team's job.
         var upstream =
             selected.Count == jobs.Count
                 ? []
                 : chains.GetAncestors(selected.Select(job => job.Definition.Name)).Select(job => jobs.Find(job)!);
-        var census = new DueTimeCounter(client, question, clock, clock.GetUtcNow() + CountTimeout);
+        var census = new DueTimeCounter(client, question, clock, clock.GetUtcNow() + DueTimeCountTimeout);
         var tally = await census.CountAsync(selected.Concat(upstream), jobs, cancel);
 
         var diagnoses = await DiagnoseFailuresAsync(tally.DueTimesToDescribe.FindAll(IsShown), jobs, census, cancel);
@@ -77,7 +77,9 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         var isComplete = tally.UncountedJobs.Count == 0 && quarantined.Count == 0;
         var listedAlerts = alerts
             .Take(RunReport.MaxGroups)
-            .Select(alert => IsLabelRestricted ? alert with { Cause = chains.Redact(alert.Cause) } : alert);
+            .Select(alert =>
+                IsLabelRestricted ? alert with { Cause = chains.RedactHiddenUpstreamJob(alert.Cause) } : alert
+            );
         return new RunReport(question, tally.Counts, tally.TimeBuckets, [.. shown], [.. notes], isComplete)
         {
             ProblemCount = groups.Count(group => group.NeedsAttention) + otherAlerts.Count,
@@ -105,13 +107,13 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     {
         if (jobs.Find(place.Job) is not { } job)
             return null;
-        if (await workflowReader.GetStateAsync(job, place, cancel) is not { } own)
+        if (await workflowReader.GetDueTimeStateAsync(job, place, cancel) is not { } own)
             return null;
-        var chains = new JobChains(jobs.Find);
+        var chains = new VisibleJobGraph(jobs.Find);
         var upstream = chains.GetAncestors([own.Job]).ToList();
         var others = upstream.Union(chains.GetWorkflowJobs(own.Job)).Where(name => name != own.Job);
         var related = others.Take(MaxRelatedJobs).Select(jobs.Find).OfType<JobView>();
-        List<DueFate> fates = [own, .. await workflowReader.GetStatesAsync(related, own.RerunTarget, cancel)];
+        List<DueFate> fates = [own, .. await workflowReader.GetDueTimeStatesAsync(related, own.RerunTarget, cancel)];
 
         var notable = fates.FindAll(due => due.IsFailure || due.IsRerun || (due == own && due.Fate == Fate.LeftOut));
         var diagnoses = await DiagnoseFailuresAsync(notable, jobs, census: null, cancel);
@@ -142,7 +144,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         List<Alert> found = [];
         if (AlertClient is null)
             return found;
-        foreach (var kind in AlertWords.IncidentKinds.Where(kind => kind.IsSlaBreach()))
+        foreach (var kind in AlertFormatter.IncidentKinds.Where(kind => kind.IsSlaBreach()))
         {
             for (var before = ""; ; )
             {
@@ -189,9 +191,9 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             .GroupBy(due => (due.Job, due.Entry.Reason))
             .ToList();
         var read = series
-            .SelectMany(one => one.Take(MaxOutputsPerJob).Index())
+            .SelectMany(one => one.Take(MaxOutputReadsPerJob).Index())
             .OrderBy(one => one.Index)
-            .Take(MaxOutputs)
+            .Take(MaxOutputReads)
             .Select(one => one.Item);
         var found = new Dictionary<ExecutionId, Diagnosis?>();
         var withoutOutput = new Dictionary<ExecutionId, Diagnosis>();
@@ -238,12 +240,12 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     private async Task<RunReportGroup> AddGroupDetailsAsync(
         RunReportGroup group,
         List<DueFate> known,
-        JobChains chains,
+        VisibleJobGraph chains,
         CancellationToken cancel
     )
     {
         var root = group.PrimaryFailure;
-        var job = chains.Find(group.PrimaryFailure.Job)!;
+        var job = chains.FindJob(group.PrimaryFailure.Job)!;
         var sameRun = known
             .Concat(group.RootFailures)
             .Concat(group.OtherBlockingFailures)
@@ -255,12 +257,12 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         var hasRecovered = root.IsFailure && HasSucceededAfter(job, group.RootFailures.Max(one => one.Due));
         return group with
         {
-            Cause = IsLabelRestricted ? chains.Redact(group.Cause) : group.Cause,
+            Cause = IsLabelRestricted ? chains.RedactHiddenUpstreamJob(group.Cause) : group.Cause,
             Workflow = await workflowReader.ReadAsync(chains, root.RerunTarget, sameRun, cancel),
             LastSuccessComparison = failed is null
                 ? null
-                : await new LastGoodRun(client, audit, MaskSecrets).CompareAsync(job, failed, cancel),
-            LaterEventsText =
+                : await new LastSuccessComparer(client, audit, MaskSecrets).CompareAsync(job, failed, cancel),
+            SinceFailureSummary =
                 hasRecovered ? $"A later run of `{root.Job}` succeeded."
                 : failed?.Revision < job.Revision
                     ? $"`{root.Job}` has since been edited; a new run uses revision {job.Revision}."

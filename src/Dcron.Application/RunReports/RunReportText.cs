@@ -40,7 +40,7 @@ public static class RunReportText
         var branches = rerunnable.Take(1).SelectMany(GetJobsToRerun).ToList();
         var runFrom = string.Join(' ', branches.Select(job => $"--run-from {job}"));
         if (branches.Count > 0)
-            lines.AddRange(["", $"To rerun: dcron report {window.AbsoluteRangeText} {runFrom}"]);
+            lines.AddRange(["", $"To rerun: dcron report {window.UtcRangeText} {runFrom}"]);
         if (report.CauseGroups.SelectMany(group => group.RerunTargets).Select(due => due.Job).Except(branches).Any())
             lines.Add("Add --run-from for each other failed job.");
         if (site is not null)
@@ -50,7 +50,7 @@ public static class RunReportText
 
     // A job with several upstream jobs continues only when all failed ones have been rerun.
     private static IEnumerable<JobId> GetJobsToRerun(RunReportGroup group) =>
-        (group.BlockedSteps.IsEmpty ? group.RerunTargets.Take(1) : group.Repairs)
+        (group.BlockedSteps.IsEmpty ? group.RerunTargets.Take(1) : group.AllRerunTargets)
             .Select(due => due.Job)
             .Distinct()
             .Take(WorkflowRun.MaxSteps);
@@ -58,9 +58,9 @@ public static class RunReportText
     private static IEnumerable<string> RenderDetails(RunReportGroup group, RunReportWindow window)
     {
         yield return group.FormatRunDetails(window);
-        var stages = group.WorkflowSteps.GroupBy(step => step.Depth, step => $"{step.Job} ({step.State})");
+        var stages = group.WorkflowSteps.GroupBy(step => step.Depth, step => $"{step.Job} ({step.DisplayState})");
         yield return string.Join(" -> ", stages.Select(same => string.Join(", ", same)));
-        yield return group.LaterEventsText;
+        yield return group.SinceFailureSummary;
         if (group.LastSuccessComparison is not { } comparison)
             yield break;
 

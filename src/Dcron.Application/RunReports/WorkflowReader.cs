@@ -8,7 +8,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
 
     /// <summary>The latest state of a job in the run of <paramref name="place"/>, reruns included.</summary>
     /// <returns>Null if the job was not due then, or the run has not reached it.</returns>
-    public async Task<DueFate?> GetStateAsync(JobView job, ExecutionId place, CancellationToken cancel)
+    public async Task<DueFate?> GetDueTimeStateAsync(JobView job, ExecutionId place, CancellationToken cancel)
     {
         var name = job.Definition.Name;
         var due = place.Due;
@@ -27,7 +27,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
             From = due,
             To = due,
         };
-        var recorded = await client.FindExecutionsAsync(query, null, MaxExecutionsPerDueTime, cancel);
+        var recorded = await client.SearchExecutionsAsync(query, null, MaxExecutionsPerDueTime, cancel);
         var runs = job.OpenExecutions.Where(open => open.Id.Due == due).Concat(recorded.Items).ToList();
         var original = runs.Find(run => run.Id.Suffix == place.Suffix);
         // A backfill has the state of the scheduled due time that it fills.
@@ -37,7 +37,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
     }
 
     /// <summary>The latest states of several jobs in one run. Jobs without a state are omitted.</summary>
-    public async Task<List<DueFate>> GetStatesAsync(
+    public async Task<List<DueFate>> GetDueTimeStatesAsync(
         IEnumerable<JobView> jobs,
         ExecutionId place,
         CancellationToken cancel
@@ -46,7 +46,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         var found = new List<DueFate>();
         foreach (var some in jobs.Chunk(DueTimeCounter.MaxParallelRequests))
             found.AddRange(
-                (await Task.WhenAll(some.Select(job => GetStateAsync(job, place, cancel)))).OfType<DueFate>()
+                (await Task.WhenAll(some.Select(job => GetDueTimeStateAsync(job, place, cancel)))).OfType<DueFate>()
             );
         return found;
     }
@@ -55,22 +55,22 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
     /// <param name="known">States of this run that were already read. Their failures are kept if the workflow is
     /// truncated.</param>
     public async Task<WorkflowRun> ReadAsync(
-        JobChains chains,
+        VisibleJobGraph chains,
         ExecutionId place,
         IEnumerable<DueFate> known,
         CancellationToken cancel
     )
     {
         var fates = known.DistinctBy(due => due.Job).ToDictionary(due => due.Job);
-        var workflow = chains.GetWorkflowAround(place.Job, job =>
+        var workflow = chains.GetSurroundingWorkflow(place.Job, job =>
             fates.GetValueOrDefault(job) is { IsFailure: true, IsBlockedByUpstream: false }
         );
         var missing = workflow
             .Steps.Where(step => !fates.ContainsKey(step.Job))
-            .Select(step => chains.Find(step.Job))
+            .Select(step => chains.FindJob(step.Job))
             .OfType<JobView>()
             .ToList();
-        foreach (var due in await GetStatesAsync(missing, place, cancel))
+        foreach (var due in await GetDueTimeStatesAsync(missing, place, cancel))
             fates[due.Job] = due;
         return workflow with
         {
@@ -133,16 +133,16 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
     )
     {
         var query = new ExecutionQuery { Job = job.Definition.Name, To = through };
-        var recorded = await client.FindExecutionsAsync(query, null, 4 * limit, cancel);
+        var recorded = await client.SearchExecutionsAsync(query, null, 4 * limit, cancel);
         var runs = job
             .OpenExecutions.Concat(recorded.Items)
-            .Where(run => run.Id.Due <= through && IsScheduled(run))
+            .Where(run => run.Id.Due <= through && IsScheduledOrBackfillRun(run))
             .Select(run => run.Id.Due);
         return job.QuarantineReason is null && job.UpdatedAt < through
             ? runs.Concat(DueTimes.LatestBetween(job.Definition, job.UpdatedAt, through, limit))
             : runs;
     }
 
-    private static bool IsScheduled(ExecutionView run) =>
+    private static bool IsScheduledOrBackfillRun(ExecutionView run) =>
         string.IsNullOrEmpty((run.InPlaceOf ?? run.Id).Suffix) || run is { Trigger: Trigger.Backfill, InPlaceOf: null };
 }

@@ -2,8 +2,8 @@ using Dcron.Core.Causes;
 
 namespace Dcron.Application.Search;
 
-/// <param name="Lines">The first few lines that contain the text.</param>
-public sealed record OutputHit(ExecutionId Execution, Outcome? Outcome, ImmutableArray<string> Lines);
+/// <param name="MatchingLines">The first few lines that contain the text.</param>
+public sealed record OutputHit(ExecutionId Execution, Outcome? Outcome, ImmutableArray<string> MatchingLines);
 
 /// <summary>Searches the output of recorded runs, newest first. It scans page by page, because an index would add cost
 /// to every run.</summary>
@@ -23,12 +23,17 @@ public static class OutputSearch
         CancellationToken cancel
     )
     {
-        var page = await client.FindExecutionsAsync(new ExecutionQuery { Output = text }, cursor, RunsPerPage, cancel);
+        var page = await client.SearchExecutionsAsync(
+            new ExecutionQuery { Output = text },
+            cursor,
+            RunsPerPage,
+            cancel
+        );
         var runs = await Task.WhenAll(page.Items.Select(run => client.FindExecutionAsync(run.Id, cancel)));
         var hits =
             from run in runs.OfType<ExecutionView>()
-            let lines = run.Attempts.SelectMany(attempt => OutputLines.FindContaining(attempt.Output, text))
+            let lines = run.Attempts.SelectMany(attempt => OutputLines.FindLinesContaining(attempt.Output, text))
             select new OutputHit(run.Id, run.Outcome, [.. lines.Distinct().Take(MaxLinesPerHit)]);
-        return new([.. hits.Where(hit => !hit.Lines.IsEmpty)], page.Next);
+        return new([.. hits.Where(hit => !hit.MatchingLines.IsEmpty)], page.Next);
     }
 }

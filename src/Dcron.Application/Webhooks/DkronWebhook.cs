@@ -1,7 +1,11 @@
 namespace Dcron.Application.Webhooks;
 
 /// <summary>A webhook's URL, payload and headers, from Dkron's settings.</summary>
-public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray<(string Name, string Value)> Headers)
+public sealed record DkronWebhook(
+    Uri Url,
+    DkronTemplate PayloadTemplate,
+    ImmutableArray<(string Name, string Value)> Headers
+)
 {
     /// <exception cref="FormatException">The header does not have the form <c>Name: value</c>.</exception>
     public static (string Name, string Value) ParseHeader(string header)
@@ -18,7 +22,7 @@ public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray
     {
         var request = new HttpRequestMessage(HttpMethod.Post, Url)
         {
-            Content = new ByteArrayContent(System.Text.Encoding.UTF8.GetBytes(Payload.Render(valueOf))),
+            Content = new ByteArrayContent(System.Text.Encoding.UTF8.GetBytes(PayloadTemplate.Render(valueOf))),
         };
         foreach (var (name, value) in Headers)
             if (!request.Headers.TryAddWithoutValidation(name, value))

@@ -91,7 +91,7 @@ public sealed class DkronWebhookNotifier(
         var last = executions[^1];
         return name switch
         {
-            "JobName" => last.Execution.Job.Value,
+            "JobName" => last.ExecutionId.Job.Value,
             "ReportingNode" => nodeName,
             "StartTime" => FormatTime(executions[0].StartedAt),
             "FinishedAt" => FormatTime(last.FinishedAt),

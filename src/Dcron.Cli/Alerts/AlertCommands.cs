@@ -11,16 +11,16 @@ internal static class AlertCommands
         CommandGroup.Create(
             "alert",
             "Lists, acknowledges and silences alerts, and manages notification channels.",
-            CreateStatusCommand(options),
-            CreateListCommand(options),
+            BuildStatusVerb(options),
+            BuildListVerb(options),
             SilenceCommands.BuildAcknowledgeVerb(options),
             SilenceCommands.Build(options),
             channel,
-            CreateDeliveriesCommand(options),
-            CreateTestCommand(options)
+            BuildDeliveriesVerb(options),
+            BuildTestVerb(options)
         );
 
-    private static Verb CreateStatusCommand(GlobalOptions options) =>
+    private static Verb BuildStatusVerb(GlobalOptions options) =>
         new(
             "status",
             "Shows the notification channels and the firing job and node alerts.",
@@ -38,7 +38,7 @@ internal static class AlertCommands
             }
         );
 
-    private static Verb CreateListCommand(GlobalOptions options)
+    private static Verb BuildListVerb(GlobalOptions options)
     {
         var job = new Option<string?>("--job") { Description = "Filter by job.", HelpName = "NAME" };
         var limit = new Option<int>("--limit", "-n")
@@ -59,14 +59,14 @@ internal static class AlertCommands
                     throw Failure.CreateUsageError($"--limit must be from 1 to 100, not {wanted}.");
                 var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
                 var answer = await session.Api.ListAlertsAsync(name, wanted, cancel);
-                var grid = new Grid("At", "Alert", "Told", "Cause") { IsLastColumnReason = true };
+                var grid = new Grid("At", "Alert", "Told", "Cause") { HasReasonColumn = true };
                 foreach (var alert in answer.Select(item => item.Value))
                 {
-                    var told = (alert.Deliveries ?? [])
+                    var notified = (alert.Deliveries ?? [])
                         .Select(one => $"{one.Channel}: {one.State}")
                         .Distinct()
                         .DefaultIfEmpty("nobody");
-                    grid.Add(Instants.Format(alert.At), alert.Title, string.Join(", ", told), alert.Cause);
+                    grid.AddRow(Instants.Format(alert.At), alert.Title, string.Join(", ", notified), alert.Cause);
                 }
 
                 PrintGridOrEmptyMessage(session, answer, alert => alert.Id, grid, "No alerts found.");
@@ -78,7 +78,7 @@ internal static class AlertCommands
         };
     }
 
-    private static Verb CreateDeliveriesCommand(GlobalOptions options) =>
+    private static Verb BuildDeliveriesVerb(GlobalOptions options) =>
         new(
             "deliveries",
             "Lists recent notifications and email digests with their delivery status.",
@@ -87,7 +87,7 @@ internal static class AlertCommands
             async (_, session, cancel) => PrintDeliveries(session, await session.Api.ListDeliveriesAsync(cancel))
         );
 
-    private static Verb CreateTestCommand(GlobalOptions options)
+    private static Verb BuildTestVerb(GlobalOptions options)
     {
         var channel = new Argument<string?>("channel")
         {
@@ -148,7 +148,14 @@ internal static class AlertCommands
     {
         var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail");
         foreach (var one in answer.Select(item => item.Value))
-            grid.Add(Instants.Format(one.ChangedAt), FormatRecipient(one), one.State, one.Tries, one.Title, one.Detail);
+            grid.AddRow(
+                Instants.Format(one.ChangedAt),
+                FormatRecipient(one),
+                one.State,
+                one.Tries,
+                one.Title,
+                one.Detail
+            );
         const string emptyMessage = "No notifications have been sent. Run 'dcron alert test' to send a test.";
         PrintGridOrEmptyMessage(session, answer, one => one.Id, grid, emptyMessage);
     }
@@ -160,7 +167,7 @@ internal static class AlertCommands
         Grid grid,
         string emptyMessage
     )
-        where T : class => session.PrintAll(answer, answer.Select(one => id(one.Value)), _ =>
+        where T : class => session.PrintArray(answer, answer.Select(one => id(one.Value)), _ =>
         {
             if (grid.RowCount == 0)
                 session.Terminal.PrintNote(emptyMessage);
@@ -181,11 +188,11 @@ internal static class AlertCommands
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
         var channels = new Grid("Channel", "Type", "Gets");
-        var open = new Grid("Since", "Not over", "Cause") { IsLastColumnReason = true };
+        var open = new Grid("Since", "Not over", "Cause") { HasReasonColumn = true };
         foreach (var one in status.Channels)
-            channels.Add(one.Name, one.Type, one.Gets);
+            channels.AddRow(one.Name, one.Type, one.Gets);
         foreach (var one in status.Open)
-            open.Add(Instants.Format(one.At), one.Title + FormatStateSuffix(one), one.Cause);
+            open.AddRow(Instants.Format(one.At), one.Title + FormatStateSuffix(one), one.Cause);
         if (channels.RowCount > 0)
             channels.Print(terminal);
         else

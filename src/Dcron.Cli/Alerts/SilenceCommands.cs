@@ -52,7 +52,7 @@ internal static class SilenceCommands
                 if (answer.Count == 0)
                     throw Failure.CreateRefused(noneFiring, []);
                 var action = removes ? "unacknowledged" : "acknowledged";
-                session.PrintAll(answer, answer.Select(alert => alert.Value.Kind), alerts =>
+                session.PrintArray(answer, answer.Select(alert => alert.Value.Kind), alerts =>
                 {
                     foreach (var alert in alerts)
                         session.Terminal.Out.WriteLine($"{action}: {alert.Title}");
@@ -110,7 +110,10 @@ internal static class SilenceCommands
                 var request = new SilenceRequest(expiry, why, by)
                 {
                     Jobs = parsed.GetValue(jobs),
-                    Labels = LabelOptions.Read(parsed.GetValue(labels) ?? [], "Create a silence for each value."),
+                    Labels = LabelOptions.ParseLabels(
+                        parsed.GetValue(labels) ?? [],
+                        "Create a silence for each value."
+                    ),
                     Nodes = parsed.GetValue(nodes),
                     Kinds = parsed.GetValue(kinds),
                 };
@@ -151,11 +154,11 @@ internal static class SilenceCommands
         new("list", "Lists the active silences.", "dcron alert silence list", options, async (_, session, cancel) =>
         {
             var answer = await session.Api.ListSilencesAsync(cancel);
-            session.PrintAll(answer, answer.Select(silence => silence.Value.Id), silences =>
+            session.PrintArray(answer, answer.Select(silence => silence.Value.Id), silences =>
             {
                 var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
                 foreach (var one in silences)
-                    grid.Add(one.Id, Instants.Format(one.Until), one.Description, one.By, one.Reason);
+                    grid.AddRow(one.Id, Instants.Format(one.Until), one.Description, one.By, one.Reason);
                 if (grid.RowCount == 0)
                     session.Terminal.PrintNote("No silences are active.");
                 else

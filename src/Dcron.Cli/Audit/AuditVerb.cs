@@ -94,7 +94,7 @@ internal static class AuditVerb
         {
             var outcome = entry.Outcome + (entry.Count == 1 ? "" : $" ({entry.Count} times)");
             var at = Instants.Format(new DateTimeOffset(entry.At));
-            grid.Add(at, entry.Who, entry.Address, entry.Door, entry.Action, entry.Thing, outcome, entry.Detail);
+            grid.AddRow(at, entry.Who, entry.Address, entry.Door, entry.Action, entry.Thing, outcome, entry.Detail);
         }
 
         grid.Print(terminal);

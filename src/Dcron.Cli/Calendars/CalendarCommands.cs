@@ -8,11 +8,11 @@ internal static class CalendarCommands
         CommandGroup.Create(
             "calendar",
             "Manages calendars, which define the days and times when jobs do not run.",
-            CalendarViews.BuildListVerb(options),
-            CalendarViews.BuildShowVerb(options),
-            CalendarChanges.BuildApplyVerb(options),
-            CalendarChanges.BuildImportVerb(options),
-            CalendarChanges.BuildDeleteVerb(options),
-            CalendarViews.BuildPreviewVerb(options)
+            CalendarReadVerbs.BuildListVerb(options),
+            CalendarReadVerbs.BuildShowVerb(options),
+            CalendarWriteVerbs.BuildApplyVerb(options),
+            CalendarWriteVerbs.BuildImportVerb(options),
+            CalendarWriteVerbs.BuildDeleteVerb(options),
+            CalendarReadVerbs.BuildPreviewVerb(options)
         );
 }

@@ -32,7 +32,7 @@ internal static class ChangeCommands
             "Sets the tags, time zone, timeout, retries, jitter, minute, labels or owner of the selected jobs.",
             "--label team=billing --set-timeout 10m",
             options,
-            (parsed, _) => new JsonObject { ["set"] = edit.Read(parsed) }
+            (parsed, _) => new JsonObject { ["set"] = edit.ReadEdits(parsed) }
         );
         edit.AddTo(verb);
         return verb;
@@ -125,7 +125,7 @@ internal static class ChangeCommands
                     {
                         var grid = new Grid("Id", "At", "By", "State", "Change");
                         foreach (var one in changes.Select(change => change.Value))
-                            grid.Add(one.Id, one.At, one.By, one.State, one.Title);
+                            grid.AddRow(one.Id, one.At, one.By, one.State, one.Title);
                         grid.Print(session.Terminal);
                         return Task.CompletedTask;
                     }

@@ -77,7 +77,7 @@ internal sealed class ChangeFlow
             to.WriteLine($"{forecast.Title}. In the next 24 hours:");
         foreach (var impact in forecast.Impacts)
             to.WriteLine($"  {impact.Text} ({FormatNames(impact.Named.Select(job => job.Name), impact.Jobs)})");
-        foreach (var line in GroupByReason(forecast.LeftOut))
+        foreach (var line in FormatRemarksByReason(forecast.LeftOut))
             to.WriteLine($"Not changed: {line}");
         if (Curve(forecast.CurveBefore) is not [_, ..] before)
             return;
@@ -87,7 +87,7 @@ internal sealed class ChangeFlow
                 $"{name} |{string.Concat(curve.Select(jobs => SparklineCharacters[(8 * Math.Min(jobs, top) + top - 1) / top]))}| peak: {curve.Max()} running"
             );
 
-        static int[] Curve(IReadOnlyList<int>? minutes) => [.. (minutes ?? []).Take(Spread.MinutesPerHour)];
+        static int[] Curve(IReadOnlyList<int>? minutes) => [.. (minutes ?? []).Take(LoadSpreadPlan.MinutesPerHour)];
     }
 
     private static void ReportResult(Response<MadeChangeResponse> answer, Session session)
@@ -105,10 +105,10 @@ internal sealed class ChangeFlow
             );
         var progress = $"only {change.Done} of {change.Steps} changes were applied";
         if (state is not ("done" or "undone"))
-            throw Failure.CreateRefused(progress, [.. GroupByReason(change.Refused)]);
+            throw Failure.CreateRefused(progress, [.. FormatRemarksByReason(change.Refused)]);
     }
 
-    private static IEnumerable<string> GroupByReason(IEnumerable<ChangeRemark> remarks) =>
+    private static IEnumerable<string> FormatRemarksByReason(IEnumerable<ChangeRemark> remarks) =>
         remarks
             .GroupBy(one => one.Reason, one => one.Name)
             .Select(alike => $"{FormatNames(alike, alike.Count())}: {alike.Key}");

@@ -7,12 +7,12 @@ namespace Dcron.Cli.Changes;
 /// <summary>The options of <c>dcron bulk edit</c>.</summary>
 internal sealed class EditOptions
 {
-    private readonly Option<string[]> tags = Repeatable("--set-tag", "NAME=VALUE", "Require a node tag.");
+    private readonly Option<string[]> setTagsOption = Repeatable("--set-tag", "NAME=VALUE", "Require a node tag.");
     private readonly Option<string[]> removeTags = Repeatable("--remove-tag", "NAME", "Remove a required node tag.");
-    private readonly Option<string[]> labels = Repeatable("--set-label", "NAME=VALUE", "Set a label.");
+    private readonly Option<string[]> setLabelsOption = Repeatable("--set-label", "NAME=VALUE", "Set a label.");
     private readonly Option<string[]> removeLabels = Repeatable("--remove-label", "NAME", "Remove a label.");
     private readonly Option<string?> timeZone = Text("--set-timezone", "ZONE", "Time zone, such as Europe/Berlin.");
-    private readonly Option<string?> minute = Text(
+    private readonly Option<string?> setMinuteOption = Text(
         "--set-minute",
         "MINUTE",
         "Minute: 0 to 59, or H for a hash of the job name."
@@ -31,7 +31,18 @@ internal sealed class EditOptions
     );
 
     private Option[] AllOptions =>
-        [tags, removeTags, labels, removeLabels, timeZone, minute, timeout, jitter, retries, owner];
+        [
+            setTagsOption,
+            removeTags,
+            setLabelsOption,
+            removeLabels,
+            timeZone,
+            setMinuteOption,
+            timeout,
+            jitter,
+            retries,
+            owner,
+        ];
 
     public void AddTo(Verb verb)
     {
@@ -40,7 +51,7 @@ internal sealed class EditOptions
     }
 
     /// <exception cref="Failure">Nothing is set, or a tag or a label has no value.</exception>
-    public JsonObject Read(ParseResult parsed)
+    public JsonObject ReadEdits(ParseResult parsed)
     {
         if (AllOptions.All(option => parsed.GetResult(option) is null))
             throw Failure.CreateUsageError(
@@ -48,12 +59,12 @@ internal sealed class EditOptions
             );
         return new JsonObject
         {
-            ["tags"] = ReadPairs(parsed, tags),
+            ["tags"] = ReadPairs(parsed, setTagsOption),
             ["removeTags"] = ReadNames(parsed, removeTags),
-            ["labels"] = ReadPairs(parsed, labels),
+            ["labels"] = ReadPairs(parsed, setLabelsOption),
             ["removeLabels"] = ReadNames(parsed, removeLabels),
             ["timezone"] = parsed.GetValue(timeZone),
-            ["minute"] = parsed.GetValue(minute),
+            ["minute"] = parsed.GetValue(setMinuteOption),
             ["timeout"] = parsed.GetValue(timeout),
             ["jitter"] = parsed.GetValue(jitter),
             ["retries"] = parsed.GetValue(retries),

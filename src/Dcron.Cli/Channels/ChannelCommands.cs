@@ -38,11 +38,11 @@ internal static class ChannelCommands
             async (_, session, cancel) =>
             {
                 var answer = await session.Api.ListChannelsAsync(cancel);
-                session.PrintAll(answer, answer.Select(item => item.Value.Name).Distinct(), channels =>
+                session.PrintArray(answer, answer.Select(item => item.Value.Name).Distinct(), channels =>
                 {
                     var grid = new Grid("Channel", "Type", "Source", "Status", "Receives");
                     foreach (var one in channels)
-                        grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
+                        grid.AddRow(one.Name, one.Type, one.Source, one.Status, one.Receives);
                     if (grid.RowCount == 0)
                         session.Terminal.PrintNote(
                             "No channels found. Add one with 'dcron alert channel set NAME type=slack --ask url'."
@@ -109,7 +109,7 @@ internal static class ChannelCommands
             async (parsed, session, cancel) =>
             {
                 var answer = await session.Api.TestAlertsAsync(parsed.GetRequiredValue(name), null, cancel);
-                session.PrintAll(answer, answer.Select(item => item.Value.Id), all =>
+                session.PrintArray(answer, answer.Select(item => item.Value.Id), all =>
                     all.ForEach(one => session.Terminal.Out.WriteLine($"{one.State}: {one.Detail}"))
                 );
                 if (answer.Any(item => item.Value.State != "delivered"))

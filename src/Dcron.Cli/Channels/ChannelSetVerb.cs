@@ -25,7 +25,7 @@ internal static class ChannelSetVerb
             HelpName = "KEY",
         };
         const string fromFileHelp = "Read a value from a file, or from standard input with '-'.";
-        var fromFile = PairOptions.Create("--from-file", fromFileHelp, "KEY=FILE");
+        var fromFile = KeyValueOptions.Create("--from-file", fromFileHelp, "KEY=FILE");
         return new Verb(
             "set",
             "Creates a managed channel, or changes the given settings and keeps the others.",
@@ -43,7 +43,7 @@ internal static class ChannelSetVerb
                 List<(ChannelField Field, string Value)> given =
                 [
                     .. (parsed.GetValue(pairs) ?? []).Select(ParseSetting),
-                    .. PairOptions
+                    .. KeyValueOptions
                         .Read(parsed, fromFile)
                         .Select(pair => ReadFromFile(terminal, GetField(pair.Key), pair.Value)),
                     .. (parsed.GetValue(ask) ?? [])

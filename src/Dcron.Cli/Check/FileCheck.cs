@@ -99,7 +99,7 @@ internal sealed class FileCheck(string? fileKind, Terminal terminal)
             : fileKind == SystemCrontabKind;
         var isStandalone = fileKind == ContainerCrontabKind;
         foreach (var note in CrontabReader.Validate(content, isRoots: true, isSystem, isStandalone: isStandalone))
-            Problems.Add(new(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message));
+            Problems.Add(new(name, note.LineNumber, note.Severity == CrontabSeverity.Error, note.Message));
     }
 
     private void CheckJobs(string name, byte[] content)

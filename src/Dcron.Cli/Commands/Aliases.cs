@@ -12,7 +12,7 @@ internal static class Aliases
     };
 
     // The command names of release 0.3.0, by current name.
-    private static readonly Dictionary<string, string> LegacyNames = new()
+    private static readonly Dictionary<string, string> LegacyNamesByCommand = new()
     {
         ["report"] = "night",
         ["bulk"] = "change",
@@ -26,7 +26,7 @@ internal static class Aliases
     {
         if (command is Verb && VerbAliases.TryGetValue(command.Name, out var alias))
             command.Aliases.Add(alias);
-        if (LegacyNames.TryGetValue(command.Name, out var released))
+        if (LegacyNamesByCommand.TryGetValue(command.Name, out var released))
             command.Aliases.Add(released);
         foreach (var option in command.Options)
         {

@@ -34,7 +34,7 @@ internal static class ContextCommands
                     {
                         var grid = new Grid("Used", "Name", "Endpoint");
                         foreach (var (name, _) in file.Contexts)
-                            grid.Add(name == file.CurrentContextName ? "*" : "", name, FormatEndpoints(file, name));
+                            grid.AddRow(name == file.CurrentContextName ? "*" : "", name, FormatEndpoints(file, name));
                         if (grid.RowCount > 0)
                             grid.Print(session.Terminal);
                         else

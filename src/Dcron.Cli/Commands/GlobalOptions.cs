@@ -14,7 +14,7 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     public Terminal Terminal { get; } = terminal;
 
-    public Option<string?> Endpoint { get; } =
+    public Option<string?> EndpointOption { get; } =
         new("--endpoint")
         {
             Description =
@@ -23,7 +23,7 @@ internal sealed class GlobalOptions(Terminal terminal)
             Recursive = true,
         };
 
-    public Option<string?> Context { get; } =
+    public Option<string?> ContextOption { get; } =
         new("--context")
         {
             Description = "Context (named cluster) to use. See 'dcron context add'.",
@@ -31,9 +31,9 @@ internal sealed class GlobalOptions(Terminal terminal)
             Recursive = true,
         };
 
-    public Option<string> Output { get; } = CreateOutputOption();
+    public Option<string> OutputFormatOption { get; } = CreateOutputOption();
 
-    public Option<string> Timeout { get; } =
+    public Option<string> RequestTimeoutOption { get; } =
         new("--timeout")
         {
             Description = "Timeout for each request to the server, such as 5s.",
@@ -52,12 +52,12 @@ internal sealed class GlobalOptions(Terminal terminal)
         string? endpointToken = null
     )
     {
-        var text = parsed.GetValue(Timeout);
+        var text = parsed.GetValue(RequestTimeoutOption);
         if (!DurationText.TryParse(text, out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
             throw Failure.CreateUsageError(
                 $"--timeout '{text}' is not valid. Use a positive duration of at most one day, such as 30s."
             );
-        var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
+        var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(OutputFormatOption), ignoreCase: true);
         return new Session(Terminal, form, () =>
         {
             var targets = endpoints is null ? FindEndpoints(parsed) : endpoints.Select(ToEndpoint).ToList();
@@ -92,9 +92,9 @@ internal sealed class GlobalOptions(Terminal terminal)
     // DCRON_TOKEN overrides the current context's token, which may be the administrator token from 'dcrond init'.
     private List<ApiEndpoint> FindEndpoints(ParseResult parsed)
     {
-        var context = parsed.GetValue(Context);
+        var context = parsed.GetValue(ContextOption);
         var token = EnvironmentToken;
-        if (parsed.GetValue(Endpoint) is { } given)
+        if (parsed.GetValue(EndpointOption) is { } given)
             return context is null
                 ? GetEndpointsForAddress(ParseNodeUrl(given, "--endpoint"))
                 : [CreateEndpoint(ParseNodeUrl(given, "--endpoint"), FindContextToken(context))];

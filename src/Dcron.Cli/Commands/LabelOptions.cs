@@ -7,7 +7,7 @@ internal static class LabelOptions
 {
     /// <param name="remedy">Advice to show if a label is given twice.</param>
     /// <exception cref="Failure">A label is malformed or repeated.</exception>
-    public static Dictionary<string, string> Read(string[] texts, string remedy)
+    public static Dictionary<string, string> ParseLabels(string[] texts, string remedy)
     {
         var labels = new Dictionary<string, string>();
         foreach (var text in texts)

@@ -5,7 +5,7 @@ namespace Dcron.Cli.Commands;
 /// <summary>The options of a pause: reason, author and expiry.</summary>
 internal sealed class PauseOptions
 {
-    private readonly ReasonOptions reason = new();
+    private readonly ReasonOptions reasonOptions = new();
 
     private readonly Option<string?> untilOption = new("--until")
     {
@@ -15,14 +15,14 @@ internal sealed class PauseOptions
 
     public void AddTo(Verb verb)
     {
-        reason.AddTo(verb);
+        reasonOptions.AddTo(verb);
         verb.Add(untilOption);
     }
 
     /// <exception cref="Failure">The expiry time is invalid.</exception>
     public PauseRequest Read(ParseResult parsed, Terminal terminal)
     {
-        var (why, by) = reason.Read(parsed, terminal);
+        var (why, by) = reasonOptions.Read(parsed, terminal);
         return new(why, by, TimeText.ToRfc3339("--until", parsed.GetValue(untilOption), terminal, ahead: true));
     }
 

@@ -6,7 +6,7 @@ namespace Dcron.Cli.Commands;
 /// logged.</summary>
 internal sealed class ReasonOptions
 {
-    private readonly Option<string?> reason = new("--reason")
+    private readonly Option<string?> reasonOption = new("--reason")
     {
         Description = "Reason to record for this action.",
         HelpName = "TEXT",
@@ -20,10 +20,10 @@ internal sealed class ReasonOptions
 
     public void AddTo(Verb verb)
     {
-        verb.Add(reason);
+        verb.Add(reasonOption);
         verb.Add(requestedByOption);
     }
 
     public OperationReason Read(ParseResult parsed, Terminal terminal) =>
-        new(parsed.GetValue(reason), parsed.GetValue(requestedByOption) ?? terminal.UserName);
+        new(parsed.GetValue(reasonOption), parsed.GetValue(requestedByOption) ?? terminal.UserName);
 }

@@ -61,7 +61,7 @@ internal sealed class Session(Terminal terminal, OutputForm outputFormat, Func<D
         where T : class => Print(answer.Json, [name], () => Terminal.Out.WriteLine(line));
 
     /// <summary>Prints several responses, or the items of one response, as an array.</summary>
-    public void PrintAll<T>(IReadOnlyList<Response<T>> items, IEnumerable<string> names, Action<List<T>> table)
+    public void PrintArray<T>(IReadOnlyList<Response<T>> items, IEnumerable<string> names, Action<List<T>> table)
         where T : class =>
         Print(
             json =>

@@ -32,9 +32,10 @@ internal sealed class CrontabFile(string name, string? sourceLabel)
 
     public IReadOnlyList<ImportLine> Lines => lines;
 
-    public IEnumerable<CrontabNote> Notes => notes.OrderBy(note => note.Line).ThenByDescending(note => note.Severity);
+    public IEnumerable<CrontabNote> Notes =>
+        notes.OrderBy(note => note.LineNumber).ThenByDescending(note => note.Severity);
 
-    public int BadLineCount => Errors.Select(error => error.Line).Distinct().Count();
+    public int BadLineCount => Errors.Select(error => error.LineNumber).Distinct().Count();
 
     public IEnumerable<string> WarningMessages =>
         Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(FormatNote);
@@ -61,7 +62,7 @@ internal sealed class CrontabFile(string name, string? sourceLabel)
             var tagged = job.Definition with { Target = job.Definition.Target with { Tags = tags } };
             var parsed = job with { Definition = tagged };
             var created = CrontabMerge.MergeImportedLine(parsed, existing: null, sourceLabel);
-            var put = new JobPut(created.Name, JobDocument.ToJson(created), place(job.Line));
+            var put = new JobPut(created.Name, JobDocument.ToJson(created), place(job.LineNumber));
             var line = new ImportLine(this, parsed, created, put);
             // Validate as strictly as the server, so that bad lines are reported before anything is sent.
             if (!JobDocument.TryRead(JsonElement.Parse(put.Json), null, out _, out var problems))
@@ -71,7 +72,7 @@ internal sealed class CrontabFile(string name, string? sourceLabel)
             else
                 notes.Add(Error(FormatDuplicateNameError(linesByName[created.Name].PutRequest)));
 
-            CrontabNote Error(string message) => new(job.Line, CrontabSeverity.Error, message, "");
+            CrontabNote Error(string message) => new(job.LineNumber, CrontabSeverity.Error, message, "");
         }
     }
 
@@ -105,7 +106,7 @@ internal sealed class CrontabFile(string name, string? sourceLabel)
     }
 
     private static string FormatNote(CrontabNote note) =>
-        $"line {note.Line}: {note.Message}{(note.Text.Length > 0 ? ": " : "")}{ToExcerpt(note.Text)}";
+        $"line {note.LineNumber}: {note.Message}{(note.SourceText.Length > 0 ? ": " : "")}{ToExcerpt(note.SourceText)}";
 
     private static string ToExcerpt(string text)
     {

@@ -36,7 +36,7 @@ internal sealed class CrontabImportVerb
         "NAME",
         "User to run as. Default: the node's user. Not valid with --system."
     );
-    private readonly Option<string[]> tags = PairOptions.Create(
+    private readonly Option<string[]> tags = KeyValueOptions.Create(
         "--tag",
         "Run only on nodes with this tag. Replaces the target tags of existing jobs."
     );
@@ -97,7 +97,7 @@ internal sealed class CrontabImportVerb
         var crontabs = ReadCrontabs(parsed, terminal);
         var adopts = parsed.GetValue(adoptJobsOption);
         var importer = new Lazy<CrontabImporter>(() => new(session.Api, crontabs, adopts));
-        if ((!isDry || prunes) && crontabs.Lines.Any(line => line.ParsedLine.FormerName is not null))
+        if ((!isDry || prunes) && crontabs.Lines.Any(line => line.ParsedLine.LegacyName is not null))
             await importer.Value.PreserveLegacyJobNamesAsync(cancel);
         if (isDry)
         {
@@ -132,7 +132,7 @@ internal sealed class CrontabImportVerb
             throw Failure.CreateUsageError($"--source requires a name, such as billing-app, but got '{name}'.");
 
         var target = ImmutableSortedDictionary.CreateBuilder<string, string>();
-        foreach (var (tag, value) in PairOptions.Read(parsed, tags))
+        foreach (var (tag, value) in KeyValueOptions.Read(parsed, tags))
             if (!target.TryAdd(tag, value))
                 throw Failure.CreateUsageError($"{tags.Name} sets '{tag}' more than once.");
         var how = new CrontabOptions(
@@ -144,7 +144,7 @@ internal sealed class CrontabImportVerb
         );
         var crontabs = new CrontabSet(how, target.ToImmutable(), terminal);
         var sourceNeededBy = Array.Find([pruneOption, adoptJobsOption], option => parsed.GetValue(option))?.Name;
-        crontabs.Read(paths, name, sourceNeededBy);
+        crontabs.ReadPaths(paths, name, sourceNeededBy);
         return crontabs;
     }
 
@@ -205,7 +205,7 @@ internal sealed class CrontabImportVerb
 
         ImportReport.WarnOfUnownedJobs(terminal, importer.SourcesOfUnownedJobs);
         UnreachedNodeWarning.PrintIfAny(terminal, unreached);
-        JobPuts.ThrowIfRefused(results);
+        JobPutSender.ThrowIfRefused(results);
         return created;
     }
 
@@ -229,7 +229,7 @@ internal sealed class CrontabImportVerb
         }
     }
 
-    private static Task<IReadOnlyList<JobPuts.Result>> PutJobsWithProgressAsync(
+    private static Task<IReadOnlyList<JobPutSender.Result>> PutJobsWithProgressAsync(
         Terminal terminal,
         CrontabSet crontabs,
         CrontabImporter importer,

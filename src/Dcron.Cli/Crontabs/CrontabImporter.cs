@@ -27,7 +27,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     public async Task PreserveLegacyJobNamesAsync(CancellationToken cancel)
     {
         var existing = new HashSet<JobId>();
-        var formerNames = crontabs.Lines.Select(line => line.ParsedLine.FormerName).OfType<JobId>();
+        var formerNames = crontabs.Lines.Select(line => line.ParsedLine.LegacyName).OfType<JobId>();
         foreach (var some in formerNames.Chunk(ApiConnection.Parallelism))
         foreach (var (name, job) in some.Zip(await Task.WhenAll(some.Select(name => FindJobAsync(name, cancel)))))
             if (job is not null)
@@ -55,7 +55,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         return [.. orphans];
     }
 
-    public async Task<IReadOnlyList<JobPuts.Result>> PutAllJobsAsync(Action? onEach, CancellationToken cancel)
+    public async Task<IReadOnlyList<JobPutSender.Result>> PutAllJobsAsync(Action? onEach, CancellationToken cancel)
     {
         tokenScopeLabels = await GetTokenScopeLabelsAsync(cancel);
         if (crontabs.LinesByJobName.Count >= MinLinesToListAllJobs)
@@ -65,7 +65,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
                 existingJobNames.Add(job.Value.Name);
         }
 
-        return await JobPuts.SendAsync(
+        return await JobPutSender.SendAsync(
             [.. crontabs.Lines.Select(line => line.PutRequest)],
             (put, stop) => CreateOrUpdateJobAsync(crontabs.LinesByJobName[put.Name], stop),
             cancel,

@@ -55,7 +55,7 @@ internal sealed class CrontabSet(
     /// <param name="sourceName">The value of <c>--source</c>.</param>
     /// <param name="sourceNeededBy">The option that requires a source, or null if none does.</param>
     /// <exception cref="Failure">The only file cannot be read, or the arguments are invalid.</exception>
-    public void Read(IReadOnlyList<string> paths, string? sourceName, string? sourceNeededBy)
+    public void ReadPaths(IReadOnlyList<string> paths, string? sourceName, string? sourceNeededBy)
     {
         IsMultiFile = paths.Count > 1 || paths.Any(Directory.Exists);
         inputDisplayName = paths.Count == 1 ? InputFile.GetDisplayName(paths[0]) : "The input";
@@ -192,8 +192,8 @@ internal sealed class CrontabSet(
             return;
         }
 
-        rawInputs.Add((InputFile.GetDisplayName(path), source?.Label, text, options));
-        Parse(InputFile.GetDisplayName(path), source?.Label, text, options);
+        rawInputs.Add((InputFile.GetDisplayName(path), source?.SourceLabelValue, text, options));
+        Parse(InputFile.GetDisplayName(path), source?.SourceLabelValue, text, options);
     }
 
     private void Parse(string name, string? source, string text, CrontabOptions options)

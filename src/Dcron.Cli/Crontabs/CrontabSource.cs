@@ -12,7 +12,7 @@ namespace Dcron.Cli.Crontabs;
 internal sealed record CrontabSource(string Location, string UserAndPrefixSuffix, bool IsDirectory)
 {
     /// <summary>The value of the label <see cref="ImportRecord.SourceLabel"/>.</summary>
-    public string Label => Location + UserAndPrefixSuffix;
+    public string SourceLabelValue => Location + UserAndPrefixSuffix;
 
     /// <param name="name">The value of <c>--source</c>.</param>
     /// <returns>Null for standard input and pipes, whose paths do not identify their content.</returns>
@@ -43,9 +43,9 @@ internal sealed record CrontabSource(string Location, string UserAndPrefixSuffix
     /// <summary>For a directory, the labels of files that have since been removed also match.</summary>
     public bool MatchesSourceLabel(string label) =>
         IsDirectory
-            ? label.Length > Label.Length
+            ? label.Length > SourceLabelValue.Length
                 && label[(Location.Length + 1)..^UserAndPrefixSuffix.Length] is var name
                 && CrontabReader.IsCronFileName(name)
-                && ForFile(name).Label == label
-            : label == Label;
+                && ForFile(name).SourceLabelValue == label
+            : label == SourceLabelValue;
 }

@@ -30,7 +30,7 @@ internal static class ImportReport
     public static void PrintResults(
         Session session,
         CrontabSet crontabs,
-        IReadOnlyList<JobPuts.Result> results,
+        IReadOnlyList<JobPutSender.Result> results,
         IReadOnlyList<JobId> orphans,
         IReadOnlyList<JobId>? deleted
     )
@@ -93,7 +93,7 @@ internal static class ImportReport
             object?[] cells =
             [
                 file.Name,
-                parsed.Line,
+                parsed.LineNumber,
                 job.Name.Value,
                 job.Schedule.Text,
                 job.Schedule.TimeZone ?? "UTC",
@@ -101,7 +101,7 @@ internal static class ImportReport
                 work?.User,
                 work?.Command,
             ];
-            grid.Add(cells[first..]);
+            grid.AddRow(cells[first..]);
         }
 
         grid.Print(terminal);
@@ -123,7 +123,7 @@ internal static class ImportReport
         {
             json.WriteStartObject();
             json.WriteString("file", file.Name);
-            json.WriteNumber("line", parsed.Line);
+            json.WriteNumber("line", parsed.LineNumber);
             json.WriteString("nextDue", FormatNextDue(job, now));
             json.WriteStartObject("job");
             JobDocument.Write(json, job);
@@ -138,7 +138,7 @@ internal static class ImportReport
 
     private static void WriteChanges(
         Utf8JsonWriter json,
-        IReadOnlyList<JobPuts.Result> results,
+        IReadOnlyList<JobPutSender.Result> results,
         IReadOnlyList<JobId> deleted
     )
     {
@@ -195,10 +195,10 @@ internal static class ImportReport
             json.WriteStartObject();
             if (file is not null)
                 json.WriteString("file", file);
-            json.WriteNumber("line", note.Line);
+            json.WriteNumber("line", note.LineNumber);
             json.WriteString("severity", note.Severity == CrontabSeverity.Error ? "error" : "warning");
             json.WriteString("message", note.Message);
-            json.WriteString("text", note.Text);
+            json.WriteString("text", note.SourceText);
             json.WriteEndObject();
         }
 

@@ -43,7 +43,7 @@ internal static class DoctorVerb
 
         var grid = new Grid("Check", "Status", "Finding");
         foreach (var row in rows)
-            grid.Add(row.CheckName, row.Status, row.CauseAndRemedy);
+            grid.AddRow(row.CheckName, row.Status, row.CauseAndRemedy);
         grid.Print(terminal);
     }
 }

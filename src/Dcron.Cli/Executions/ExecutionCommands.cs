@@ -14,7 +14,7 @@ internal static class ExecutionCommands
             BuildShowVerb(options),
             BuildOutputVerb(options).AsLegacyAlias(),
             ExecutionKill.Build(options),
-            ExecutionMark.Build(options),
+            ExecutionMarkVerb.Build(options),
             OutputDeletion.Build(options)
         );
 
@@ -104,11 +104,11 @@ internal static class ExecutionCommands
 
         var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason")
         {
-            IsLastColumnReason = true,
+            HasReasonColumn = true,
         };
         foreach (var attempt in execution.Attempts)
         {
-            grid.Add(
+            grid.AddRow(
                 attempt.Node,
                 attempt.Number,
                 AttemptText.FormatOutcomeOrState(attempt),

@@ -74,7 +74,12 @@ internal static class ExecutionKill
             {
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 var now = session.Terminal.Clock.GetUtcNow();
-                var active = await ListUnfinishedIdsAsync(session, job, execution => IsActive(execution, now), cancel);
+                var active = await ListUnfinishedIdsAsync(
+                    session,
+                    job,
+                    execution => IsDueOrStarted(execution, now),
+                    cancel
+                );
                 // If there is nothing to kill, fetch the job, so that a mistyped name is reported as an error.
                 if (active.Count == 0)
                     await session.Api.GetJobAsync(job, cancel);
@@ -93,7 +98,7 @@ internal static class ExecutionKill
     }
 
     // Attempt states are checked too, in case the client's clock is behind the server's.
-    private static bool IsActive(ExecutionResponse execution, DateTimeOffset now) =>
+    private static bool IsDueOrStarted(ExecutionResponse execution, DateTimeOffset now) =>
         execution.Due <= now
         || execution.Trigger == "manual"
         || execution.Attempts.Any(attempt => attempt.State is "running" or "queued" || attempt.StartedAt is not null);
@@ -143,7 +148,7 @@ internal static class ExecutionKill
 
         Task PrintSummaryAsync()
         {
-            var awaited = DescribeAwaitedNodes(killed.Select(one => one.Value));
+            var awaited = DescribeRestartingNodes(killed.Select(one => one.Value));
             var killing = $"killing {Pluralize(killed.Count, "execution")} of {job}{awaited}";
             return session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no {kind} executions" : killing);
         }
@@ -154,10 +159,10 @@ internal static class ExecutionKill
         var nodes = string.Join(", ", answer.Nodes);
         return nodes.Length == 0
             ? $"killed {answer.ExecutionId} (not assigned to any node)"
-            : $"killing {answer.ExecutionId} on {nodes}{DescribeAwaitedNodes([answer])}";
+            : $"killing {answer.ExecutionId} on {nodes}{DescribeRestartingNodes([answer])}";
     }
 
-    private static string DescribeAwaitedNodes(IEnumerable<KilledResponse> answers) =>
+    private static string DescribeRestartingNodes(IEnumerable<KilledResponse> answers) =>
         answers.SelectMany(answer => answer.Awaited ?? []).Distinct().Order(StringComparer.Ordinal).ToList() switch
         {
             [] => "",

@@ -86,18 +86,18 @@ internal static class ExecutionList
     {
         var grid = new Grid("Execution", "Outcome", "Nodes", "Attempts", "Started", "Took", "Reason")
         {
-            IsLastColumnReason = true,
+            HasReasonColumn = true,
         };
         await foreach (var item in executions)
         {
             var execution = item.Value;
             if (execution.Attempts is not [.., var last] attempts)
             {
-                grid.Add(execution.Id, execution.Outcome, "", 0, "", "", execution.Reason);
+                grid.AddRow(execution.Id, execution.Outcome, "", 0, "", "", execution.Reason);
                 continue;
             }
 
-            grid.Add(
+            grid.AddRow(
                 execution.Id,
                 execution.Outcome ?? AttemptText.FormatOutcomeOrState(last),
                 string.Join(',', attempts.Select(attempt => attempt.Node).Distinct()),

@@ -10,9 +10,9 @@ internal static class ExecutionOutput
     public static async Task PrintAsync(Session session, string id, bool follow, int? tail, CancellationToken cancel)
     {
         var execution = follow
-            ? await new ExecutionFollow(session, id) { TailLineCount = tail }.RunAsync(cancel)
+            ? await new ExecutionFollower(session, id) { TailLineCount = tail }.FollowUntilFinishedAsync(cancel)
             : await session.Api.GetExecutionAsync(id, cancel);
-        // With --follow and human-readable output, ExecutionFollow has already printed the output.
+        // With --follow and human-readable output, ExecutionFollower has already printed the output.
         if (follow && session.IsHumanReadable)
             return;
         var attempts = new List<AttemptResponse>();

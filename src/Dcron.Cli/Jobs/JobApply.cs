@@ -27,7 +27,7 @@ internal static class JobApply
             {
                 var path = parsed.GetRequiredValue(file);
                 var text = InputFile.ReadText(path, session.Terminal);
-                var puts = ValidateNames(JobFile.Parse(text, InputFile.GetDisplayName(path)));
+                var puts = ToValidatedPuts(JobFile.Parse(text, InputFile.GetDisplayName(path)));
                 return parsed.GetValue(dryRun) ? DryRunAsync(puts, session, cancel) : ApplyAsync(puts, session, cancel);
             }
         )
@@ -39,18 +39,22 @@ internal static class JobApply
 
     private static async Task ApplyAsync(List<JobPut> puts, Session session, CancellationToken cancel)
     {
-        var results = await JobPuts.SendAsync(session, puts, cancel);
+        var results = await JobPutSender.SendAsync(session, puts, cancel);
         var applied = results.Where(r => r.Rejection is null).ToList();
-        session.PrintAll([.. applied.Select(r => r.ServerResponse!)], applied.Select(r => r.PutRequest.Name.Value), _ =>
-        {
-            foreach (var result in applied)
-                session.Terminal.Out.WriteLine(
-                    $"{result.ChangeKind} {result.PutRequest.Name}{ScheduleSummary.FormatAsSuffix(session.Terminal, result.ServerResponse!)}"
-                );
-        });
+        session.PrintArray(
+            [.. applied.Select(r => r.ServerResponse!)],
+            applied.Select(r => r.PutRequest.Name.Value),
+            _ =>
+            {
+                foreach (var result in applied)
+                    session.Terminal.Out.WriteLine(
+                        $"{result.ChangeKind} {result.PutRequest.Name}{ScheduleSummary.FormatAsSuffix(session.Terminal, result.ServerResponse!)}"
+                    );
+            }
+        );
         PrintWarnings(session.Terminal, applied);
         UnreachedNodeWarning.PrintIfAny(session.Terminal, results.SelectMany(result => result.UnreachedNodes));
-        JobPuts.ThrowIfRefused(results);
+        JobPutSender.ThrowIfRefused(results);
     }
 
     // Uses the bulk route, because PUT has no dry run. Every release supports dryRun there and rejects unknown
@@ -94,7 +98,7 @@ internal static class JobApply
     }
 
     // Omit warnings that name a job from this file: an upstream job may have been missing only until it was applied.
-    private static void PrintWarnings(Terminal terminal, IReadOnlyList<JobPuts.Result> applied)
+    private static void PrintWarnings(Terminal terminal, IReadOnlyList<JobPutSender.Result> applied)
     {
         var names = applied.Select(r => $"'{r.PutRequest.Name}'").ToList();
         foreach (var (put, response, _) in applied)
@@ -103,7 +107,7 @@ internal static class JobApply
     }
 
     /// <summary>Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
-    private static List<JobPut> ValidateNames(IReadOnlyList<JobFile.Document> documents)
+    private static List<JobPut> ToValidatedPuts(IReadOnlyList<JobFile.Document> documents)
     {
         var puts = new List<JobPut>();
         var problems = new List<string>();

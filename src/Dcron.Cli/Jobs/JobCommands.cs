@@ -21,9 +21,9 @@ internal static class JobCommands
             JobPauses.BuildPauseVerb(options),
             JobPauses.BuildResumeVerb(options),
             JobBackfill.Build(options),
-            JobNext.Build(options),
+            JobNextVerb.Build(options),
             JobHistory.Build(options),
             JobRevisions.Build(options),
-            JobWhy.Build(options).AsLegacyAlias()
+            JobWhyVerb.Build(options).AsLegacyAlias()
         );
 }

@@ -49,9 +49,9 @@ internal sealed class JobCreate
         "Concurrency policy when the previous run has not finished."
     );
     private readonly Option<string?> description = Text("--description", "TEXT", "Description of the job.");
-    private readonly Option<string[]> labels = PairOptions.Create("--label", "Label to set on the job.");
-    private readonly Option<string[]> tags = PairOptions.Create("--tag", "Run only on nodes with this tag.");
-    private readonly Option<string[]> environment = PairOptions.Create(
+    private readonly Option<string[]> labels = KeyValueOptions.Create("--label", "Label to set on the job.");
+    private readonly Option<string[]> tags = KeyValueOptions.Create("--tag", "Run only on nodes with this tag.");
+    private readonly Option<string[]> environment = KeyValueOptions.Create(
         "--env",
         "Environment variable for the command."
     );
@@ -155,7 +155,9 @@ internal sealed class JobCreate
         // Users mistake --timeout (the request timeout) after 'job create' for the job's timeout. Reject it, or the job
         // would be created without a timeout.
         var own = parsed.Tokens.SkipWhile(token => !ReferenceEquals(token, parsed.CommandResult.IdentifierToken));
-        var hasRequestTimeout = own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name);
+        var hasRequestTimeout = own.Any(token =>
+            token.Type == TokenType.Option && token.Value == options.RequestTimeoutOption.Name
+        );
         if (hasRequestTimeout && parsed.GetValue(timeout) is null)
             throw Failure.CreateUsageError(
                 "Use --timeout-after to set the job's timeout. --timeout is the request timeout; to set that, put it before 'job create'."
@@ -198,7 +200,7 @@ internal sealed class JobCreate
     private static JsonObject ReadPairsAsJsonObject(ParseResult parsed, Option<string[]> option)
     {
         var map = new JsonObject();
-        foreach (var (name, value) in PairOptions.Read(parsed, option))
+        foreach (var (name, value) in KeyValueOptions.Read(parsed, option))
             if (!map.TryAdd(name, value))
                 throw Failure.CreateUsageError($"{option.Name} sets '{name}' more than once.");
         return map;

@@ -48,7 +48,7 @@ internal static class JobEdit
                 var document = ReadEditedDocument(file, name, session.Terminal);
                 var answer = await session.Api.PutJobAsync(name, document, job.ETag ?? "", cancel);
                 file.Delete();
-                session.PrintMessage(answer, name, $"{ValueText.FormatChange(answer.Value.Change)} {name}");
+                session.PrintMessage(answer, name, $"{ValueText.FormatChangeKind(answer.Value.Change)} {name}");
                 UnreachedNodeWarning.PrintIfAny(session.Terminal, answer.Value.Unreached);
                 return;
             }

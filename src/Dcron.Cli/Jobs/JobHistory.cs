@@ -57,21 +57,21 @@ internal static class JobHistory
     {
         var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason")
         {
-            IsLastColumnReason = true,
+            HasReasonColumn = true,
         };
         await foreach (var item in executions)
         {
             var execution = item.Value;
             var attempts = item.Value.Attempts;
             if (attempts.Count == 0)
-                grid.Add(execution.Id, execution.Outcome, "", "", "", "", "", execution.Reason);
+                grid.AddRow(execution.Id, execution.Outcome, "", "", "", "", "", execution.Reason);
             foreach (var attempt in attempts)
             {
                 var ended = AttemptText.FormatOutcomeOrState(attempt);
                 var reason = attempt.Reason is { Length: > 0 } own ? own : execution.Reason;
                 var started = AttemptText.FormatStartTime(attempt);
                 var took = AttemptText.FormatDuration(attempt);
-                grid.Add(execution.Id, ended, attempt.Node, attempt.Number, started, took, attempt.ExitCode, reason);
+                grid.AddRow(execution.Id, ended, attempt.Node, attempt.Number, started, took, attempt.ExitCode, reason);
             }
         }
 

@@ -48,7 +48,7 @@ internal static class JobList
                 {
                     if (filter != new JobFilter())
                         session.Terminal.PrintNote("--deleted lists all deleted jobs. Filters and --sort are ignored.");
-                    return JobRestore.PrintDeletedAsync(session, cancel);
+                    return JobRestore.PrintDeletedJobsAsync(session, cancel);
                 }
 
                 // Print the "no jobs match" note only without --watch, which would repeat it on every refresh.
@@ -108,7 +108,7 @@ internal static class JobList
             columns -= rows.Exists(row => row[^2].Length > 0) ? 1 : 2;
         var grid = new Grid(headings[..columns]);
         foreach (var row in rows)
-            grid.Add(row[..columns]);
+            grid.AddRow(row[..columns]);
         grid.Print(terminal);
         if (isStale)
             terminal.PrintNote(

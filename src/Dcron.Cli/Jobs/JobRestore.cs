@@ -85,7 +85,7 @@ internal static class JobRestore
         }
     }
 
-    public static Task PrintDeletedAsync(Session session, CancellationToken cancel)
+    public static Task PrintDeletedJobsAsync(Session session, CancellationToken cancel)
     {
         var jobs = session.Api.ListDeletedJobsAsync(cancel);
         return session.PrintListAsync(jobs, job => job.Name, PrintGridAsync);
@@ -102,7 +102,7 @@ internal static class JobRestore
                 var command = job.Definition.FindMember("Work")?.FindMember("Command")?.GetStringOrNull();
                 var schedule = JobList.FormatSchedule(new(job.Definition));
                 object?[] cells = [job.Name, job.DeletedAt, job.KeptUntil, schedule, command];
-                grid.Add(cells[..columns]);
+                grid.AddRow(cells[..columns]);
             }
 
             grid.Print(session.Terminal);

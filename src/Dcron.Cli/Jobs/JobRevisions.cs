@@ -27,7 +27,7 @@ internal static class JobRevisions
                 if (parsed.GetValue(number) is { } wanted)
                     PrintDefinition(session, GetRevisionDocument(job, [.. earlier.Select(one => one.Value)], wanted));
                 else
-                    session.PrintAll(earlier, earlier.Select(one => $"{one.Value.Revision}"), all =>
+                    session.PrintArray(earlier, earlier.Select(one => $"{one.Value.Revision}"), all =>
                         PrintRevisions(session.Terminal, all)
                     );
             }
@@ -59,7 +59,7 @@ internal static class JobRevisions
         foreach (var one in earlier)
         {
             var job = new JobOutline(one.Definition);
-            grid.Add(one.Revision, one.Until, JobList.FormatSchedule(job), job.Timezone);
+            grid.AddRow(one.Revision, one.Until, JobList.FormatSchedule(job), job.Timezone);
         }
 
         grid.Print(terminal);

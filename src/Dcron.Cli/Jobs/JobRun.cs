@@ -31,7 +31,7 @@ internal static class JobRun
             options,
             async (parsed, session, cancel) =>
             {
-                UsageErrors.RequireDoubleDashBeforeValues(parsed, shared.Arguments, ArgumentsHint);
+                UsageErrors.RequireDoubleDashBeforeValues(parsed, shared.ExtraArguments, ArgumentsHint);
                 var typed = JobName.Validate(parsed.GetRequiredValue(name));
                 var run = shared.Read(parsed, session.Terminal);
                 var job = await JobName.ResolveAsync(typed, session, cancel);
@@ -69,7 +69,7 @@ internal static class JobRun
             options,
             async (parsed, session, cancel) =>
             {
-                var early = UsageErrors.GetValuesBeforeDoubleDash(parsed, shared.Arguments);
+                var early = UsageErrors.GetValuesBeforeDoubleDash(parsed, shared.ExtraArguments);
                 if (early.FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is { } unknown)
                 {
                     session.Terminal.PrintNote(
@@ -140,8 +140,8 @@ internal static class JobRun
     {
         (follow || !session.IsHumanReadable ? session.Terminal.Error : session.Terminal.Out).WriteLine(id);
         session.Terminal.Out.Flush();
-        var follower = new ExecutionFollow(session, id) { PrintsOutput = follow, IsKnownToExist = true };
-        var execution = await follower.RunAsync(cancel);
+        var follower = new ExecutionFollower(session, id) { PrintsOutput = follow, IsKnownToExist = true };
+        var execution = await follower.FollowUntilFinishedAsync(cancel);
         session.Print(execution, _ => [id], _ => { });
         if (execution.Value is { Outcome: not "Succeeded" } failed)
         {

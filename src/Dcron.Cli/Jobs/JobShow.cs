@@ -114,13 +114,13 @@ internal static class JobShow
         facts.Add("unfinished", piped: "open", string.Join('\n', job.Open.Select(execution => execution.Id)));
         var last = job.Last.Select(one => $"{one.ExecutionId} {one.Outcome} {StoredReason.ToDisplayText(one.Reason)}");
         facts.Add("last", string.Join('\n', last.Select(line => line.TrimEnd())));
-        AddDependencyAndBackfillFacts(facts, job);
+        AddOptionalDetails(facts, job);
         var dates = $"updated {job.UpdatedAt.ToDisplayText()}; created {job.CreatedAt.ToDisplayText()}";
         facts.Add("revision", $"{job.Revision}, {dates}");
         facts.Print(terminal);
     }
 
-    private static void AddDependencyAndBackfillFacts(KeyValueList facts, JobResponse job)
+    private static void AddOptionalDetails(KeyValueList facts, JobResponse job)
     {
         facts.Add("warning", string.Join('\n', job.Warnings));
         facts.Add("waiting", piped: "waits", string.Join('\n', job.Waiting.Select(DescribeWaitingJoin)));

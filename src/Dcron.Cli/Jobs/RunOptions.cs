@@ -8,17 +8,23 @@ namespace Dcron.Cli.Jobs;
 /// options to the job, so a new option would change existing scripts.</summary>
 internal sealed class RunOptions
 {
-    private readonly Option<string[]> inputs = PairOptions.Create("--input", "Value for one of the job's inputs.");
+    private readonly Option<string[]> inputs = KeyValueOptions.Create("--input", "Value for one of the job's inputs.");
 
-    private readonly Option<string[]> inputFiles = PairOptions.Create(
+    private readonly Option<string[]> inputFiles = KeyValueOptions.Create(
         "--input-file",
         "Read an input from a file (- for standard input), which keeps a secret out of the process list.",
         "NAME=FILE"
     );
 
-    private readonly Option<string[]> environment = PairOptions.Create("--env", "Environment variable for this run.");
+    private readonly Option<string[]> environment = KeyValueOptions.Create(
+        "--env",
+        "Environment variable for this run."
+    );
 
-    private readonly Option<bool> force = new("--force") { Description = "Ignore the job's overlap policy." };
+    private readonly Option<bool> ignoreOverlapOption = new("--force")
+    {
+        Description = "Ignore the job's overlap policy.",
+    };
 
     private readonly Option<string?> rerunOf = new("--in-place-of")
     {
@@ -44,7 +50,7 @@ internal sealed class RunOptions
             Description = "Stream the output until the execution finishes. Exits with 1 unless it succeeds.",
         };
 
-    public Argument<string[]> Arguments { get; } =
+    public Argument<string[]> ExtraArguments { get; } =
         new("ARGS")
         {
             Description = "Arguments for this run, after --. They are appended to the job's own.",
@@ -53,19 +59,29 @@ internal sealed class RunOptions
 
     public Verb AddTo(Verb verb)
     {
-        Option[] options = [inputs, inputFiles, environment, force, rerunOf, key, requestedBy, FollowOutputOption];
+        Option[] options =
+        [
+            inputs,
+            inputFiles,
+            environment,
+            ignoreOverlapOption,
+            rerunOf,
+            key,
+            requestedBy,
+            FollowOutputOption,
+        ];
         foreach (var option in options)
             verb.Add(option);
-        verb.Add(Arguments);
+        verb.Add(ExtraArguments);
         return verb;
     }
 
     /// <exception cref="Failure">An option is malformed, or an input file cannot be read.</exception>
     public RunRequest Read(ParseResult parsed, Terminal terminal)
     {
-        var variables = PairOptions.Read(parsed, environment);
-        var given = PairOptions.Read(parsed, inputs);
-        foreach (var (input, file) in PairOptions.Read(parsed, inputFiles))
+        var variables = KeyValueOptions.Read(parsed, environment);
+        var given = KeyValueOptions.Read(parsed, inputs);
+        foreach (var (input, file) in KeyValueOptions.Read(parsed, inputFiles))
             given.Add(
                 new(input, InputFile.ReadText(file, terminal, $"The file for input {input}").TrimEnd('\r', '\n'))
             );
@@ -73,8 +89,8 @@ internal sealed class RunOptions
         {
             Environment = variables,
             Inputs = given,
-            Arguments = parsed.GetValue(Arguments),
-            Force = parsed.GetValue(force),
+            Arguments = parsed.GetValue(ExtraArguments),
+            Force = parsed.GetValue(ignoreOverlapOption),
             InPlaceOf = parsed.GetValue(rerunOf),
             By = parsed.GetValue(requestedBy) ?? terminal.UserName,
             IdempotencyKey = parsed.GetValue(key),

@@ -25,7 +25,13 @@ internal static class LoginCommands
             "dcron login https://dcron.example.org",
             options,
             (parsed, session, cancel) =>
-                LoginAsync(options, parsed, parsed.GetValue(url) ?? parsed.GetValue(options.Endpoint), session, cancel)
+                LoginAsync(
+                    options,
+                    parsed,
+                    parsed.GetValue(url) ?? parsed.GetValue(options.EndpointOption),
+                    session,
+                    cancel
+                )
         )
         {
             url,
@@ -40,12 +46,12 @@ internal static class LoginCommands
             options,
             async (parsed, session, cancel) =>
             {
-                if (parsed.GetValue(options.Endpoint) is not null)
+                if (parsed.GetValue(options.EndpointOption) is not null)
                     throw Failure.CreateUsageError(
                         "Logins are stored in contexts. Use --context instead of --endpoint."
                     );
                 var file = ContextCommands.OpenContextFile(session.Terminal);
-                var name = parsed.GetValue(options.Context) ?? file.CurrentContextName;
+                var name = parsed.GetValue(options.ContextOption) ?? file.CurrentContextName;
                 if (name is null || ParseLoginToken(file.FindToken(name)) is not { } token)
                     throw Failure.CreateUsageError(
                         "Not signed in with this context. See 'dcron context list'. To revoke an API token, use 'dcron token revoke'."
@@ -76,7 +82,7 @@ internal static class LoginCommands
         var file = ContextCommands.OpenContextFile(session.Terminal);
         var address = GlobalOptions.ParseNodeUrl(url ?? session.Api.Connection.Endpoint, "the address");
         var endpoint = address.AbsoluteUri.TrimEnd('/');
-        var name = parsed.GetValue(options.Context) ?? ChooseContextName(file, address);
+        var name = parsed.GetValue(options.ContextOption) ?? ChooseContextName(file, address);
         if (!CanReplaceToken(file, name))
             throw Failure.CreateUsageError(
                 $"Signing in would replace the API token in context '{name}'. Omit --context, or specify another context."

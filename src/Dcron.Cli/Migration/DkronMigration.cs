@@ -5,21 +5,21 @@ using Dcron.Cli.Primitives;
 namespace Dcron.Cli.Migration;
 
 /// <summary>Copies jobs from Dkron to Dcron. The server validates all of them before the first is copied.</summary>
-internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord> jobs)
+internal sealed class DkronMigration(Session session, IReadOnlyList<DkronJobRecord> jobs)
 {
     private readonly ConcurrentDictionary<string, PlainAnswer> responsesByJobName = new();
 
-    public IReadOnlyList<DkronRecord> Jobs => jobs;
+    public IReadOnlyList<DkronJobRecord> Jobs => jobs;
 
     public int CopiedCount { get; private set; }
 
     /// <summary>The server's latest response for a job. Null if the job has not been sent.</summary>
-    public PlainAnswer? FindResponse(DkronRecord job) => responsesByJobName.GetValueOrDefault(job.Name);
+    public PlainAnswer? FindResponse(DkronJobRecord job) => responsesByJobName.GetValueOrDefault(job.Name);
 
-    public Task ValidateOnServerAsync(CancellationToken cancel) => SendAsync(jobs, "v1/jobs?dryrun", cancel);
+    public Task ValidateOnServerAsync(CancellationToken cancel) => PostJobsAsync(jobs, "v1/jobs?dryrun", cancel);
 
     /// <summary>Copies the jobs that passed validation, parents before their children.</summary>
-    public async Task CopyAsync(CancellationToken cancel)
+    public async Task CopyJobsAsync(CancellationToken cancel)
     {
         var left = jobs.Where(IsAcceptedByServer).ToList();
         while (left.Count > 0)
@@ -29,7 +29,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
             // In a dependency cycle no job is ready. Send them all, and let the server report the missing parents.
             if (ready.Count == 0)
                 ready = left;
-            await SendAsync(ready, "v1/jobs", cancel);
+            await PostJobsAsync(ready, "v1/jobs", cancel);
             CopiedCount += ready.Count(IsAcceptedByServer);
             left = left.Except(ready).ToList();
         }
@@ -47,14 +47,14 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
         );
     }
 
-    public bool IsAcceptedByServer(DkronRecord job) => FindResponse(job) is { IsSuccess: true };
+    public bool IsAcceptedByServer(DkronJobRecord job) => FindResponse(job) is { IsSuccess: true };
 
     private static string FormatRejection(PlainAnswer? answer) =>
         answer is { Text.Length: > 0 }
             ? answer.Text.ReplaceLineEndings(" ")
             : $"refused without a reason (status {answer?.Status})";
 
-    private async Task SendAsync(IReadOnlyList<DkronRecord> batch, string path, CancellationToken cancel)
+    private async Task PostJobsAsync(IReadOnlyList<DkronJobRecord> batch, string path, CancellationToken cancel)
     {
         var many = new ParallelOptions
         {

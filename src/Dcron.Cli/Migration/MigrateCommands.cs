@@ -34,9 +34,9 @@ internal static class MigrateCommands
             options,
             async (parsed, session, cancel) =>
             {
-                var timeout = DurationText.Parse(parsed.GetRequiredValue(options.Timeout));
+                var timeout = DurationText.Parse(parsed.GetRequiredValue(options.RequestTimeoutOption));
                 var address = parsed.GetRequiredValue(from);
-                var jobs = await DkronRecord.ReadAllAsync(address, parsed.GetValue(disabled), timeout, cancel);
+                var jobs = await DkronJobRecord.ReadAllAsync(address, parsed.GetValue(disabled), timeout, cancel);
                 var migration = new DkronMigration(session, jobs);
                 await migration.ValidateOnServerAsync(cancel);
                 MigrationReport.PrintPlan(session, migration, parsed.GetValue(dryRun));
@@ -44,7 +44,7 @@ internal static class MigrateCommands
                     migration.ThrowIfRefused("Nothing was copied. Use --keep-going to copy the other jobs.");
                 if (!parsed.GetValue(dryRun))
                 {
-                    await migration.CopyAsync(cancel);
+                    await migration.CopyJobsAsync(cancel);
                     MigrationReport.PrintResult(session, migration);
                 }
 

@@ -38,7 +38,7 @@ internal static class MigrationReport
     {
         var grid = new Grid("Name", "Schedule", "Parent", "Copied");
         foreach (var job in migration.Jobs)
-            grid.Add(job.Name, job.Schedule, job.ParentJobName, migration.IsAcceptedByServer(job) ? "yes" : "no");
+            grid.AddRow(job.Name, job.Schedule, job.ParentJobName, migration.IsAcceptedByServer(job) ? "yes" : "no");
         grid.Print(terminal);
     }
 

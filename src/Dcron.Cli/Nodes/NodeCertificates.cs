@@ -122,7 +122,7 @@ internal static class NodeCertificates
     {
         var grid = new Grid("Name", "Address", "Roles", "State", "Expires", "Issuer");
         foreach (var node in list.Items)
-            grid.Add(node.Name, node.Address, string.Join(',', node.Roles), node.State, node.ExpiresAt, node.Issuer);
+            grid.AddRow(node.Name, node.Address, string.Join(',', node.Roles), node.State, node.ExpiresAt, node.Issuer);
         if (grid.RowCount > 0)
             grid.Print(terminal);
         else

@@ -24,7 +24,7 @@ internal static class NodeCommands
         var grid = new Grid("Name", "Address", "Status", "Roles", "Tags", "Armed", "Running", "Queued", "Clock");
         foreach (var node in nodes)
         {
-            grid.Add(
+            grid.AddRow(
                 node.Name,
                 node.Address,
                 FormatStatus(node),

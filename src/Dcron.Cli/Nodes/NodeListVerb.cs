@@ -57,12 +57,12 @@ internal static class NodeListVerb
         if (by is null)
         {
             var nodes = await session.Api.ListNodesAsync(filter, cancel);
-            session.PrintAll(nodes, nodes.Select(node => node.Value.Name), all => PrintNodes(session.Terminal, all));
+            session.PrintArray(nodes, nodes.Select(node => node.Value.Name), all => PrintNodes(session.Terminal, all));
             return false;
         }
 
         var groups = await session.Api.GroupNodesAsync(by, filter, cancel);
-        session.PrintAll(groups, groups.Select(group => group.Value.Value ?? "").Where(value => value != ""), all =>
+        session.PrintArray(groups, groups.Select(group => group.Value.Value ?? "").Where(value => value != ""), all =>
             PrintGroups(session.Terminal, by, all)
         );
         return false;
@@ -89,7 +89,7 @@ internal static class NodeListVerb
     {
         var grid = new Grid(by, "Nodes", "Up", "Drained", "Armed", "Running", "Queued");
         foreach (var group in groups)
-            grid.Add(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
+            grid.AddRow(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
         grid.Print(terminal);
     }
 }

@@ -57,7 +57,7 @@ internal static class NodeShow
 
         var grid = new Grid("Execution", "Attempt", "State", "Starts", "Started");
         foreach (var attempt in node.Attempts ?? [])
-            grid.Add(attempt.ExecutionId, attempt.Attempt, attempt.State, attempt.StartAt, attempt.StartedAt);
+            grid.AddRow(attempt.ExecutionId, attempt.Attempt, attempt.State, attempt.StartAt, attempt.StartedAt);
         if (grid.RowCount == 0)
             return;
         terminal.Out.WriteLine();

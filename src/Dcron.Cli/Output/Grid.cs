@@ -31,9 +31,9 @@ internal sealed class Grid(params string[] headings)
 
     /// <summary>Whether the last column holds stored reason texts. They are reworded on a terminal, and printed as
     /// stored when the output is redirected.</summary>
-    public bool IsLastColumnReason { get; init; }
+    public bool HasReasonColumn { get; init; }
 
-    public void Add(params object?[] cells) =>
+    public void AddRow(params object?[] cells) =>
         rows.Add([.. cells.Select(cell => ValueText.Format(cell).ReplaceControlCharacters())]);
 
     public void Print(Terminal terminal)
@@ -42,7 +42,7 @@ internal sealed class Grid(params string[] headings)
             ? Array.ConvertAll(headings, heading => TerminalHeadingOverrides.GetValueOrDefault(heading, heading))
             : headings;
         var cells =
-            terminal.OutIsTerminal && IsLastColumnReason
+            terminal.OutIsTerminal && HasReasonColumn
                 ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.ToDisplayText(row[^1])])
                 : rows;
         var widths = Array.ConvertAll(shown, heading => heading.Length);

@@ -18,5 +18,5 @@ internal static class ValueText
         value is DateTimeOffset at ? at.ToDisplayText() : value?.ToString() ?? "";
 
     /// <summary>Formats the <c>change</c> field of a PUT response.</summary>
-    public static string FormatChange(string? change) => change is "none" ? "unchanged" : change ?? "";
+    public static string FormatChangeKind(string? change) => change is "none" ? "unchanged" : change ?? "";
 }

@@ -49,7 +49,13 @@ internal static class PbmVerb
     // Returns the arguments in order, including unknown options but not the global ones.
     private static List<string> GetCommandWords(ParseResult parsed, GlobalOptions options)
     {
-        Option[] own = [options.Endpoint, options.Context, options.Output, options.Timeout];
+        Option[] own =
+        [
+            options.EndpointOption,
+            options.ContextOption,
+            options.OutputFormatOption,
+            options.RequestTimeoutOption,
+        ];
         var taken = own.SelectMany(option => parsed.GetResult(option)?.Tokens ?? [])
             .ToHashSet(ReferenceEqualityComparer.Instance);
         var arguments = parsed

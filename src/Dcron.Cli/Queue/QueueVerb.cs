@@ -41,14 +41,14 @@ internal static class QueueVerb
     {
         var limits = new Grid("Limit", "Most", "Taken", "Waiting");
         foreach (var one in queue.Limits)
-            limits.Add(one.Limit, one.Most, one.Taken, one.Waiting);
+            limits.AddRow(one.Limit, one.Most, one.Taken, one.Waiting);
         if (limits.RowCount == 0)
             terminal.Out.WriteLine("No concurrency limits are configured. Set dcron.limits on the scheduler nodes.");
         else
             limits.Print(terminal);
-        var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason") { IsLastColumnReason = true };
+        var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason") { HasReasonColumn = true };
         foreach (var one in queue.Items)
-            waiting.Add(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);
+            waiting.AddRow(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);
         if (waiting.RowCount == 0)
             return;
         terminal.Out.WriteLine();

@@ -57,7 +57,7 @@ internal static class TokenCommands
                 var tokens = (await session.Api.ListTokensAsync(cancel))
                     .Where(token => parsed.GetValue(all) || token.Value.State == "valid")
                     .ToList();
-                session.PrintAll(tokens, tokens.Select(token => token.Value.Id), shown =>
+                session.PrintArray(tokens, tokens.Select(token => token.Value.Id), shown =>
                     PrintTokens(session.Terminal, shown)
                 );
             }
@@ -119,7 +119,7 @@ internal static class TokenCommands
             var labels = one.Labels.ToDisplayText();
             var expires = FormatTime(one.ExpiresAt);
             var lastUsed = FormatTime(one.LastUsedAt);
-            grid.Add(one.Name, one.Id, one.Kind, one.Role, labels, one.State, expires, lastUsed, one.CreatedBy);
+            grid.AddRow(one.Name, one.Id, one.Kind, one.Role, labels, one.State, expires, lastUsed, one.CreatedBy);
         }
 
         if (grid.RowCount == 0)

@@ -31,7 +31,7 @@ internal static class TokenCreate
                 var answer = await session.Api.CreateTokenAsync(
                     parsed.GetRequiredValue(name),
                     parsed.GetRequiredValue(role),
-                    LabelOptions.Read(parsed.GetValue(labels) ?? [], "Create a token for each value."),
+                    LabelOptions.ParseLabels(parsed.GetValue(labels) ?? [], "Create a token for each value."),
                     ValidateLifetime(parsed.GetValue(lifetime)),
                     cancel
                 );

@@ -17,13 +17,13 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
     {
         // Scalar wrappers are encoded here, because the library parses their unquoted numbers as doubles, which rounds
         // 64-bit integers.
-        if (WellKnown.FindDescriptor(type) is { } known)
-            return WellKnown.IsScalarWrapper(known)
+        if (WellKnownTypeRegistry.FindDescriptor(type) is { } known)
+            return WellKnownTypeRegistry.IsScalarWrapper(known)
                 ? WriteToArray(output => WriteField(output, known.Fields[1], json, path))
                 : EncodeWellKnownType(known, json, path);
         if (json.ValueKind != JsonValueKind.Object)
             throw CreateInvalidFieldError(path, "must be an object");
-        return type.FullName == WellKnown.AnyTypeName
+        return type.FullName == WellKnownTypeRegistry.AnyTypeName
             ? EncodeAny(json, path)
             : EncodeFields(type, json.EnumerateObject(), path);
     }
@@ -52,18 +52,18 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
         if (json.GetPropertyCount() == 0)
             return [];
         if (
-            !json.TryGetProperty(WellKnown.TypeUrlJsonProperty, out var url)
+            !json.TryGetProperty(WellKnownTypeRegistry.TypeUrlJsonProperty, out var url)
             || typeRegistry.Find(Any.GetTypeName(url.ToString())) is not { } type
         )
             throw CreateInvalidFieldError(
-                $"{path}.{WellKnown.TypeUrlJsonProperty}",
+                $"{path}.{WellKnownTypeRegistry.TypeUrlJsonProperty}",
                 "must name a type that the server knows, as type.googleapis.com/package.Message"
             );
         byte[] bytes;
-        if (!WellKnown.UsesValuePropertyInAny(type))
+        if (!WellKnownTypeRegistry.UsesValuePropertyInAny(type))
             bytes = EncodeFields(
                 type,
-                json.EnumerateObject().Where(one => one.Name != WellKnown.TypeUrlJsonProperty),
+                json.EnumerateObject().Where(one => one.Name != WellKnownTypeRegistry.TypeUrlJsonProperty),
                 path
             );
         else if (json.TryGetProperty("value", out var value))
@@ -209,7 +209,7 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
     private static bool AcceptsNull(FieldDescriptor field) =>
         field.FieldType is FieldType.Message or FieldType.Group
             ? field.MessageType.FullName == Value.Descriptor.FullName
-            : WellKnown.IsNullValue(field);
+            : WellKnownTypeRegistry.IsNullValueEnum(field);
 
     private static int ParseEnum(EnumDescriptor type, string text, string path)
     {

@@ -48,9 +48,9 @@ internal sealed class ProtobufToJson(TypeRegistry typeRegistry)
     {
         if (depth > MaxDepth)
             throw new InvalidOperationException($"It is nested more than {MaxDepth} deep.");
-        if (WellKnown.FindDescriptor(type) is { } known)
+        if (WellKnownTypeRegistry.FindDescriptor(type) is { } known)
             return JsonNode.Parse(JsonFormatter.Default.Format(known.Parser.ParseFrom(bytes)));
-        if (type.FullName == WellKnown.AnyTypeName)
+        if (type.FullName == WellKnownTypeRegistry.AnyTypeName)
             return DecodeAny(Any.Parser.ParseFrom(bytes), depth);
 
         var json = new JsonObject();
@@ -93,10 +93,10 @@ internal sealed class ProtobufToJson(TypeRegistry typeRegistry)
         var type = typeRegistry.Find(Any.GetTypeName(any.TypeUrl));
         var value = type is null ? any.Value.ToBase64() : Decode(type, any.Value, depth + 1);
         var json =
-            type is null || WellKnown.UsesValuePropertyInAny(type)
+            type is null || WellKnownTypeRegistry.UsesValuePropertyInAny(type)
                 ? new JsonObject { ["value"] = value }
                 : value!.AsObject();
-        json.Insert(0, WellKnown.TypeUrlJsonProperty, any.TypeUrl);
+        json.Insert(0, WellKnownTypeRegistry.TypeUrlJsonProperty, any.TypeUrl);
         return json;
     }
 
@@ -149,7 +149,7 @@ internal sealed class ProtobufToJson(TypeRegistry typeRegistry)
 
     private static JsonNode? EnumToJson(FieldDescriptor field, int number)
     {
-        if (WellKnown.IsNullValue(field))
+        if (WellKnownTypeRegistry.IsNullValueEnum(field))
             return null;
         if (field.EnumType.FindValueByNumber(number) is { } named)
             return named.Name;

@@ -381,7 +381,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             ("trigger", trigger),
             ("from", from),
             ("to", to),
-            .. Query.Repeat("outcome", outcomes),
+            .. Query.ToParameters("outcome", outcomes),
         ]);
         return GetPagesAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
     }
@@ -664,7 +664,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             ("role", filter?.Role),
             ("status", filter?.Status),
             ("by", by),
-            .. Query.Repeat("tag", filter?.Tags),
+            .. Query.ToParameters("tag", filter?.Tags),
         ]);
 
     private Task<Response<T>> PostClusterCommandAsync<T>(

@@ -14,6 +14,6 @@ internal static class Query
 
     public static string? FormatFlag(bool isSet) => isSet ? "true" : null;
 
-    public static IEnumerable<(string, string?)> Repeat(string name, IReadOnlyList<string>? values) =>
+    public static IEnumerable<(string, string?)> ToParameters(string name, IReadOnlyList<string>? values) =>
         (values ?? []).Select(value => (name, (string?)value));
 }

@@ -107,12 +107,12 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
             _ => "cluster",
         };
 
-    internal string WatchKey =>
+    internal string SubjectKey =>
         Troubles[0] switch
         {
-            AlertKind.NodeGone => ClusterIncidents.NodeKeyPrefix + Subject,
-            AlertKind.Stalled => ClusterIncidents.StallKeyPrefix + Subject,
-            var kind when !IsAboutJob => ClusterIncidents.ClusterKeyPrefix + kind.ToName(),
+            AlertKind.NodeGone => ClusterIncidentDetector.NodeKeyPrefix + Subject,
+            AlertKind.Stalled => ClusterIncidentDetector.StallKeyPrefix + Subject,
+            var kind when !IsAboutJob => ClusterIncidentDetector.ClusterKeyPrefix + kind.ToName(),
             _ => Subject,
         };
 
@@ -124,7 +124,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     internal bool HasLabels(ImmutableArray<JobLabel> labels) =>
         labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);
 
-    internal bool HasSameAudience(Alert other) => Owner == other.Owner && Labels.SequenceEqual(other.Labels);
+    internal bool HasSameOwnerAndLabels(Alert other) => Owner == other.Owner && Labels.SequenceEqual(other.Labels);
 
     /// <summary>Truncates the cause and labels for storage, because a job's labels alone may be megabytes.</summary>
     internal Alert TruncateForStorage()
@@ -186,9 +186,9 @@ public sealed record AlertEntry
     /// <see cref="Watches"/> get the cause and node, but no output.</summary>
     public AlertEntry WithEnrichedAlerts(ImmutableArray<Alert> enriched)
     {
-        var found = enriched.ToLookup(alert => (alert.WatchKey, alert.Kind, alert.At));
+        var found = enriched.ToLookup(alert => (alert.SubjectKey, alert.Kind, alert.At));
         Alert Enrich(Alert open) =>
-            found[(open.WatchKey, open.Kind, open.At)].LastOrDefault() is { } same
+            found[(open.SubjectKey, open.Kind, open.At)].LastOrDefault() is { } same
                 ? (open with { Cause = same.Cause, Node = same.Node }).TruncateForStorage()
                 : open;
         return this with

@@ -28,14 +28,14 @@ public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHo
     /// <summary><c>*</c> is a wildcard.</summary>
     public ImmutableArray<string> JobNamePatterns { get; init; } = [];
 
-    public ImmutableArray<JobLabel> Labels { get; init; } = [];
+    public ImmutableArray<JobLabel> RequiredLabels { get; init; } = [];
 
     public ImmutableArray<JobLabel> ExcludedLabels { get; init; } = [];
 
     /// <summary>Owner names or email addresses.</summary>
-    public ImmutableArray<string> Owners { get; init; } = [];
+    public ImmutableArray<string> OwnerFilter { get; init; } = [];
 
-    public ImmutableArray<AlertKind> Kinds { get; init; } = [];
+    public ImmutableArray<AlertKind> KindFilter { get; init; } = [];
 
     public QuietHours? QuietHours { get; init; }
 
@@ -56,26 +56,26 @@ public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHo
     {
         if (DigestSchedule is not null)
             return false;
-        if (!Kinds.IsEmpty && !alert.Troubles.Any(Kinds.Contains))
+        if (!KindFilter.IsEmpty && !alert.Troubles.Any(KindFilter.Contains))
             return false;
         if (alert.IsAboutJob)
             return MatchesJobFilters(alert);
 
         // A channel with job filters gets node and cluster alerts only if it lists their kind.
-        var hasJobFilter = !JobNamePatterns.IsEmpty || !Labels.IsEmpty || !Owners.IsEmpty;
-        return !Kinds.IsEmpty || !hasJobFilter;
+        var hasJobFilter = !JobNamePatterns.IsEmpty || !RequiredLabels.IsEmpty || !OwnerFilter.IsEmpty;
+        return !KindFilter.IsEmpty || !hasJobFilter;
     }
 
     public bool MatchesJobFilters(Alert alert)
     {
         return (JobNamePatterns.IsEmpty || JobNamePatterns.Any(alert.MatchesName))
-            && Labels.All(HasLabel)
+            && RequiredLabels.All(HasLabel)
             && !ExcludedLabels.Any(HasLabel)
-            && (Owners.IsEmpty || MatchesOwner(alert.Owner));
+            && (OwnerFilter.IsEmpty || MatchesOwner(alert.Owner));
 
         bool HasLabel(JobLabel label) => alert.Labels.GetValueOrDefault(label.Name) == label.Value;
         bool MatchesOwner(Owner owner) =>
-            Owners.Intersect([owner.Name, .. SplitEmails(owner)], StringComparer.OrdinalIgnoreCase).Any();
+            OwnerFilter.Intersect([owner.Name, .. SplitEmails(owner)], StringComparer.OrdinalIgnoreCase).Any();
     }
 
     /// <summary>The values for <see cref="Delivery.To"/>. Owners get separate messages, so that they do not see other
@@ -94,11 +94,11 @@ public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHo
         [
             DigestSchedule is not null
                 ? $"email digest, {ScheduleDescriber.Describe(DigestSchedule)} ({DigestSchedule.TimeZone})"
-                : FormatList("alerts of kind ", Kinds.Select(AlertWords.ToName)) ?? "all alerts",
+                : FormatList("alerts of kind ", KindFilter.Select(AlertFormatter.ToName)) ?? "all alerts",
             FormatList("jobs ", JobNamePatterns),
-            FormatList("with ", Labels),
+            FormatList("with ", RequiredLabels),
             FormatList("without ", ExcludedLabels),
-            FormatList("owned by ", Owners),
+            FormatList("owned by ", OwnerFilter),
             FormatList("to ", EmailRecipients),
             QuietHours is null ? null : $"quiet hours {QuietHours}",
         ];
@@ -114,7 +114,7 @@ public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHo
 }
 
 /// <summary>The daily period during which notifications are delayed.</summary>
-public sealed record QuietHours(TimeOnly From, TimeOnly To, string Zone)
+public sealed record QuietHours(TimeOnly StartTime, TimeOnly EndTime, string Zone)
 {
     /// <summary>Parses a range such as <c>22:00-07:00</c>. Null if it is invalid.</summary>
     public static QuietHours? Parse(string text, string zone) =>
@@ -127,9 +127,9 @@ public sealed record QuietHours(TimeOnly From, TimeOnly To, string Zone)
 
     /// <summary>Null outside quiet hours.</summary>
     public DateTimeOffset? GetCurrentPeriodEnd(DateTimeOffset now) =>
-        DayTime.LastOccurrence(From, Zone, now) > DayTime.LastOccurrence(To, Zone, now)
-            ? DayTime.NextOccurrence(To, Zone, now)
+        DayTime.LastOccurrence(StartTime, Zone, now) > DayTime.LastOccurrence(EndTime, Zone, now)
+            ? DayTime.NextOccurrence(EndTime, Zone, now)
             : null;
 
-    public override string ToString() => $"{DayTime.Format(From)}-{DayTime.Format(To)} {Zone}";
+    public override string ToString() => $"{DayTime.Format(StartTime)}-{DayTime.Format(EndTime)} {Zone}";
 }

@@ -73,7 +73,7 @@ public sealed record AlertsShown
         var alerts = state.Alerts.Values.Where(alert => MatchesQuery(alert) && IsBeforeCursor(alert)).ToList();
         ImmutableArray<Alert> page = [.. alerts.TakeLast(Math.Min(asked.Limit, MaxAlertsShown)).Reverse()];
         var ids = page.Select(alert => alert.Id).ToHashSet();
-        var waits = Dispatch
+        var waits = DeliveryScheduler
             .GetNextDeliveries(state, policy, now)
             .ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Format(t.At)}" : "");
         var newestFirst = open.OrderByDescending(alert => alert.At)
@@ -96,7 +96,7 @@ public sealed record AlertsShown
         Alert WithCurrentStatus(Alert alert) =>
             alert with
             {
-                Cause = AlertWords.FormatCurrentCause(alert),
+                Cause = AlertFormatter.FormatCurrentCause(alert),
                 SilencedUntil = state.FindSilence(alert, now)?.Until,
             };
 

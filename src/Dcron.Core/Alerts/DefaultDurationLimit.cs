@@ -12,8 +12,8 @@ public static class DefaultDurationLimit
 
     private const int LongestRunMultiplier = 3,
         MinSamples = 5;
-    private const string LongestRunText = "its longest successful run took",
-        LaterRunsDueText = "three later runs have become due";
+    private const string LongestRunReason = "its longest successful run took",
+        LaterRunsDueReason = "three later runs have become due";
 
     // A short job can easily take several times as long on a busy machine.
     private static readonly TimeSpan MinMarginOverLongestRun = TimeSpan.FromMinutes(5);
@@ -30,17 +30,17 @@ public static class DefaultDurationLimit
         if (known.Samples >= MinSamples)
             why =
                 ran > longest + MinMarginOverLongestRun
-                    ? $"{LongestRunText} {AlertWords.FormatDuration(longest)}"
+                    ? $"{LongestRunReason} {AlertFormatter.FormatDuration(longest)}"
                     : null;
         else
-            why = DueTimes.HaveThreeDueTimesPassed(job, now - ran, now) ? LaterRunsDueText : null;
-        return why is null ? null : $"it was still running after {AlertWords.FormatDuration(ran)}; {why}";
+            why = DueTimes.HaveThreeDueTimesPassed(job, now - ran, now) ? LaterRunsDueReason : null;
+        return why is null ? null : $"it was still running after {AlertFormatter.FormatDuration(ran)}; {why}";
     }
 
     internal static bool IsDefaultLimitAlert(Alert alert) =>
         alert.Kind == AlertKind.TooLong
         && (
-            alert.Cause.Contains(LongestRunText, StringComparison.Ordinal)
-            || alert.Cause.EndsWith(LaterRunsDueText, StringComparison.Ordinal)
+            alert.Cause.Contains(LongestRunReason, StringComparison.Ordinal)
+            || alert.Cause.EndsWith(LaterRunsDueReason, StringComparison.Ordinal)
         );
 }

@@ -62,7 +62,7 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
 
 /// <summary>The result of one delivery attempt.</summary>
 /// <param name="State"><see cref="DeliveryState.Sending"/> means that it should be retried.</param>
-public sealed record Receipt(DeliveryState State, string Detail)
+public sealed record DeliveryResult(DeliveryState State, string Detail)
 {
     /// <summary>How long the receiver asked to wait before the next request.</summary>
     public TimeSpan? RetryAfter { get; init; }

@@ -24,9 +24,9 @@ public sealed record JobAlertFacts(
     public Pause? AutomaticPause { get; init; }
 
     /// <summary>The due times of unfinished scheduled executions.</summary>
-    public ImmutableArray<DateTimeOffset> OpenDueTimes { get; init; } = [];
+    public ImmutableArray<DateTimeOffset> UnfinishedDueTimes { get; init; } = [];
 
-    public ImmutableArray<ExecutionId> OpenExecutionIds { get; init; } = [];
+    public ImmutableArray<ExecutionId> UnfinishedExecutionIds { get; init; } = [];
 
     /// <summary>Whether enough consecutive executions have failed to raise an alert.</summary>
     public bool HasReachedFailureThreshold { get; init; } = true;
@@ -51,7 +51,7 @@ public sealed record JobAlertFacts(
 
     /// <summary>The due time that had to finish by the last <see cref="Expectations.DoneBy"/>, or null if there is
     /// none.</summary>
-    public DateTimeOffset? RequiredDueTime { get; init; }
+    public DateTimeOffset? SlaDueTime { get; init; }
 
     /// <summary>For an unpaused per-node crontab line, the first due time that its node has not reported.</summary>
     public DateTimeOffset? FirstUnreportedDueTime { get; init; }
@@ -100,7 +100,7 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool HasExec
     public static RunFailure? FromEvent(JobEvent e) =>
         e switch
         {
-            JobEvent.ExecutionEnded { Outcome: not Outcome.Succeeded, IsOrphan: false } x => FromOutcome(
+            JobEvent.ExecutionEnded { Outcome: not Outcome.Succeeded, BelongsToDeletedJob: false } x => FromOutcome(
                 new LastOutcome(x.Execution, x.Outcome, x.Reason, x.At)
             ),
             JobEvent.JoinSkipped { IsListedAsExecution: true, Again: false } x => FromOutcome(

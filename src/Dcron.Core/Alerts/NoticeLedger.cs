@@ -11,25 +11,25 @@ internal sealed class NoticeLedger
     private readonly AlertState state;
     private readonly AlertPolicy policy;
     private readonly DateTimeOffset now;
-    private readonly Dictionary<string, Watch> changedWatches = [];
+    private readonly Dictionary<string, Watch> changedStates = [];
     private readonly HashSet<(string Key, string Channel)> routedRecoveries = [];
-    private readonly HashSet<string> removedWatchKeys;
+    private readonly HashSet<string> removedSubjectKeys;
 
     public NoticeLedger(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         this.state = state;
         this.policy = policy;
         this.now = now;
-        removedWatchKeys = [.. found.Forgotten];
-        foreach (var key in removedWatchKeys.Where(state.StatesBySubject.ContainsKey))
-            changedWatches[key] = MergeStoredState(state.StatesBySubject[key] with { Open = [] });
+        removedSubjectKeys = [.. found.Forgotten];
+        foreach (var key in removedSubjectKeys.Where(state.StatesBySubject.ContainsKey))
+            changedStates[key] = MergeStoredState(state.StatesBySubject[key] with { Open = [] });
         foreach (var watch in found.Watches)
-            changedWatches[watch.Key] = MergeStoredState(watch);
-        removedWatchKeys.ExceptWith(found.Watches.Select(watch => watch.Key));
+            changedStates[watch.Key] = MergeStoredState(watch);
+        removedSubjectKeys.ExceptWith(found.Watches.Select(watch => watch.Key));
     }
 
-    public ImmutableArray<Watch> WatchesToStore =>
-        [.. changedWatches.Values.Where(watch => !removedWatchKeys.Contains(watch.Key)).Select(DropObsoleteNotices)];
+    public ImmutableArray<Watch> StatesToStore =>
+        [.. changedStates.Values.Where(watch => !removedSubjectKeys.Contains(watch.Key)).Select(DropObsoleteNotices)];
 
     private HashSet<(string Key, string Channel)> QueuedRecoveries =>
         field ??= [
@@ -37,7 +37,7 @@ internal sealed class NoticeLedger
             where !delivery.IsOver
             from alert in state.GetMessage(delivery).Alerts
             where alert.Kind == AlertKind.Recovered
-            select (alert.WatchKey, delivery.Channel),
+            select (alert.SubjectKey, delivery.Channel),
         ];
 
     /// <summary>Earlier releases stored no notices, and notified every matching channel immediately.</summary>
@@ -52,10 +52,10 @@ internal sealed class NoticeLedger
         ];
 
     /// <summary>Whether the channel should get the alert. If so, the notification is recorded.</summary>
-    public bool TryRecordNotification(Alert alert, AlertChannel channel)
+    public bool RecordNotificationIfDue(Alert alert, AlertChannel channel)
     {
-        var watch = changedWatches.GetValueOrDefault(alert.WatchKey)
-            ?? (state.StatesBySubject.TryGetValue(alert.WatchKey, out var stored) ? MergeStoredState(stored) : null);
+        var watch = changedStates.GetValueOrDefault(alert.SubjectKey)
+            ?? (state.StatesBySubject.TryGetValue(alert.SubjectKey, out var stored) ? MergeStoredState(stored) : null);
         var isRecovery = alert.Kind == AlertKind.Recovered;
         var admits =
             isRecovery && watch is not null
@@ -67,7 +67,7 @@ internal sealed class NoticeLedger
         var others = watch.Notices!.Value.RemoveAll(notice =>
             notice.Channel == channel.Name && alert.Troubles.Contains(notice.Kind)
         );
-        changedWatches[watch.Key] = watch with
+        changedStates[watch.Key] = watch with
         {
             Notices = isRecovery ? others : others.Add(new Notice(channel.Name, alert.Kind, now)),
         };
@@ -88,8 +88,8 @@ internal sealed class NoticeLedger
     // supersede that outdated recovery.
     private bool IsSilenced(Alert alert, AlertChannel channel) =>
         state.FindSilence(alert, now) is not null
-        && !routedRecoveries.Contains((alert.WatchKey, channel.Name))
-        && !QueuedRecoveries.Contains((alert.WatchKey, channel.Name));
+        && !routedRecoveries.Contains((alert.SubjectKey, channel.Name))
+        && !QueuedRecoveries.Contains((alert.SubjectKey, channel.Name));
 
     // Silences do not apply to recoveries, or a pager would keep its incident open.
     private static bool ShouldSendRecovery(Alert recovery, Watch watch, AlertChannel channel)

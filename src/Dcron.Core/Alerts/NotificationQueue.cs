@@ -83,7 +83,7 @@ public sealed class NotificationQueue
         var isBacklogged = IsReceiverBacklogged(queue, deliveries, now);
         queue = MergeOverflowIntoSummary(
             queue,
-            isBacklogged ? 1 : Dispatch.GetRateLimitCapacity(deliveries, channel, now)
+            isBacklogged ? 1 : DeliveryScheduler.GetRateLimitCapacity(deliveries, channel, now)
         );
         var before = waiting.ToDictionary(delivery => delivery.Id);
         return
@@ -105,7 +105,7 @@ public sealed class NotificationQueue
                     || old.CreatedAt != delivery.CreatedAt
                     || !old.Alerts.SequenceEqual(delivery.Alerts)
                 )
-                .Select(delivery => AlertWords.WithTitle(delivery, [.. GetAlerts([delivery])])),
+                .Select(delivery => AlertFormatter.WithTitle(delivery, [.. GetAlerts([delivery])])),
         ];
     }
 
@@ -169,7 +169,7 @@ public sealed class NotificationQueue
     /// rate limit. False for a pager that was just down, which is given time to catch up.</summary>
     private bool IsReceiverBacklogged(List<Delivery> queue, List<Delivery> deliveries, DateTimeOffset now)
     {
-        var limit = now - Dispatch.MaxNewAlertQueueDelay;
+        var limit = now - DeliveryScheduler.MaxNewAlertQueueDelay;
         var wasDown = deliveries.Exists(delivery =>
             delivery.State == DeliveryState.Sending
             || (delivery.Tries > 1 && delivery.ChangedAt >= limit)

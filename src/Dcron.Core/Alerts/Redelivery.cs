@@ -28,7 +28,7 @@ internal static class Redelivery
         var workedAt = delivered.Max(delivery => (DateTimeOffset?)delivery.ChangedAt);
         var sent = deliveries
             .SelectMany((delivery, turn) => AlertsOf(delivery).Select(alert => (Turn: turn, Alert: alert)))
-            .ToLookup(one => one.Alert.WatchKey);
+            .ToLookup(one => one.Alert.SubjectKey);
         var current = sent.SelectMany(same =>
             same.Where(one => !same.Any(other => other.Turn > one.Turn && Supersedes(other.Alert, one.Alert)))
         );
@@ -40,7 +40,7 @@ internal static class Redelivery
                     : IsSummaryDeliveredToPager(delivery, channel) && IsClosed(latest.Key)
             from alert in latest
             where
-                sent[alert.WatchKey].Count(one => one.Alert.Id == alert.Id && IsRejected(deliveries[one.Turn]))
+                sent[alert.SubjectKey].Count(one => one.Alert.Id == alert.Id && IsRejected(deliveries[one.Turn]))
                 < MaxRejectionsPerAlert
             select alert;
 
@@ -50,8 +50,8 @@ internal static class Redelivery
         // Whether the pager has closed the incident of a summary. It identifies the incident by the summary's first
         // subject, so a later recovery of that subject closes it.
         bool IsClosed(int turn) =>
-            AlertWords.GroupByReason(AlertsOf(deliveries[turn])) is [[var key, ..], ..]
-            && sent[key.WatchKey].Any(one => one.Turn > turn && one.Alert.Kind == AlertKind.Recovered);
+            AlertFormatter.GroupByReason(AlertsOf(deliveries[turn])) is [[var key, ..], ..]
+            && sent[key.SubjectKey].Any(one => one.Turn > turn && one.Alert.Kind == AlertKind.Recovered);
     }
 
     private static bool Supersedes(Alert later, Alert earlier) =>
@@ -65,7 +65,7 @@ internal static class Redelivery
 
     private static bool IsStillRelevant(AlertState state, Alert alert, AlertPolicy policy, DateTimeOffset now)
     {
-        var open = state.StatesBySubject.GetValueOrDefault(alert.WatchKey)?.Open ?? [];
+        var open = state.StatesBySubject.GetValueOrDefault(alert.SubjectKey)?.Open ?? [];
         return alert.Kind == AlertKind.Recovered
             ? open.IsEmpty && now - alert.At < policy.MaxRetryDuration
             : open.Any(firing => firing.Kind == alert.Kind && firing is { Acknowledged: null, ClearedAt: null })

@@ -8,7 +8,7 @@ public static class Reminders
     {
         var queued = state
             .Deliveries.Values.Where(delivery => !delivery.IsOver && !delivery.IsTest)
-            .SelectMany(delivery => delivery.Alerts, (delivery, id) => (delivery.Channel, state.Alerts[id].WatchKey))
+            .SelectMany(delivery => delivery.Alerts, (delivery, id) => (delivery.Channel, state.Alerts[id].SubjectKey))
             .ToHashSet();
         var due = (
             from watch in state.StatesBySubject.Values
@@ -34,10 +34,10 @@ public static class Reminders
         var alerts = due.Select(one => one.Alert)
             .DistinctBy(GetAlertKey)
             .ToDictionary(GetAlertKey, alert =>
-                history[GetAlertKey(alert)].LastOrDefault(alert.HasSameAudience) ?? alert with { Id = newId() }
+                history[GetAlertKey(alert)].LastOrDefault(alert.HasSameOwnerAndLabels) ?? alert with { Id = newId() }
             );
         var ledger = new NoticeLedger(state, new AlertEntry(), policy, now);
-        var notified = due.Where(one => ledger.TryRecordNotification(one.Alert, one.Channel))
+        var notified = due.Where(one => ledger.RecordNotificationIfDue(one.Alert, one.Channel))
             .SelectMany(one => Routing.GetRoutes(one.Channel, alerts[GetAlertKey(one.Alert)], one.IsReminder));
         var routes = missed
             .Concat(notified)
@@ -47,7 +47,7 @@ public static class Reminders
         {
             Alerts = [.. alerts.Values.Where(alert => !state.Alerts.ContainsKey(alert.Id))],
             Deliveries = Routing.EnqueueDeliveries(state, routes, newId, now),
-            Watches = ledger.WatchesToStore,
+            Watches = ledger.StatesToStore,
         };
     }
 

@@ -29,13 +29,13 @@ public static class Routing
         [
             .. from channel in policy.Channels
             from alert in raised
-            where ledger.TryRecordNotification(alert, channel)
+            where ledger.RecordNotificationIfDue(alert, channel)
             from route in GetRoutes(channel, alert)
             select route,
         ];
         return found with
         {
-            Watches = ledger.WatchesToStore,
+            Watches = ledger.StatesToStore,
             Alerts = [.. raised.Select(alert => alert.TruncateForStorage())],
             Deliveries = EnqueueDeliveries(state, routes, newId, now),
         };
@@ -65,7 +65,7 @@ public static class Routing
             var queue = pending[(channel.Name, to)].ToList();
             foreach (var (_, _, alert, isReminder) in receiver)
             {
-                if (!CanJoinLastMessage(queue, alert, channel, known, now))
+                if (!CanAppendToLastMessage(queue, alert, channel, known, now))
                     queue.Add(new Delivery(newId(), channel.Name, to, now) { IsReminder = true });
                 queue[^1] = AddAlert(queue[^1], alert, known) with
                 {
@@ -75,7 +75,7 @@ public static class Routing
             }
 
             var edited = queue.Except(pending[(channel.Name, to)]);
-            changed.AddRange(edited.Select(d => AlertWords.WithTitle(d, [.. d.Alerts.Select(id => known[id])])));
+            changed.AddRange(edited.Select(d => AlertFormatter.WithTitle(d, [.. d.Alerts.Select(id => known[id])])));
         }
 
         return [.. changed];
@@ -108,7 +108,7 @@ public static class Routing
             select new Delivery(newId(), channel.Name, to, now)
             {
                 Alerts = channel.DigestSchedule is null ? [alert.Id] : [],
-                Title = channel.DigestSchedule is null ? AlertWords.FormatHeadline(alert) : DigestTitle,
+                Title = channel.DigestSchedule is null ? AlertFormatter.FormatHeadline(alert) : DigestTitle,
                 IsTest = true,
             },
         ];
@@ -135,7 +135,7 @@ public static class Routing
         ]);
     }
 
-    private static bool CanJoinLastMessage(
+    private static bool CanAppendToLastMessage(
         List<Delivery> queue,
         Alert alert,
         AlertChannel channel,

@@ -15,7 +15,7 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     /// <summary>Outage alerts cannot be silenced: they are sent without the store, which holds the silences.</summary>
     public static readonly ImmutableArray<AlertKind> SilenceableKinds =
     [
-        .. AlertWords.IncidentKinds.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble]),
+        .. AlertFormatter.IncidentKinds.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble]),
     ];
 
     /// <summary>Names, in which <c>*</c> is a wildcard.</summary>
@@ -58,7 +58,7 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
             ("jobs", Jobs),
             ("labels", Labels.Select(label => label.ToString())),
             ("nodes", Nodes),
-            ("kinds", Kinds.Select(AlertWords.ToName)),
+            ("kinds", Kinds.Select(AlertFormatter.ToName)),
         ];
         var used = filters.Where(filter => filter.Values.Any());
         return string.Join("; ", used.Select(filter => $"{filter.Name} {string.Join(", ", filter.Values)}"));

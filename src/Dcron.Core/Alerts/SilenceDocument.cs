@@ -6,8 +6,8 @@ namespace Dcron.Core.Alerts;
 /// <summary>The JSON form of a request for a silence.</summary>
 public static class SilenceDocument
 {
-    private const string UntilExample = "2026-11-24T18:00:00Z";
-    private const string Example = $$"""{"jobs": ["backup"], "until": "{{UntilExample}}"}""";
+    private const string ExpiryTimeExample = "2026-11-24T18:00:00Z";
+    private const string Example = $$"""{"jobs": ["backup"], "until": "{{ExpiryTimeExample}}"}""";
     private static readonly TextRule FilterTextRule = new(4 * Silence.MaxFilterLength, "backup-*");
     private static readonly TextRule NoteTextRule = new(
         4 * OperatorNote.MaxReasonLength,
@@ -45,7 +45,7 @@ public static class SilenceDocument
         // Truncate to milliseconds, the journal's precision.
         if (text is not null && Instants.TryParseInSafeRange(text, out var until))
             return DateTimeOffset.FromUnixTimeMilliseconds(until.ToUnixTimeMilliseconds());
-        document.AddProblem("until", "must be the RFC 3339 time at which the silence expires", UntilExample);
+        document.AddProblem("until", "must be the RFC 3339 time at which the silence expires", ExpiryTimeExample);
         return default;
     }
 
@@ -55,7 +55,7 @@ public static class SilenceDocument
         if (kind == default)
             document.AddProblem(
                 "kinds",
-                $"must be among {string.Join(", ", Silence.SilenceableKinds.Select(AlertWords.ToName))}, not '{Excerpt.TruncateForErrorMessage(word)}'"
+                $"must be among {string.Join(", ", Silence.SilenceableKinds.Select(AlertFormatter.ToName))}, not '{Excerpt.TruncateForErrorMessage(word)}'"
             );
         return kind;
     }

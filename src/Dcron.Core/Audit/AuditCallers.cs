@@ -5,13 +5,13 @@ namespace Dcron.Core.Audit;
 public static class AuditCallers
 {
     /// <param name="caller">Null if the caller is unknown.</param>
-    public static AuditCaller ToAuditCaller(this Caller? caller, string from, string door) =>
+    public static AuditCaller ToAuditCaller(this Caller? caller, string from, string clientInterface) =>
         new(
             (caller?.Kind ?? CallerKind.Anonymous).ToString().ToLowerInvariant(),
             caller?.Name ?? "",
             caller?.TokenId ?? "",
             from,
-            door
+            clientInterface
         );
 
     /// <param name="creator">As in <see cref="TokenState.FindCreatorName"/>.</param>

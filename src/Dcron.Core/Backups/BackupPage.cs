@@ -43,11 +43,11 @@ public sealed record BackupPage
     /// keys.</summary>
     public ImmutableArray<ManagedChannel> Channels { get; init; } = [];
 
-    /// <summary>Jobs, including deleted ones, as produced by <see cref="SavedJobs"/>.</summary>
+    /// <summary>Jobs, including deleted ones, as produced by <see cref="JobBackupRules"/>.</summary>
     public ImmutableArray<JobState> Jobs { get; init; } = [];
 
-    /// <summary>The executions that may have started, from <see cref="SavedJobs.GetPossiblyStartedExecutions"/>. Their
-    /// number per job is limited.</summary>
+    /// <summary>The executions that may have started, from <see cref="JobBackupRules.GetPossiblyStartedExecutions"/>.
+    /// Their number per job is limited.</summary>
     public ImmutableArray<ExecutionId> UnderWay { get; init; } = [];
 
     /// <summary>The firing alerts of jobs.</summary>

@@ -60,5 +60,5 @@ public sealed record CalendarPreview(
     }
 
     private static DateOnly GetLocalDate(ZoneClock zone, DateTimeOffset at) =>
-        DateOnly.FromDateTime(new DateTime(at.UtcTicks + zone.GetPeriodAt(at.UtcTicks).Offset));
+        DateOnly.FromDateTime(new DateTime(at.UtcTicks + zone.GetPeriodAt(at.UtcTicks).OffsetTicks));
 }

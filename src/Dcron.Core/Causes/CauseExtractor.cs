@@ -17,7 +17,7 @@ internal static partial class CauseExtractor
     private enum Rank
     {
         /// <summary>A stack frame, a source excerpt or another indented continuation.</summary>
-        Continuation,
+        ContinuationLine,
 
         /// <summary>Printed after every failure of a tool, whatever the cause.</summary>
         GenericFailure,
@@ -33,7 +33,7 @@ internal static partial class CauseExtractor
     {
         var lines = output
             .TakeLast(MaxLinesToScan)
-            .Select(line => RemoveStderrMark(OutputLines.Truncate(line, 0)))
+            .Select(line => StripStderrPrefix(OutputLines.Truncate(line, 0)))
             .Where(line => !string.IsNullOrWhiteSpace(line))
             .ToList();
         (Rank Rank, string Line)? best = null;
@@ -64,7 +64,7 @@ internal static partial class CauseExtractor
         var line = lines[at];
         var isIndented = char.IsWhiteSpace(line[0]);
         if (isIndented && StackFrameRegex().IsMatch(line))
-            return Rank.Continuation;
+            return Rank.ContinuationLine;
         var message = StripLogPrefix(line);
         if (IsGenericFailureLine(message))
             return Rank.GenericFailure;
@@ -73,7 +73,7 @@ internal static partial class CauseExtractor
         if (line.AsSpan().TrimStart().StartsWith("[cause]: ", StringComparison.Ordinal))
             return Rank.Error;
         if (isIndented && !ExceptionNameRegex().IsMatch(message))
-            return Rank.Continuation;
+            return Rank.ContinuationLine;
         if (SecondaryErrorRegex().IsMatch(message))
             return Rank.SecondaryError;
         if (ExceptionNameRegex().IsMatch(message) || EndsPythonTraceback(lines, at))
@@ -99,7 +99,7 @@ internal static partial class CauseExtractor
     private static string StripLogPrefix(string line) =>
         LogPrefixRegex().Replace(line.Trim(), "") is { Length: > 0 } message ? message : line.Trim();
 
-    private static string RemoveStderrMark(string line) =>
+    private static string StripStderrPrefix(string line) =>
         line.StartsWith(ShellWork.StderrLinePrefix.TrimEnd(), StringComparison.Ordinal)
             ? (line + "  ")[ShellWork.StderrLinePrefix.Length..]
             : line;

@@ -11,7 +11,7 @@ public static partial class OutputLines
         [.. GetNonEmptyLines(output).Select(line => Truncate(line, 0))];
 
     /// <summary>The lines that contain the text, ignoring case. Long lines are truncated around the match.</summary>
-    public static IEnumerable<string> FindContaining(string? output, string text) =>
+    public static IEnumerable<string> FindLinesContaining(string? output, string text) =>
         from line in GetNonEmptyLines(output)
         let at = line.IndexOf(text, StringComparison.OrdinalIgnoreCase)
         where at >= 0
@@ -30,7 +30,7 @@ public static partial class OutputLines
     }
 
     /// <summary>Equal for lines with the same cause: ignores times, IDs and file names. Not for display.</summary>
-    public static string ToGroupingKey(string line) => CauseShape.ToGroupingKey(line);
+    public static string ToGroupingKey(string line) => CauseGrouping.ToGroupingKey(line);
 
     public static string StripControlSequences(string text) => ControlSequenceRegex().Replace(text, "");
 

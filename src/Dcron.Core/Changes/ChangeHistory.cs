@@ -44,9 +44,9 @@ public sealed class ChangeHistory
             changes.ForEach(change => change.MarkAsPrecedingHistoryGap());
         changes.RemoveAll(change => IsExpired(change, entry.At));
         while (changes.Count > MaxChanges)
-            EvictFromLargestShare(_ => 1);
+            EvictFromLargestCaller(_ => 1);
         while (changes.Count > 1 && TotalBytes > MaxTotalBytes)
-            EvictFromLargestShare(change => change.EstimatedSizeBytes);
+            EvictFromLargestCaller(change => change.EstimatedSizeBytes);
     }
 
     public ChangeAnswer List(ListChanges asked, DateTimeOffset now) =>
@@ -113,7 +113,7 @@ public sealed class ChangeHistory
 
     // Evict from the caller with the largest share, so that no caller displaces another's undo history. Tokens share
     // their creator's subject, and thus their quota.
-    private void EvictFromLargestShare(Func<StoredChange, int> size)
+    private void EvictFromLargestCaller(Func<StoredChange, int> size)
     {
         var shares = changes.GroupBy(change => change.Header.Caller.Subject);
         var largestFirst = shares.OrderByDescending(share => share.Sum(size));

@@ -96,9 +96,9 @@ public sealed record ChangeRequest(string Action)
 
         bool HasRequiredMember(string forAction, string member)
         {
-            if (action == forAction && !document.Has(member))
+            if (action == forAction && !document.HasMember(member))
                 document.AddProblem(member, "is missing");
-            return action == forAction && document.Has(member);
+            return action == forAction && document.HasMember(member);
         }
     }
 
@@ -109,8 +109,8 @@ public sealed record ChangeRequest(string Action)
         const string selectionRule = "must be selected in exactly one way: by name, with q and label, or with all";
         bool[] ways =
         [
-            document.Has("jobs"),
-            document.Has("q") || document.Has("label"),
+            document.HasMember("jobs"),
+            document.HasMember("q") || document.HasMember("label"),
             document.ReadBoolean("all") == true,
         ];
         if (ways.Count(isUsed => isUsed) != 1)

@@ -34,7 +34,7 @@ public sealed record ChangeProgress(string RunId, int Count)
         + Unreached.Sum(node => node.Length);
 
     /// <summary>A copy for storage. Only the reply to the original request has the full lists.</summary>
-    public ChangeProgress ToTruncated() =>
+    public ChangeProgress TruncateForStorage() =>
         this with
         {
             Refused = Truncate(Refused),

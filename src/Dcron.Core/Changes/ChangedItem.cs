@@ -12,7 +12,7 @@ public sealed record Reversal(ChangeStep? Step, string? ConflictMessage = null);
 
 /// <summary>One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an
 /// undo.</summary>
-public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<RecordedStep> Steps)
+public sealed record ChangedItem(StepTarget TargetKind, string Name, ImmutableArray<RecordedStep> Steps)
 {
     private const string UnknownStateMessage =
         "its earlier state was not recorded, because it was too large or was changed by two requests at once";
@@ -21,7 +21,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
 
     /// <summary>The same text as <see cref="ChangeStep.Subject"/>.</summary>
     public string Subject =>
-        Target switch
+        TargetKind switch
         {
             StepTarget.Calendar => $"calendar {Name}",
             StepTarget.NodeDrain => $"node {Name}",
@@ -29,12 +29,12 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
             _ => Name,
         };
 
-    public bool IsJob => Target is StepTarget.Job or StepTarget.JobPause;
+    public bool IsJob => TargetKind is StepTarget.Job or StepTarget.JobPause;
 
     /// <summary>The undo order. A calendar must exist while jobs refer to it, and a job must exist before it is
     /// paused.</summary>
-    public int UndoPhase =>
-        Target switch
+    public int UndoOrder =>
+        TargetKind switch
         {
             StepTarget.Calendar => WasCreatedOrRestored ? 3 : 0,
             StepTarget.Job => 1,
@@ -42,7 +42,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         };
 
     public string TitleVerb =>
-        (Target, Steps[^1].Action) switch
+        (TargetKind, Steps[^1].Action) switch
         {
             (StepTarget.Job or StepTarget.Calendar, StepAction.Deleted) => "Delete",
             (StepTarget.Calendar, _) => "Save",
@@ -59,7 +59,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
 
     private bool WasCreatedOrRestored => Steps[0].Action is StepAction.Created or StepAction.Restored;
 
-    private IEnumerable<RecordedStep> StepsWithSameTarget => Steps.Where(step => step.Target == Target);
+    private IEnumerable<RecordedStep> StepsWithSameTarget => Steps.Where(step => step.Target == TargetKind);
 
     /// <summary>Groups steps into items, sorted in undo order.</summary>
     public static ImmutableArray<ChangedItem> FromSteps(IEnumerable<RecordedStep> steps)
@@ -74,7 +74,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
             return (Target: isOfNewJob ? StepTarget.Job : step.Target, step.Name);
         });
         var items = groups.Select(group => new ChangedItem(group.Key.Target, group.Key.Name, [.. group]));
-        return [.. items.OrderBy(item => item.UndoPhase)];
+        return [.. items.OrderBy(item => item.UndoOrder)];
     }
 
     /// <summary>A title such as <c>Delete 3 jobs</c>.</summary>
@@ -128,7 +128,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
         var first = JsonNode.Parse(Steps[0].Data)!;
         var earlier = RecordedStep.ReadPause(first["before"]);
         var made = RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]);
-        ChangeStep.Hold hold = Target switch
+        ChangeStep.Hold hold = TargetKind switch
         {
             StepTarget.JobPause => new ChangeStep.JobPause(JobId.Parse(Name), earlier),
             StepTarget.NodeDrain => new ChangeStep.NodeDrain(Name, earlier),
@@ -145,7 +145,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     {
         var state = present;
         var kept = new List<string>();
-        var noun = Target == StepTarget.Job ? "job" : "calendar";
+        var noun = TargetKind == StepTarget.Job ? "job" : "calendar";
         foreach (var step in StepsWithSameTarget.Reverse())
         {
             switch (step.Action)

@@ -34,7 +34,7 @@ public sealed class Forecast
         ForecastInput present,
         Proposal proposal,
         DateTimeOffset now,
-        int maxDueTimes = DuePlan.MaxDueTimes,
+        int maxDueTimes = DueTimeHistogram.MaxDueTimes,
         CancellationToken cancel = default
     )
     {
@@ -118,9 +118,9 @@ public sealed class Forecast
 
         if (!was.Job.Schedule.Equals(will.Job.Schedule))
         {
-            if (FindEquivalentPastDueTime(was.Job, will.Job, FirstOrNull(runs)) is { } last)
+            if (FindRepeatedDueTime(was.Job, will.Job, FirstOrNull(runs)) is { } last)
                 AddImpact(ImpactKind.Repeated, 1, new(job, last, runs[0]));
-            if (FindEquivalentPastDueTime(will.Job, was.Job, FirstOrNull(old)) is not null)
+            if (FindRepeatedDueTime(will.Job, was.Job, FirstOrNull(old)) is not null)
                 AddImpact(ImpactKind.Missed, 1, new(job, old[0], FindNextRunTime(will)));
         }
 
@@ -136,7 +136,7 @@ public sealed class Forecast
             );
         else if (moved > 0)
             AddImpact(ImpactKind.Moved, moved, new(job, times.Gone[0], times.New[0]));
-        if (!JobFields.AlteringRuns.AreEqual(was.Job, will.Job))
+        if (!JobFields.AffectingWhatRuns.AreEqual(was.Job, will.Job))
             AddImpact(ImpactKind.Altered, runs.Length, new(job, null, runs[0]));
         ComparePlacement(new ImpactedJob(job, null, null), was, will, staying);
     }
@@ -169,7 +169,7 @@ public sealed class Forecast
 
     // Returns the last past due time of <paramref name="one"/>, if the next due time of <paramref name="other"/> is
     // close enough to count as the same run. For example, at 02:10 a daily job is moved from 02:00 to 02:30.
-    private DateTimeOffset? FindEquivalentPastDueTime(JobDefinition one, JobDefinition other, DateTimeOffset? coming) =>
+    private DateTimeOffset? FindRepeatedDueTime(JobDefinition one, JobDefinition other, DateTimeOffset? coming) =>
         coming is { } next
         && DueTimes.LatestRunnable(one, now - Horizon, now, 1) is [var last]
         && 2 * (next - last) < one.NextDue(last) - last

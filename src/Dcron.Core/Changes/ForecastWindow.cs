@@ -63,7 +63,7 @@ internal sealed class ForecastWindow(
         // The key includes the first due time because 'H' resolves differently for each job.
         var key = (job.Schedule, first, job.ExpiresAt, job.OnExcluded, calendars);
         if (!dueTimesBySchedule.TryGetValue(key, out var runs))
-            dueTimesBySchedule[key] = runs = CollectWithinLimit(
+            dueTimesBySchedule[key] = runs = CollectDueTimesWithinLimit(
                 DueTimes.EnumerateWithExclusionGaps(job, since, endInclusive)
             );
         return runs;
@@ -97,7 +97,7 @@ internal sealed class ForecastWindow(
             && job.Job.WhyExcluded(due) is null;
     }
 
-    private DateTimeOffset[]? CollectWithinLimit(IEnumerable<DateTimeOffset?> looks)
+    private DateTimeOffset[]? CollectDueTimesWithinLimit(IEnumerable<DateTimeOffset?> looks)
     {
         var found = looks.TakeWhile(_ => ++examinedDueTimeCount <= maxDueTimes).OfType<DateTimeOffset>().ToArray();
         return examinedDueTimeCount <= maxDueTimes ? found : null;

@@ -32,7 +32,7 @@ public sealed record Impact(ImpactKind Kind, int JobCount, long RunCount, Immuta
     public bool IsHarmful => Kind <= ImpactKind.FewerNodes;
 
     /// <summary>A one-sentence description, without a final period.</summary>
-    public string Text =>
+    public string Description =>
         Kind switch
         {
             ImpactKind.LosesNode => FormatJobCountWithVerb("loses its", "lose their")

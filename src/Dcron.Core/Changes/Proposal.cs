@@ -25,14 +25,14 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
             .Aggregate(StableHash.Compute(Title), (sum, text) => unchecked(sum + StableHash.Compute(text)))
             .ToString("x16", CultureInfo.InvariantCulture);
 
-    public static Proposal Edit(JobView present, JobDefinition wanted) =>
+    public static Proposal EditJob(JobView present, JobDefinition wanted) =>
         new(
             $"Edit {wanted.Name}",
             present.Definition.Equals(wanted) ? [] : [new ChangeStep.Job(wanted.Name, present.Definition, wanted)]
         );
 
     /// <summary>Jobs that already have the requested values get no step.</summary>
-    public static Proposal Edit(IEnumerable<JobView> jobs, JobEdit edit)
+    public static Proposal EditJob(IEnumerable<JobView> jobs, JobEdit edit)
     {
         var steps = new List<ChangeStep>();
         var left = new List<Remark>();

@@ -22,7 +22,7 @@ public sealed record ChannelField(
     bool IsCredential = false
 )
 {
-    private static readonly ImmutableArray<string> WebChannelTypes = ["slack", "teams", "webhook", "http"],
+    private static readonly ImmutableArray<string> UrlChannelTypes = ["slack", "teams", "webhook", "http"],
         HttpChannelTypes = ["http"],
         EmailChannelTypes = ["email"];
 
@@ -35,12 +35,12 @@ public sealed record ChannelField(
     public static readonly ImmutableArray<ChannelField> All =
     [
         new("type"),
-        new("url", ChannelTypes: WebChannelTypes, IsCredential: true),
-        new("headers", ChannelFieldKind.List, WebChannelTypes, IsCredential: true),
-        new("secret", ChannelTypes: WebChannelTypes, IsCredential: true),
+        new("url", ChannelTypes: UrlChannelTypes, IsCredential: true),
+        new("headers", ChannelFieldKind.List, UrlChannelTypes, IsCredential: true),
+        new("secret", ChannelTypes: UrlChannelTypes, IsCredential: true),
         new("method", ChannelTypes: HttpChannelTypes),
         new("body", ChannelFieldKind.MultilineText, HttpChannelTypes, IsCredential: true),
-        new("maxSize", ChannelTypes: WebChannelTypes),
+        new("maxSize", ChannelTypes: UrlChannelTypes),
         new("to", ChannelFieldKind.List, EmailChannelTypes),
         new("jobs", ChannelFieldKind.List),
         new("labels", ChannelFieldKind.List),

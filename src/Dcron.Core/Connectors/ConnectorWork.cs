@@ -28,7 +28,7 @@ public sealed record ConnectorWork : WorkSpec
 
     private ConnectorKind KindDefinition => ConnectorKind.Find(Connector)!;
 
-    internal ConnectorField[] FieldsFromLaterRevisions =>
+    internal ConnectorField[] VersionedFields =>
         [
             .. KindDefinition
                 .Fields.Where(one => one.Revision > 1 && Fields.ContainsKey(one.Name))
@@ -38,7 +38,7 @@ public sealed record ConnectorWork : WorkSpec
     // The name includes the connector revision, so that an older node rejects the work as unsupported instead of
     // running it without a field that it does not know.
     private string ExecutorName =>
-        ExecutorPrefix + Connector + (FieldsFromLaterRevisions is [var newest, ..] ? $"/{newest.Revision}" : "");
+        ExecutorPrefix + Connector + (VersionedFields is [var newest, ..] ? $"/{newest.Revision}" : "");
 
     /// <summary>The field's value or default. Null if it has neither.</summary>
     public string? Text(string field) => Fields.GetValueOrDefault(field) ?? KindDefinition.Field(field)?.Default;
@@ -106,7 +106,7 @@ public sealed record ConnectorWork : WorkSpec
             Executor = ExecutorName,
             Config = Fields,
             Reason =
-                $"this node's release cannot run {Connector} work{(FieldsFromLaterRevisions is [var newer, ..] ? $" with {newer.Name}" : "")}: "
+                $"this node's release cannot run {Connector} work{(VersionedFields is [var newer, ..] ? $" with {newer.Name}" : "")}: "
                 + "upgrade it, and install the connectors",
         };
 

@@ -18,7 +18,7 @@ public sealed record CrontabOptions(
     string? MachineZone = null
 )
 {
-    /// <summary>Checks whether a job exists, in which case its line keeps its <see cref="CrontabJob.FormerName"/>. If
+    /// <summary>Checks whether a job exists, in which case its line keeps its <see cref="CrontabJob.LegacyName"/>. If
     /// null, no job is assumed to exist.</summary>
     public Func<JobId, bool>? JobExists { get; init; }
 }
@@ -42,17 +42,17 @@ public enum CrontabFormat
 }
 
 /// <summary>An imported job with its line number.</summary>
-public sealed record CrontabJob(int Line, JobDefinition Definition)
+public sealed record CrontabJob(int LineNumber, JobDefinition Definition)
 {
     /// <summary>The name that release 0.2.0 gave the line, if it differs. Callers must look it up to avoid importing
     /// the line twice.</summary>
-    public JobId? FormerName { get; init; }
+    public JobId? LegacyName { get; init; }
 
     public CrontabFlags Flags { get; init; }
 
     /// <summary>Whether the file or an option specifies the time zone. Otherwise the definition has the default
     /// zone.</summary>
-    public bool HasTimeZone { get; init; }
+    public bool HasExplicitTimeZone { get; init; }
 }
 
 public enum CrontabSeverity
@@ -65,12 +65,12 @@ public enum CrontabSeverity
 }
 
 /// <summary>A warning or error about one line.</summary>
-/// <param name="Line">The 1-based line number.</param>
-/// <param name="Text">The text of the line or, in an export, the job's name.</param>
-public sealed record CrontabNote(int Line, CrontabSeverity Severity, string Message, string Text)
+/// <param name="LineNumber">The 1-based line number.</param>
+/// <param name="SourceText">The text of the line or, in an export, the job's name.</param>
+public sealed record CrontabNote(int LineNumber, CrontabSeverity Severity, string Message, string SourceText)
 {
     public override string ToString() =>
-        $"line {Line}: {(Severity == CrontabSeverity.Error ? "error" : "warning")}: {Message}";
+        $"line {LineNumber}: {(Severity == CrontabSeverity.Error ? "error" : "warning")}: {Message}";
 }
 
 /// <summary>

@@ -170,7 +170,12 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         var any = JobId.Parse("job");
         return entry.TimeFields is null
             ? ScheduleParser.TryParse(entry.Schedule, null, any, out _, out _)
-            : WatchedCrontabTimes.Translate(entry.TimeFields, any, file is not { IsStandalone: true }, (_, _) => { })
+            : WatchedCrontabTimes.ToScheduleText(
+                entry.TimeFields,
+                any,
+                file is not { IsStandalone: true },
+                (_, _) => { }
+            )
                 is not null;
     }
 

@@ -29,7 +29,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
     )
     {
         var rest = line;
-        if (HasNoSyslogPrefix(line))
+        if (StartsWithNoSyslogDash(line))
         {
             const string warning = "the '-' before the schedule, which turns off syslog logging in cron, is ignored";
             note(CrontabSeverity.Warning, warning);
@@ -66,7 +66,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
     /// <summary>Splits a line by position alone, as cron does. Missing parts are empty.</summary>
     public static CrontabEntry SplitByPosition(string line, bool system)
     {
-        var start = HasNoSyslogPrefix(line) ? line[1..] : line;
+        var start = StartsWithNoSyslogDash(line) ? line[1..] : line;
         var rest = start;
         var schedule = ConsumeSchedule(ref rest) ?? [.. CronFields.SplitOnWhitespace(start)];
         var written = string.Join(' ', schedule);
@@ -83,7 +83,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
 
     public static string? FindTextAfterSchedule(string line)
     {
-        var rest = HasNoSyslogPrefix(line) ? line[1..] : line;
+        var rest = StartsWithNoSyslogDash(line) ? line[1..] : line;
         if (IsAnacronLine(rest) || ConsumeSchedule(ref rest) is not { } schedule)
             return null;
         return ScheduleStartPattern().IsMatch(schedule[0]) && rest.Length > 0 ? rest : null;
@@ -121,7 +121,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? TimeField
         return flags;
     }
 
-    private static bool HasNoSyslogPrefix(string line) =>
+    private static bool StartsWithNoSyslogDash(string line) =>
         line.Length > 1 && line[0] == '-' && line[1] is '*' or '@' or (>= '0' and <= '9');
 
     private static List<string>? ConsumeSchedule(ref string rest)

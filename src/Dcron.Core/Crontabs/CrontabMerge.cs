@@ -46,7 +46,9 @@ public static class CrontabMerge
         var old = existing.Work as ShellWork ?? work;
         var removed = old.Environment.Keys.Where(WasSet);
         var setsZone =
-            line.HasTimeZone || WasSet(CrontabLineEnvironment.TimeZoneVariable) || existing.Schedule is AfterSchedule;
+            line.HasExplicitTimeZone
+            || WasSet(CrontabLineEnvironment.TimeZoneVariable)
+            || existing.Schedule is AfterSchedule;
         // Keep the overlap policy from -s if the job has a cooldown, which requires it.
         var resetsOverlap = previous.Contains(OverlapField) && existing.Cooldown == TimeSpan.Zero;
         var setsAttempts = imported.Retry.Attempts > 1 || previous.Contains(AttemptsField);

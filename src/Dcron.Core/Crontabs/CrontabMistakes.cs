@@ -8,7 +8,7 @@ internal static partial class CrontabMistakes
 {
     public static IEnumerable<string> CheckVariable(string name, string value)
     {
-        if (ExpansionPattern().IsMatch(value))
+        if (VariableExpansionPattern().IsMatch(value))
             yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
         var isSetting =
             name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailToVariable;
@@ -83,7 +83,7 @@ internal static partial class CrontabMistakes
 
     // Matches '$' only at the start of the value or of a path in it. Elsewhere it is more likely part of a password.
     [GeneratedRegex(@"(^|[:/=\s])\$(?!\{secret:)[{(]?[A-Za-z_]", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex ExpansionPattern();
+    private static partial Regex VariableExpansionPattern();
 
     [GeneratedRegex("""\\.|'[^']*'|"[^"]*"|\s#.*""", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex QuoteOrCommentPattern();

@@ -55,12 +55,12 @@ public static class CrontabReader
     {
         var file = new WatchedFile("/crontab", "node")
         {
-            Account = isSystem ? null : "user",
+            OwnerAccount = isSystem ? null : "user",
             IsOwnedByRoot = isRoots,
             IsStandalone = isStandalone,
         };
         var reading = ReadWatched(content, file, WatchedFileState.None, user => !user.Contains('/'));
-        return [.. reading.Notes.Concat(reading.Hints).OrderBy(note => note.Line)];
+        return [.. reading.Notes.Concat(reading.Hints).OrderBy(note => note.LineNumber)];
     }
 
     public static bool LooksLikeSystemCrontab(string text) =>
@@ -71,7 +71,7 @@ public static class CrontabReader
         name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
 
     public static bool IsCronFileName(string name, CronFlavor flavor) =>
-        flavor.ReadsAnyFileName
+        flavor.AllowsAnyCronDFileName
             ? name is not (['#' or '.', ..] or [.., '~'])
                 && Path.GetExtension(name) is not (".rpmsave" or ".rpmorig" or ".rpmnew")
             : IsCronFileName(name);
@@ -173,7 +173,7 @@ internal sealed class CrontabImportPass(
         var isFormatSpecified = options.IsSystemFormat is not null || options.RunAsUser is not null;
         if (CrontabEntry.Read(line, format, isFormatSpecified, note) is not { } entry)
             return;
-        if (variables.InvalidZoneLine is { } zoneLine)
+        if (variables.InvalidZoneLineNumber is { } zoneLine)
         {
             note(CrontabSeverity.Error, $"not imported because the time zone on line {zoneLine} is unknown");
             return;
@@ -203,8 +203,8 @@ internal sealed class CrontabImportPass(
             new CrontabJob(number, definition)
             {
                 Flags = entry.Flags,
-                HasTimeZone = hasZone,
-                FormerName = formerName,
+                HasExplicitTimeZone = hasZone,
+                LegacyName = formerName,
             }
         );
     }
@@ -238,7 +238,9 @@ internal sealed class CrontabImportPass(
         Action<CrontabSeverity, string> note
     )
     {
-        var text = entry.TimeFields is null ? entry.Schedule : CrontabTimes.Translate(entry.TimeFields, name, note);
+        var text = entry.TimeFields is null
+            ? entry.Schedule
+            : CrontabTimes.ToScheduleText(entry.TimeFields, name, note);
         if (text is null)
             return null;
         var zone = variables.TimeZone ?? DefaultTimeZone;
@@ -264,7 +266,7 @@ internal sealed class CrontabImportPass(
         {
             Name = name,
             Schedule = schedule,
-            Owner = variables.Owner,
+            Owner = variables.MailToOwner,
             Work = new ShellWork
             {
                 Command = CrontabCommand.TrimTrailingBlanks(command, stdin),

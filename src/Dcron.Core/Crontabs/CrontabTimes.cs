@@ -7,7 +7,7 @@ internal static partial class CrontabTimes
 {
     private const RegexOptions PatternOptions = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant;
 
-    public static readonly (string Name, int Low, int High)[] Fields =
+    public static readonly (string Name, int Low, int High)[] FieldRanges =
     [
         ("minute", 0, 59),
         ("hour", 0, 23),
@@ -16,8 +16,8 @@ internal static partial class CrontabTimes
         ("day of week", 0, 7),
     ];
 
-    private static readonly string[] Months = "jan feb mar apr may jun jul aug sep oct nov dec".Split(' ');
-    private static readonly string[] Days = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
+    private static readonly string[] MonthNames = "jan feb mar apr may jun jul aug sep oct nov dec".Split(' ');
+    private static readonly string[] WeekdayNames = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
     /// <summary>Maps the macros of other crons to their Dcron equivalents.</summary>
     public static readonly Dictionary<string, string> MacroAliases = new()
@@ -32,7 +32,7 @@ internal static partial class CrontabTimes
     /// </summary>
     /// <param name="job">The job's name, which determines the value of a random range.</param>
     /// <param name="notes">Receives the differences from cron. After an error, the method returns null.</param>
-    public static string? Translate(string[] fields, JobId job, Action<CrontabSeverity, string> notes)
+    public static string? ToScheduleText(string[] fields, JobId job, Action<CrontabSeverity, string> notes)
     {
         var translated = new string[5];
         for (var i = 0; i < 5; i++)
@@ -73,7 +73,7 @@ internal static partial class CrontabTimes
         var fields = parts.Length == 1 ? first : [.. first[..4], parts[1].Split(' ')[^1]];
         var same =
             fields.All(each => StandardFieldPattern().IsMatch(each))
-            && Translate(fields, default, (_, _) => { }) == text;
+            && ToScheduleText(fields, default, (_, _) => { }) == text;
         return same ? fields : null;
     }
 
@@ -89,7 +89,7 @@ internal static partial class CrontabTimes
 
     private static string? TranslateItem(string item, int index, JobId job, Action<CrontabSeverity, string> notes)
     {
-        var (name, low, high) = Fields[index];
+        var (name, low, high) = FieldRanges[index];
         if (RandomRangePattern().Match(item) is { Success: true } random)
             return ResolveRandomRange(item, random, index, job, notes);
 
@@ -139,7 +139,7 @@ internal static partial class CrontabTimes
         Action<CrontabSeverity, string> notes
     )
     {
-        var (name, low, high) = Fields[index];
+        var (name, low, high) = FieldRanges[index];
         var from = random.Groups["from"].Length > 0 ? ParseValue(random.Groups["from"].Value, index) : low;
         var to = random.Groups["to"].Length > 0 ? ParseValue(random.Groups["to"].Value, index) : high;
         if (from is null || to is null || from < low || to > high || from > to)
@@ -161,8 +161,8 @@ internal static partial class CrontabTimes
             return number;
         var named = index switch
         {
-            3 => Array.IndexOf(Months, text.ToLowerInvariant()) + 1,
-            4 => Array.IndexOf(Days, text.ToLowerInvariant()),
+            3 => Array.IndexOf(MonthNames, text.ToLowerInvariant()) + 1,
+            4 => Array.IndexOf(WeekdayNames, text.ToLowerInvariant()),
             _ => -1,
         };
         return named < 0 || (index == 3 && named == 0) ? null : named;
@@ -178,11 +178,12 @@ internal static partial class CrontabTimes
     )]
     private static partial Regex RangeWithStepPattern();
 
-    private const string PlainValue = "([0-9]+|[A-Za-z]{3})";
-    private const string PlainItem = @"((\*|" + PlainValue + "-" + PlainValue + ")(/[0-9]+)?|" + PlainValue + ")";
+    private const string ValuePattern = "([0-9]+|[A-Za-z]{3})";
+    private const string ItemPattern =
+        @"((\*|" + ValuePattern + "-" + ValuePattern + ")(/[0-9]+)?|" + ValuePattern + ")";
 
     // Matches numbers, three-letter names, ranges, and steps after a star or range. Extensions such as H, L, W and # do
     // not match.
-    [GeneratedRegex("^" + PlainItem + "(," + PlainItem + ")*$", PatternOptions, Timeout.Infinite)]
+    [GeneratedRegex("^" + ItemPattern + "(," + ItemPattern + ")*$", PatternOptions, Timeout.Infinite)]
     private static partial Regex StandardFieldPattern();
 }

@@ -26,17 +26,17 @@ internal sealed partial class CrontabVariables
     public ImmutableSortedDictionary<string, string> Environment { get; private set; } =
         ImmutableSortedDictionary<string, string>.Empty;
 
-    public string? Shell => GetNonEmpty(CrontabLineEnvironment.ShellVariable);
+    public string? Shell => GetNonEmptyValue(CrontabLineEnvironment.ShellVariable);
 
-    public string? Home => GetNonEmpty("HOME");
+    public string? Home => GetNonEmptyValue("HOME");
 
-    public Owner Owner => GetNonEmpty(MailToVariable) is { } email ? new Owner("", email) : Owner.None;
+    public Owner MailToOwner => GetNonEmptyValue(MailToVariable) is { } email ? new Owner("", email) : Owner.None;
 
     /// <summary>CRON_TZ, or else TZ. Null if neither is set.</summary>
-    public string? TimeZone => GetNonEmpty(TimeZoneVariable) ?? GetNonEmpty("TZ")?.TrimStart(':');
+    public string? TimeZone => GetNonEmptyValue(TimeZoneVariable) ?? GetNonEmptyValue("TZ")?.TrimStart(':');
 
     /// <summary>The line that set the current time zone, if that zone is invalid.</summary>
-    public int? InvalidZoneLine { get; private set; }
+    public int? InvalidZoneLineNumber { get; private set; }
 
     public static bool IsUnsupported(string name) => UnsupportedVariables.ContainsKey(name);
 
@@ -130,15 +130,15 @@ internal sealed partial class CrontabVariables
         ZoneClock.Resolve(TimeZone, problems);
         foreach (var problem in problems)
             notes(CrontabSeverity.Error, problem.Message + "; the following lines are not imported");
-        InvalidZoneLine = problems.Count > 0 ? line : null;
-        if (name == "TZ" && problems.Count == 0 && GetNonEmpty(TimeZoneVariable) is null && TimeZone is not null)
+        InvalidZoneLineNumber = problems.Count > 0 ? line : null;
+        if (name == "TZ" && problems.Count == 0 && GetNonEmptyValue(TimeZoneVariable) is null && TimeZone is not null)
             notes(
                 CrontabSeverity.Warning,
                 $"the following lines are scheduled in {TimeZone}; cron itself uses the machine's time zone and only passes TZ to commands"
             );
     }
 
-    private string? GetNonEmpty(string name) =>
+    private string? GetNonEmptyValue(string name) =>
         values.TryGetValue(name, out var value) && value.Length > 0 ? value : null;
 
     [GeneratedRegex(

@@ -17,7 +17,7 @@ public static class CrontabWriter
         // A crontab cannot unset variables, so jobs with fewer variables come first. Commented-out jobs come last, so
         // that their variables never affect an active line, even when uncommented.
         var ordered = jobs.Select(job => (Job: job, Variables: CrontabExportPass.GetRequiredVariables(job)))
-            .OrderBy(each => writing.IsCommentedOut(each.Job))
+            .OrderBy(each => writing.MustCommentOut(each.Job))
             .ThenBy(each => each.Job.Schedule.TimeZone is not null)
             .ThenBy(each => each.Variables.Keys.Count(name => name is not ("MAILTO" or "CRON_TZ")))
             .ThenBy(each => each.Job.Name);
@@ -46,7 +46,7 @@ internal sealed class CrontabExportPass(bool isSystemFormat, IReadOnlySet<JobId>
     public CrontabExport ToExport() => new(string.Join('\n', lines) + "\n", notes.ToImmutable());
 
     /// <summary>Cron cannot pause jobs, and would pass a masked value to the command literally.</summary>
-    public bool IsCommentedOut(JobDefinition job) =>
+    public bool MustCommentOut(JobDefinition job) =>
         pausedJobs?.Contains(job.Name) == true || CrontabExportRules.HasMaskedValues(job);
 
     /// <summary>The variables that must be set above a job's line.</summary>
@@ -80,7 +80,7 @@ internal sealed class CrontabExportPass(bool isSystemFormat, IReadOnlySet<JobId>
 
         foreach (var left in CrontabExportRules.GetExportWarnings(job, isSystemFormat))
             WriteWarning(left, job);
-        var commentPrefix = IsCommentedOut(job) ? "#" : "";
+        var commentPrefix = MustCommentOut(job) ? "#" : "";
         if (pausedJobs?.Contains(job.Name) == true)
             WriteWarning("it is paused, so its line is commented out to keep cron from running it", job);
         if (CrontabExportRules.HasMaskedValues(job))

@@ -24,7 +24,7 @@ internal sealed class WatchedCrontabParser(
 
     private readonly List<WatchedEntry> entries = [];
     private readonly List<CrontabNote> notes = [];
-    private readonly List<string> brokenLines = [];
+    private readonly List<string> invalidLines = [];
     private readonly List<CrontabNote> hints = [];
     private ImmutableSortedDictionary<string, string> variables = ImmutableSortedDictionary<string, string>.Empty;
     private string? zone = file.TimeZone;
@@ -52,7 +52,7 @@ internal sealed class WatchedCrontabParser(
                 continue;
             if (lineNumber > MaxFileLines)
             {
-                ReportCronSyntaxError("too many lines: a crontab can have at most 10000");
+                ReportFileRejectingError("too many lines: a crontab can have at most 10000");
                 break;
             }
 
@@ -62,7 +62,7 @@ internal sealed class WatchedCrontabParser(
             if (line[0] == '#')
                 CommentReader.ReadComment(lineNumber, line);
             else if (!ReadLine(line, bytes, isTerminated: range.End.Value < content.Length))
-                brokenLines.Add(line);
+                invalidLines.Add(line);
         }
 
         CommentReader.WarnAboutUnusedDirective();
@@ -72,15 +72,15 @@ internal sealed class WatchedCrontabParser(
     private bool ReadLine(string line, ReadOnlySpan<byte> bytes, bool isTerminated)
     {
         if (EnforcesCronSyntax && !isTerminated)
-            return ReportCronSyntaxError("missing newline before EOF: end the last line with a line break");
+            return ReportFileRejectingError("missing newline before EOF: end the last line with a line break");
         if (line[0] == '\uFEFF')
-            return ReportCronSyntaxError(
+            return ReportFileRejectingError(
                 "bad minute: the line starts with a byte order mark; save the file as UTF-8 without one"
             );
         if (line == "\r")
-            return ReportCronSyntaxError("bad minute: the file has Windows line endings; convert it with dos2unix");
+            return ReportFileRejectingError("bad minute: the file has Windows line endings; convert it with dos2unix");
         if (bytes.Contains((byte)0))
-            return ReportCronSyntaxError("bad minute: the line contains NUL characters; save the file as UTF-8");
+            return ReportFileRejectingError("bad minute: the line contains NUL characters; save the file as UTF-8");
         if (
             CrontabVariables.TryParseAssignment(
                 line.TrimEnd(' ', '\t', '\r'),
@@ -103,10 +103,10 @@ internal sealed class WatchedCrontabParser(
 
         var (directives, name) = CommentReader.ConsumeDirectives(lineNumber);
         if (bytes.Length > MaxLineBytes)
-            return ReportCronSyntaxError(
+            return ReportFileRejectingError(
                 $"command too long: a line can have at most {MaxLineBytes} bytes; move it to a script"
             );
-        var entry = CrontabEntry.SplitByPosition(line, system: file.Account is null);
+        var entry = CrontabEntry.SplitByPosition(line, system: file.OwnerAccount is null);
         if (entry.TimeFields is { } five)
             extraFieldsHint = CrontabMistakes.CheckExtraFields(five, entry.TextAfterSchedule);
         if (!CheckSchedule(entry) || !CheckCommand(entry, line))
@@ -133,12 +133,12 @@ internal sealed class WatchedCrontabParser(
     private void SetVariable(string name, string value, string written, string? wrong)
     {
         if (wrong is not null)
-            ReportCronSyntaxError($"bad minute: invalid variable: {wrong}");
+            ReportFileRejectingError($"bad minute: invalid variable: {wrong}");
         else if (EnforcesCronSyntax && written.Length == 0)
-            ReportCronSyntaxError("bad minute: an empty value needs quotes, as in MAILTO=\"\"");
+            ReportFileRejectingError("bad minute: an empty value needs quotes, as in MAILTO=\"\"");
         if (name.Contains('='))
         {
-            ReportCronSyntaxError("bad minute: a variable name cannot contain '='");
+            ReportFileRejectingError("bad minute: a variable name cannot contain '='");
             return;
         }
 
@@ -177,14 +177,14 @@ internal sealed class WatchedCrontabParser(
         if (entry.Schedule.Length > ScheduleParser.MaxTextLength)
             return ReportUnsupportedLine($"the schedule is longer than {ScheduleParser.MaxTextLength} characters");
         if (entry.TimeFields is { } fields)
-            return WatchedCrontabTimes.Translate(fields, PlaceholderJobName, EnforcesCronSyntax, Report, Hint)
+            return WatchedCrontabTimes.ToScheduleText(fields, PlaceholderJobName, EnforcesCronSyntax, Report, Hint)
                 is not null;
         var word = entry.Schedule.Split(' ')[0];
         var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);
         var isAllowed = isCronSpelling || !EnforcesCronSyntax;
         if (isAllowed && ScheduleParser.TryParse(entry.Schedule, zone, PlaceholderJobName, out _, out _))
             return true;
-        return ReportCronSyntaxError(
+        return ReportFileRejectingError(
             "bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s"
         );
 
@@ -199,7 +199,7 @@ internal sealed class WatchedCrontabParser(
         void Report(CrontabSeverity severity, string message)
         {
             if (severity == CrontabSeverity.Error)
-                ReportCronSyntaxError(message);
+                ReportFileRejectingError(message);
             else
                 Warn(message);
         }
@@ -208,14 +208,18 @@ internal sealed class WatchedCrontabParser(
     private bool CheckCommand(CrontabEntry entry, string line)
     {
         if (entry.User is "" || (entry is { User: not null, Command: "" } && line[^1] is not (' ' or '\t')))
-            return ReportCronSyntaxError("bad command: a system crontab needs a user and a command after the schedule");
+            return ReportFileRejectingError(
+                "bad command: a system crontab needs a user and a command after the schedule"
+            );
         if (entry is { User: null, Command: ['*', ..] })
-            return ReportCronSyntaxError("bad command: a command cannot start with *");
+            return ReportFileRejectingError("bad command: a command cannot start with *");
         if (EnforcesCronSyntax && Encoding.UTF8.GetByteCount(entry.Command) > MaxCommandBytes)
-            return ReportCronSyntaxError($"command too long: cron allows {MaxCommandBytes} bytes; move it to a script");
+            return ReportFileRejectingError(
+                $"command too long: cron allows {MaxCommandBytes} bytes; move it to a script"
+            );
         if (entry.User is { } user && !accountExists(user))
         {
-            ReportCronSyntaxError("bad username: the user after the schedule does not exist, or the lookup failed");
+            ReportFileRejectingError("bad username: the user after the schedule does not exist, or the lookup failed");
             // The lookup also fails if the directory server is down, so keep lines of known users. Each launch looks
             // the user up again.
             if (!previousState.Lines.Any(known => known.Account == user))
@@ -273,7 +277,7 @@ internal sealed class WatchedCrontabParser(
             Shell = GetVariable(CrontabLineEnvironment.ShellVariable),
             WorkingDirectory = GetVariable("HOME"),
             Environment = variables,
-            User = entry.User ?? file.Account,
+            User = entry.User ?? file.OwnerAccount,
             Pam = file.UsesPam && !file.IsStandalone && isPamAccount,
         };
     }
@@ -291,14 +295,14 @@ internal sealed class WatchedCrontabParser(
         var identities = WatchedIdentity.AssignIdentities(joined, file, previousState.Lines);
         foreach (var (entry, identity) in joined.Zip(identities))
         {
-            lineNumber = entry.Line;
-            if (entry.Directives.Name is { } name && !names.Add((entry.Account, name)))
+            lineNumber = entry.LineNumber;
+            if (entry.Directives.Name is { } name && !names.Add((entry.RunAsUser, name)))
                 Warn($"an earlier line is also named {name}, so their order decides which job is which; rename one");
             var line = entry.BuildLine(file, identity);
             if ((line is null ? "schedule" : FindInvalidField(line.SanitizedJob)) is { } field)
             {
                 ReportUnsupportedLine($"the job's {field} is too long or has invalid characters");
-                brokenLines.Add(entry.Command);
+                invalidLines.Add(entry.Command);
                 continue;
             }
 
@@ -308,7 +312,7 @@ internal sealed class WatchedCrontabParser(
 
         // If an edit both introduces an invalid line and removes a job, the invalid line is probably that job's. Keep
         // the job and mark it as broken instead of deleting it.
-        var broken = brokenLines.Count == 0 ? "" : WatchedEntry.ComputeHash([.. brokenLines]);
+        var broken = invalidLines.Count == 0 ? "" : WatchedEntry.ComputeHash([.. invalidLines]);
         var present = known.Select(line => (line.Account, line.Key)).ToHashSet();
         var kept = previousState.Lines.Where(old =>
             broken.Length > 0
@@ -317,7 +321,7 @@ internal sealed class WatchedCrontabParser(
         );
         known.AddRange(kept.Take(MaxJobs - known.Count).Select(old => old with { IsBroken = true }));
         var next = new WatchedFileState(previousState.WasValid || lines.Count > 0, broken, known);
-        var orderedNotes = notes.Distinct().OrderBy(note => note.Line);
+        var orderedNotes = notes.Distinct().OrderBy(note => note.LineNumber);
         return new([.. lines], [.. orderedNotes], next, IsFileIgnored: false) { Hints = [.. hints.Distinct()] };
     }
 
@@ -328,7 +332,7 @@ internal sealed class WatchedCrontabParser(
             : problems[0].Field;
 
     /// <summary>Reports an error for which cron ignores the whole file.</summary>
-    private bool ReportCronSyntaxError(string message)
+    private bool ReportFileRejectingError(string message)
     {
         wouldCronRejectFile = true;
         var text = extraFieldsHint is null ? message : $"{message.Split(':')[0]}: {extraFieldsHint}";

@@ -9,7 +9,7 @@ internal static partial class WatchedCrontabTimes
     /// <summary>A line that cron accepts but never runs becomes <c>@manually</c>. No note quotes the line.</summary>
     /// <param name="isStrict">False if no cron has read this file, so that <c>L</c>, <c>W</c>, <c>#</c> and <c>?</c>
     /// have Dcron's meaning.</param>
-    public static string? Translate(
+    public static string? ToScheduleText(
         string[] fields,
         JobId job,
         bool isStrict,
@@ -26,7 +26,7 @@ internal static partial class WatchedCrontabTimes
                 && IsValidField(fields[i], i, job);
             if ((isExtension ? fields[i] : NormalizeLikeCron(fields[i], i, notes)) is not { } field)
             {
-                var (name, low, high) = CrontabTimes.Fields[i];
+                var (name, low, high) = CrontabTimes.FieldRanges[i];
                 var expected = $"*, numbers from {low} to {high}, ranges, or a step after * or a range";
                 notes(CrontabSeverity.Error, $"bad {name.Replace(' ', '-')}: expected {expected}");
                 return null;
@@ -43,7 +43,7 @@ internal static partial class WatchedCrontabTimes
             normalized[normalized[2].Length == 0 ? 2 : 4] = "*";
         return normalized.Contains("")
             ? ManualSchedule.Keyword
-            : CrontabTimes.Translate(normalized, job, (_, warning) => hints?.Invoke(warning));
+            : CrontabTimes.ToScheduleText(normalized, job, (_, warning) => hints?.Invoke(warning));
     }
 
     private static bool IsValidField(string field, int index, JobId job)
@@ -51,14 +51,14 @@ internal static partial class WatchedCrontabTimes
         string[] alone = ["*", "*", "*", "*", "*"];
         alone[index] = field;
         return !field.Contains(UnionSchedule.Separator)
-            && ScheduleParser.TryParse(CrontabTimes.Translate(alone, job, (_, _) => { }), null, job, out _, out _);
+            && ScheduleParser.TryParse(CrontabTimes.ToScheduleText(alone, job, (_, _) => { }), null, job, out _, out _);
     }
 
     /// <summary>Removes the parts of a field that cron ignores. Empty if it matches nothing, and null if cron rejects
     /// it.</summary>
     private static string? NormalizeLikeCron(string field, int index, Action<CrontabSeverity, string> notes)
     {
-        var (name, low, high) = CrontabTimes.Fields[index];
+        var (name, low, high) = CrontabTimes.FieldRanges[index];
         var items = new List<string>();
         foreach (var item in field.Split(','))
         {

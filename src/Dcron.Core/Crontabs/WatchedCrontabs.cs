@@ -19,7 +19,7 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
     public static readonly WatchedCrontabs None = new([], []);
 
     /// <summary>For the log only. See <see cref="WatchedParseResult.Hints"/>.</summary>
-    public ImmutableArray<string> Hints { get; init; } = [];
+    public ImmutableArray<string> LogHints { get; init; } = [];
 
     /// <summary>The files that are skipped because of their names, except backups and other leftovers.</summary>
     public ImmutableArray<string> MisnamedFiles { get; init; } = [];

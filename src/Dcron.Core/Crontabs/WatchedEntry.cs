@@ -7,30 +7,31 @@ namespace Dcron.Core.Crontabs;
 /// <summary>A valid line of a watched crontab, before it has a job name.</summary>
 /// <param name="SourceEntries">The source lines. There are several if <c>once</c> lines differ only in their
 /// schedule.</param>
-/// <param name="Name">The name from <c># dcron: name=</c>, or else from <c>#Ansible:</c>.</param>
+/// <param name="ExplicitName">The name from <c># dcron: name=</c>, or else from <c>#Ansible:</c>.</param>
 internal sealed record WatchedEntry(
-    int Line,
+    int LineNumber,
     ImmutableArray<CrontabEntry> SourceEntries,
     ShellWork Work,
     string? TimeZone,
     CrontabDirectives Directives,
-    string? Name
+    string? ExplicitName
 )
 {
     private static readonly MisfirePolicy SkipMisfirePolicy = MisfirePolicy.Default with { Policy = CatchUp.Skip };
 
-    public string Account => Work.User!;
+    public string RunAsUser => Work.User!;
 
     public string Command => Work.Command!;
 
-    public string Schedule => string.Join(UnionSchedule.Separator, OrderedEntries.Select(entry => entry.Schedule));
+    public string Schedule =>
+        string.Join(UnionSchedule.Separator, DistinctEntriesBySchedule.Select(entry => entry.Schedule));
 
     /// <summary>A hash of the same inputs as the line's <see cref="CrontabSource.Digest"/>, except the
     /// schedule.</summary>
     public string OptionsHash =>
         ComputeHash([
             TimeZone,
-            Account,
+            RunAsUser,
             Command,
             $"{Directives.Timeout?.Ticks}",
             $"{Directives.Retries}",
@@ -44,7 +45,7 @@ internal sealed record WatchedEntry(
 
     private bool MailsOnlyFailures => Flags.HasFlag(CrontabFlags.MailOnlyOnFailure);
 
-    private IEnumerable<CrontabEntry> OrderedEntries =>
+    private IEnumerable<CrontabEntry> DistinctEntriesBySchedule =>
         SourceEntries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
 
     /// <summary>Keys and digests are compared between releases, so neither this hash nor its inputs may
@@ -57,11 +58,11 @@ internal sealed record WatchedEntry(
     {
         // H and ~ depend on the job name, which is equal on all nodes for a once line.
         var name = identity.GetJobName(file);
-        var parts = OrderedEntries
+        var parts = DistinctEntriesBySchedule
             .Select(entry =>
                 entry.TimeFields is null
                     ? entry.Schedule
-                    : WatchedCrontabTimes.Translate(entry.TimeFields, name, !file.IsStandalone, (_, _) => { })
+                    : WatchedCrontabTimes.ToScheduleText(entry.TimeFields, name, !file.IsStandalone, (_, _) => { })
             )
             .Where(part => part != ManualSchedule.Keyword)
             .DefaultIfEmpty(ManualSchedule.Keyword);
@@ -79,7 +80,7 @@ internal sealed record WatchedEntry(
             Crontab = new CrontabSource
             {
                 File = file.Path,
-                Line = Line,
+                Line = LineNumber,
                 Key = identity.Key,
                 Digest = ComputeHash(Schedule, OptionsHash),
                 Nodes = [file.Node],
@@ -89,7 +90,7 @@ internal sealed record WatchedEntry(
         var launch = new CronLaunch
         {
             Flavor = file.Flavor,
-            CrontabLocationForLog = file.IsStandalone ? (file.Path, Line) : null,
+            CrontabLocationForLog = file.IsStandalone ? (file.Path, LineNumber) : null,
             SendmailProgram = file.IsStandalone ? null : file.SendmailPath,
             MailsOnlyFailures = MailsOnlyFailures,
             MayUseSecrets = file.IsOwnedByRoot,

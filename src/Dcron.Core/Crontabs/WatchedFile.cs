@@ -11,7 +11,7 @@ public sealed record WatchedFile(string Path, string Node)
     public const int MaxJobsPerUser = 1000;
 
     /// <summary>The owner of a user crontab, or null for a system crontab.</summary>
-    public string? Account { get; init; }
+    public string? OwnerAccount { get; init; }
 
     /// <summary>Whether the crontab belongs to root, and may therefore set labels and refer to secrets.</summary>
     public bool IsOwnedByRoot { get; init; }

@@ -10,8 +10,8 @@ internal static class WatchedIdentity
     {
         var groups = entries.GroupBy(entry =>
             entry.Directives.RunsOncePerCluster
-                ? (0, entry.Name, entry.OptionsHash, entry.Work)
-                : (entry.Line, null, "", entry.Work)
+                ? (0, entry.ExplicitName, entry.OptionsHash, entry.Work)
+                : (entry.LineNumber, null, "", entry.Work)
         );
         return [.. groups.Select(Merge)];
 
@@ -41,7 +41,7 @@ internal static class WatchedIdentity
         {
             if (lines[i].Key.Length > 0)
                 continue;
-            var account = entries[i].Account;
+            var account = entries[i].RunAsUser;
             var basis = ComputeBaseKeyHash(entries[i], file);
             var counter = counters.GetValueOrDefault((account, basis));
             while (!taken.Add((account, ComputeHash(basis, $"{counter}"))))
@@ -59,16 +59,18 @@ internal static class WatchedIdentity
     {
         var owner = file.IsOwnedByRoot ? "root" : "user";
         var scope = entry.Directives.RunsOncePerCluster ? $"once {owner} {file.OnceGroupName}" : "plain";
-        var identity = entry.Name is { } name ? $"name {name}" : $"command {entry.Command}";
+        var identity = entry.ExplicitName is { } name ? $"name {name}" : $"command {entry.Command}";
         return ComputeHash(scope, identity);
     }
 
     private static KnownLine ToKnownLine(WatchedEntry entry)
     {
-        var slug = entry.Name is { } name ? WatchedSlugs.FromName(name) : WatchedSlugs.FromCommand(entry.Command);
+        var slug = entry.ExplicitName is { } name
+            ? WatchedSlugs.FromName(name)
+            : WatchedSlugs.FromCommand(entry.Command);
         var isOnce = entry.Directives.RunsOncePerCluster;
-        var line = new KnownLine(entry.Account, "", slug, isOnce, "", "", "", IsBroken: false);
-        if (line.IsOnce || entry.Name is not null)
+        var line = new KnownLine(entry.RunAsUser, "", slug, isOnce, "", "", "", IsBroken: false);
+        if (line.IsOnce || entry.ExplicitName is not null)
             return line;
         return line with
         {

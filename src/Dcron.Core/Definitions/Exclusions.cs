@@ -126,10 +126,10 @@ public sealed class Exclusions
         var first = own < end ? own : null;
         if (WhyDayExcluded(day) is not null)
             return first;
-        var least = after < start ? 0 : EarliestTimeOfDayAfter(day, after);
+        var least = after < start ? 0 : EarliestTimeOfDayTicksAfter(day, after);
         for (
             var excluded = day.AddDays(-1);
-            day.DayNumber - excluded.DayNumber <= MaxPostponementDays && IsExcludedOrSkipped(excluded);
+            day.DayNumber - excluded.DayNumber <= MaxPostponementDays && IsDayExcludedOrNonexistent(excluded);
             excluded = excluded.AddDays(-1)
         )
         {
@@ -153,39 +153,39 @@ public sealed class Exclusions
         var stretch = jobZoneClock.GetPeriodAt(jobZoneClock.ToUtcTicks(midnight));
         while (true)
         {
-            var from = Math.Max(stretch.Start + stretch.Offset, midnight + least);
-            var end = Math.Min(stretch.End + stretch.Offset, next);
+            var from = Math.Max(stretch.StartUtcTicks + stretch.OffsetTicks, midnight + least);
+            var end = Math.Min(stretch.EndUtcTicks + stretch.OffsetTicks, next);
             if (
                 from < end
-                && schedule.GetNextDueTime(FromUtcTicks(from - stretch.Offset - 1)) is { } due
-                && due.UtcTicks + stretch.Offset < end
+                && schedule.GetNextDueTime(FromUtcTicks(from - stretch.OffsetTicks - 1)) is { } due
+                && due.UtcTicks + stretch.OffsetTicks < end
             )
-                yield return due.UtcTicks + stretch.Offset - midnight;
-            if (stretch.End + stretch.Offset >= next)
+                yield return due.UtcTicks + stretch.OffsetTicks - midnight;
+            if (stretch.EndUtcTicks + stretch.OffsetTicks >= next)
                 yield break;
-            stretch = jobZoneClock.GetPeriodAt(stretch.End);
+            stretch = jobZoneClock.GetPeriodAt(stretch.EndUtcTicks);
         }
     }
 
     // When daylight saving repeats an hour, moved due times use its first occurrence. If `after` is in the second
     // occurrence, that whole hour therefore counts as past.
-    private long EarliestTimeOfDayAfter(DateOnly day, DateTimeOffset after)
+    private long EarliestTimeOfDayTicksAfter(DateOnly day, DateTimeOffset after)
     {
         var stretch = jobZoneClock.GetPeriodAt(after.UtcTicks);
-        var local = after.UtcTicks + stretch.Offset;
+        var local = after.UtcTicks + stretch.OffsetTicks;
         return (local < stretch.RepeatedLocalTimeEnd ? stretch.RepeatedLocalTimeEnd : local + 1) - MidnightTicks(day);
     }
 
     private DateOnly? FindNextAllowedDay(DateOnly day)
     {
         for (var later = 1; later <= MaxPostponementDays; later++)
-            if (!IsExcludedOrSkipped(day.AddDays(later)))
+            if (!IsDayExcludedOrNonexistent(day.AddDays(later)))
                 return day.AddDays(later);
         return null;
     }
 
     // Due times cannot move to an excluded day, or to one that the zone skipped by crossing the date line.
-    private bool IsExcludedOrSkipped(DateOnly day) =>
+    private bool IsDayExcludedOrNonexistent(DateOnly day) =>
         WhyDayExcluded(day) is not null || GetLocalDate(jobZoneClock, StartOfDay(day)) != day;
 
     private string? WhyDayExcluded(DateOnly day)
@@ -201,14 +201,14 @@ public sealed class Exclusions
     private static DateTimeOffset EndOfDay(ZoneClock zone, DateTimeOffset instant)
     {
         var stretch = zone.GetPeriodAt(instant.UtcTicks);
-        var midnight = ((instant.UtcTicks + stretch.Offset) / TimeSpan.TicksPerDay + 1) * TimeSpan.TicksPerDay;
-        var end = Math.Min(midnight - stretch.Offset, stretch.End);
+        var midnight = ((instant.UtcTicks + stretch.OffsetTicks) / TimeSpan.TicksPerDay + 1) * TimeSpan.TicksPerDay;
+        var end = Math.Min(midnight - stretch.OffsetTicks, stretch.EndUtcTicks);
         return end > instant.UtcTicks ? FromUtcTicks(end) : DateTimeOffset.MaxValue;
     }
 
     private static DateOnly GetLocalDate(ZoneClock zone, DateTimeOffset instant)
     {
-        var localTicks = instant.UtcTicks + zone.GetPeriodAt(instant.UtcTicks).Offset;
+        var localTicks = instant.UtcTicks + zone.GetPeriodAt(instant.UtcTicks).OffsetTicks;
         return DateOnly.FromDayNumber((int)(Math.Clamp(localTicks, 0, DateTime.MaxValue.Ticks) / TimeSpan.TicksPerDay));
     }
 

@@ -9,20 +9,20 @@ public sealed record Expectations
     public static readonly Expectations None = new();
 
     /// <summary>The time of day by which the most recent due time must have succeeded.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public TimeOnly? DoneBy { get; init; }
 
     /// <summary>The time zone of <see cref="DoneBy"/>, or null for the schedule's zone.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public string? TimeZone { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public TimeSpan? StartsWithin { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public RunLength? RunsAtMost { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public RunLength? RunsAtLeast { get; init; }
 }
 

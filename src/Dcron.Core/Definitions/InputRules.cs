@@ -21,7 +21,7 @@ public static class InputRules
                 $"the job has no input '{name}' ({SuggestInput(name, [.. inputs.Select(input => input.Name)])})"
             ),
             .. from input in inputs
-            let wrong = variables.TryGetValue(input.Variable, out var value) ? input.WhyInvalid(value)
+            let wrong = variables.TryGetValue(input.Variable, out var value) ? input.WhyInvalidValue(value)
             : input.Default is null ? "has to be given"
             : null
             where wrong is not null

@@ -14,44 +14,44 @@ public sealed record JobDefinition
     public static readonly TimeSpan DefaultKillGrace = TimeSpan.FromSeconds(10);
 
     /// <summary>The distinct calendars whose days and windows the job must not run in.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
     public ImmutableArray<CalendarId> Calendars { get; init; } = [];
 
-    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
     public OnExcluded OnExcluded { get; init; } = OnExcluded.Skip;
 
     /// <summary>Exempts the job from blackout calendars that it does not name.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
     public bool IgnoreBlackouts { get; init; }
 
     /// <summary>The maximum start delay after a due time, in whole seconds. The actual delay is derived from the
     /// execution ID. Zero disables it.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
     public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
 
     /// <summary>Whether each node has its own offset within <see cref="Jitter"/>. It has no effect on a job that runs
     /// on one node, so such a job can still use the scheduler's fast path.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false, MinStorageFormat = 3)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false, MinStorageFormat = 3)]
     public bool JitterPerNode { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public required JobId Name { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true, AffectsWhatRuns = false)]
     public string Description { get; init; } = "";
 
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true, AffectsWhatRuns = false)]
     public ImmutableSortedDictionary<string, string> Labels { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
 
     public Owner Owner { get; init; } = Owner.None;
 
     /// <summary>The HTTP or HTTPS URL of the instructions for responding to an alert. Empty if there is none.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false, MinStorageFormat = 3)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true, AffectsWhatRuns = false, MinStorageFormat = 3)]
     public string Runbook { get; init; } = "";
 
     /// <summary>When the job is due, including its time zone.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
     public required Schedule Schedule { get; init; }
 
     public required WorkSpec Work { get; init; }
@@ -103,23 +103,23 @@ public sealed record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public TimeSpan KillGrace { get; init; } = DefaultKillGrace;
 
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public OnLost OnLost { get; init; } = OnLost.Mark;
 
     /// <summary>The job is paused after this many consecutive failed executions. Zero disables it.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, MinStorageFormat = 3)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, AffectsWhatRuns = false, MinStorageFormat = 3)]
     public int PauseAfterFailures { get; init; }
 
     /// <summary>Due times before this instant are ignored.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
     public DateTimeOffset? StartsAt { get; init; }
 
     /// <summary>Due times at or after this instant are ignored.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>Whether the job is deleted after its first successful execution.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed)]
     public bool Ephemeral { get; init; }
 
     public HistoryPolicy History { get; init; } = HistoryPolicy.Default;
@@ -129,7 +129,7 @@ public sealed record JobDefinition
 
     /// <summary>From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot
     /// first.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public int Priority { get; init; }
 
     public Expectations Expect { get; init; } = Expectations.None;
@@ -138,7 +138,7 @@ public sealed record JobDefinition
 
     /// <summary>Data from other schedulers that Dcron has no field for, keyed by scheduler name. Their clients can read
     /// it back, and it does not affect runs.</summary>
-    [JobField(Secrecy.Secret, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Secret, OnEdit.KeepArmed, SupportsFastPath = true)]
     public ImmutableSortedDictionary<string, string> Foreign { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
 
@@ -170,7 +170,7 @@ public sealed record JobDefinition
         Exclusions?.GetExclusionAt(instant) ?? (null, DateTimeOffset.MaxValue);
 
     /// <summary>The planned start for a due time, including jitter. Each attempt adds its
-    /// <see cref="GetNodeOffset"/>.</summary>
+    /// <see cref="GetNodeStartDelay"/>.</summary>
     public DateTimeOffset GetPlannedStart(DateTimeOffset due)
     {
         if (HasNodeOffsets)
@@ -184,7 +184,7 @@ public sealed record JobDefinition
 
     /// <summary>A node's delay after the start of a scheduled execution. It is the same for every due time, so each
     /// node keeps a regular interval.</summary>
-    public TimeSpan GetNodeOffset(string node)
+    public TimeSpan GetNodeStartDelay(string node)
     {
         var seconds = Jitter.Ticks / TimeSpan.TicksPerSecond;
         return HasNodeOffsets && seconds > 1
@@ -209,7 +209,7 @@ public sealed record JobDefinition
     /// attempts.</summary>
     /// <remarks>Inputs affect a launch only through the default values in <see cref="WorkToRun"/>, so that property is
     /// compared.</remarks>
-    public bool HasSameLaunches(JobDefinition other) =>
+    public bool HasSameWorkAndTiming(JobDefinition other) =>
         JobFields.RearmingOnEdit.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
 
     public bool Equals(JobDefinition? other) => JobFields.All.AreEqual(this, other);
@@ -220,8 +220,10 @@ public sealed record JobDefinition
 /// <summary>The person or team responsible for a job.</summary>
 [JobPart]
 public sealed record Owner(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false)] string Name,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, AltersRuns = false)] string Email
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true, AffectsWhatRuns = false)]
+        string Name,
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true, AffectsWhatRuns = false)]
+        string Email
 )
 {
     public static readonly Owner None = new("", "");
@@ -276,16 +278,16 @@ public enum CatchUp
     All = 2,
 }
 
-/// <summary>How missed due times are handled. A due time that is late by less than <see cref="Threshold"/> is not a
-/// misfire and always runs.</summary>
+/// <summary>How missed due times are handled. A due time that is late by less than <see cref="MisfireThreshold"/> is
+/// not a misfire and always runs.</summary>
 [JobPart]
 public sealed record MisfirePolicy(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] CatchUp Policy,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] TimeSpan Window
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] CatchUp Policy,
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] TimeSpan Window
 )
 {
     /// <summary>A due time that is missed by more than this is a misfire.</summary>
-    public static readonly TimeSpan Threshold = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan MisfireThreshold = TimeSpan.FromSeconds(60);
 
     /// <summary>At most this many misfires of one job are run in one catch-up; older ones are skipped with that
     /// reason.</summary>
@@ -301,27 +303,27 @@ public sealed record MisfirePolicy(
 /// <param name="MaxDelay">The upper limit for any delay.</param>
 [JobPart]
 public sealed record RetryPolicy(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] int Attempts,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] TimeSpan Delay,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] double Backoff,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] TimeSpan MaxDelay
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] int Attempts,
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] TimeSpan Delay,
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] double Backoff,
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] TimeSpan MaxDelay
 )
 {
     public static readonly RetryPolicy None = new(1, TimeSpan.FromSeconds(10), 2.0, TimeSpan.FromHours(1));
 
     /// <summary>The fraction (0 to 1) by which each delay may vary, so that jobs that fail together do not retry
     /// together.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public double Jitter { get; init; }
 
     /// <summary>Whether to retry on another node if possible.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public bool OtherNode { get; init; }
 
     /// <summary>
     /// The delay after <paramref name="attempt"/> (1, 2, ...) failed, or null when that was the last.
     /// </summary>
-    public TimeSpan? DelayAfter(int attempt)
+    public TimeSpan? GetDelayAfterAttempt(int attempt)
     {
         if (attempt >= Attempts)
             return null;
@@ -331,10 +333,10 @@ public sealed record RetryPolicy(
 
     /// <summary>The delay after this attempt failed, with deterministic jitter. Null if it was the last
     /// attempt.</summary>
-    public TimeSpan? DelayAfter(AttemptId attempt)
+    public TimeSpan? GetDelayAfterAttempt(AttemptId attempt)
     {
-        if (DelayAfter(attempt.Number) is not { } delay || Jitter <= 0)
-            return DelayAfter(attempt.Number);
+        if (GetDelayAfterAttempt(attempt.Number) is not { } delay || Jitter <= 0)
+            return GetDelayAfterAttempt(attempt.Number);
         var place = StableHash.Compute(attempt.ToString()) / (double)ulong.MaxValue;
         var jittered = delay * (1 + Jitter * (2 * place - 1));
         return jittered < MaxDelay ? jittered : MaxDelay;
@@ -346,8 +348,8 @@ public sealed record RetryPolicy(
 /// <param name="MaxAge">The maximum age of an execution, or null for no limit.</param>
 [JobPart]
 public sealed record HistoryPolicy(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] int Keep,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] TimeSpan? MaxAge
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] int Keep,
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] TimeSpan? MaxAge
 )
 {
     public static readonly HistoryPolicy Default = new(1000, TimeSpan.FromDays(30));

@@ -12,7 +12,7 @@ public static class JobFormats
     public static string? FindFeatureRequiringFormat3(JobDefinition job) =>
         job.Work switch
         {
-            ConnectorWork { FieldsFromLaterRevisions: [var field, ..] } => $"work.{field.Name}",
+            ConnectorWork { VersionedFields: [var field, ..] } => $"work.{field.Name}",
             ConnectorWork { Connector: ConnectorKind.RabbitMq } work when work.Text("routingKey") is "" =>
                 "an empty work.routingKey",
             _ when job.Inputs.Any(input => input.Kind == InputKind.Secret) => "a secret input",

@@ -4,8 +4,8 @@ namespace Dcron.Core.Definitions;
 /// variable.</summary>
 [JobPart]
 public sealed record JobInput(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] string Name,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)] InputKind Kind
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] string Name,
+    [property: JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)] InputKind Kind
 )
 {
     /// <summary>Operators may set variables with this prefix because, unlike <c>LD_PRELOAD</c>, they do not alter how
@@ -14,15 +14,15 @@ public sealed record JobInput(
 
     internal static readonly TextRule ValueTextRule = new(1024, "eu", AllowsEmpty: true);
 
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public string Description { get; init; } = "";
 
     /// <summary>The allowed values of an <see cref="InputKind.Choice"/> input.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public ImmutableArray<string> Choices { get; init; } = [];
 
     /// <summary>Null if the input is required.</summary>
-    [JobField(Secrecy.Custom, OnEdit.Keep, SupportsFastPath = true)]
+    [JobField(Secrecy.Custom, OnEdit.KeepArmed, SupportsFastPath = true)]
     public string? Default { get; init; }
 
     public string Variable => ToVariableName(Name);
@@ -41,7 +41,7 @@ public sealed record JobInput(
             : "is not a valid input name: expected 1 to 64 lower-case letters, digits or '_', starting with a letter";
 
     /// <summary>Why a value is invalid, or null. The message never quotes the value, which may be a password.</summary>
-    public string? WhyInvalid(string value) =>
+    public string? WhyInvalidValue(string value) =>
         ValueTextRule.Validate(value)
         ?? Kind switch
         {

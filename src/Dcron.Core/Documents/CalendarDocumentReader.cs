@@ -51,7 +51,7 @@ internal static class CalendarDocumentReader
 
     private static CalendarId? ReadName(JsonObjectReader document, CalendarId? nameFromUrl)
     {
-        if (!document.Has("name"))
+        if (!document.HasMember("name"))
         {
             if (nameFromUrl is null)
                 document.AddProblem("name", "is missing", "holidays");

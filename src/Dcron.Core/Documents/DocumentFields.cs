@@ -63,7 +63,7 @@ internal sealed class DocumentFields<T>(T defaults)
     }
 
     /// <summary>Reports the preceding field if it is missing, and always writes it.</summary>
-    public DocumentFields<T> Require(string? example, string message = "is missing")
+    public DocumentFields<T> MarkRequired(string? example, string message = "is missing")
     {
         var required = writeOrder[^1];
         var read = required.Read;
@@ -83,7 +83,7 @@ internal sealed class DocumentFields<T>(T defaults)
     }
 
     /// <summary>Runs a validation right after the preceding field is read, whether or not that is present.</summary>
-    public DocumentFields<T> Check(Action<JsonObjectReader, T> check)
+    public DocumentFields<T> AddCheck(Action<JsonObjectReader, T> check)
     {
         readOrder[^1].Check += check;
         return this;

@@ -22,7 +22,7 @@ public static class JobDocument
 
     /// <summary>The members of a document in the order in which they are written. It has either <c>schedule</c> or
     /// <c>after</c>.</summary>
-    public static ImmutableArray<string> Members => JobDocumentFields.Members;
+    public static ImmutableArray<string> FieldNames => JobDocumentFields.FieldNames;
 
     /// <summary>
     /// Reads a document and reports all of its problems at once. After the first 100, they are only counted.

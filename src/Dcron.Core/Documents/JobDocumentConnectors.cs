@@ -25,7 +25,7 @@ internal static class JobDocumentConnectors
 
         // A field that is present but unreadable has already been reported, so do not also report it as missing.
         foreach (var problem in ConnectorRules.Validate(work))
-            if (problem.Message != ConnectorRules.MissingFieldMessage || !document.Has(problem.Field))
+            if (problem.Message != ConnectorRules.MissingFieldMessage || !document.HasMember(problem.Field))
                 document.AddProblem(problem.Field, problem.Message, problem.Example);
         return work;
     }

@@ -10,8 +10,8 @@ namespace Dcron.Core.Documents;
 internal static class JobDocumentFields
 {
     public static readonly TextRule ZoneRule = new(128, "Europe/Berlin");
-    public static readonly ValueFormat<TimeSpan?> TimeoutFormat = Duration(Second, 30 * Day, "10m");
-    public static readonly ValueFormat<TimeSpan?> JitterFormat = Formatted(ReadJitter, DurationText.Format);
+    public static readonly ValueFormat<TimeSpan?> TimeoutFormat = Duration(OneSecond, 30 * OneDay, "10m");
+    public static readonly ValueFormat<TimeSpan?> JitterFormat = FormattedAsString(ReadJitter, DurationText.Format);
     public static readonly ValueFormat<ImmutableSortedDictionary<string, string>> LabelsFormat = Map(
         JobEdit.MaxLabels,
         JobLabel.ValueTextRule,
@@ -44,7 +44,7 @@ internal static class JobDocumentFields
         .Add("owner", OwnerFormat, j => j.Owner, (j, v) => j with { Owner = v })
         .Add("runbook", Text(RunbookRule, WhyInvalidRunbook), j => j.Runbook, (j, v) => j with { Runbook = v })
         .AddCustom("schedule", ReadSchedule, WriteSchedule)
-        .AddCustom("after", JobDocumentAfter.Read, JobDocumentAfter.Write)
+        .AddCustom("after", JobDocumentDependencies.Read, JobDocumentDependencies.Write)
         // ReadSchedule reads the time zone, which is part of the schedule.
         .AddWithReader("timezone", Text(ZoneRule), j => j.Schedule?.TimeZone, (_, job) => job)
         .Add("calendars", ArrayOf(ReadCalendars, WriteCalendar), j => j.Calendars, (j, v) => j with { Calendars = v })
@@ -53,27 +53,32 @@ internal static class JobDocumentFields
         .Add("jitter", JitterFormat, j => j.Jitter, (j, v) => j with { Jitter = v })
         .Add("jitterPerNode", Flag, j => j.JitterPerNode, (j, v) => j with { JitterPerNode = v })
         .Add("work", JobDocumentWork.Format, j => j.Work, (j, v) => j with { Work = v })
-        .Require(JobDocumentWork.Example)
+        .MarkRequired(JobDocumentWork.Example)
         .AddWithReader("inputs", JobDocumentInputs.Format, j => j.Inputs, JobDocumentInputs.Read)
         .Add("target", TargetFormat, j => j.Target, (j, v) => j with { Target = v })
         .Add("overlap", OneOf(JobDocumentWords.Overlap), j => j.Overlap, (j, v) => j with { Overlap = v })
-        .Add("cooldown", Duration(Second, 366 * Day, "10m"), j => j.Cooldown, (j, v) => j with { Cooldown = v })
+        .Add("cooldown", Duration(OneSecond, 366 * OneDay, "10m"), j => j.Cooldown, (j, v) => j with { Cooldown = v })
         .Add("misfire", MisfireFormat, j => j.Misfire, (j, v) => j with { Misfire = v })
         .Add("retry", RetryFormat, j => j.Retry, (j, v) => j with { Retry = v })
-        .Check(CheckRetryDelay)
+        .AddCheck(CheckRetryDelay)
         .Add("timeout", TimeoutFormat, j => j.Timeout, (j, v) => j with { Timeout = v })
-        .Add("killGrace", Duration(TimeSpan.Zero, Day, "10s"), j => j.KillGrace, (j, v) => j with { KillGrace = v })
+        .Add("killGrace", Duration(TimeSpan.Zero, OneDay, "10s"), j => j.KillGrace, (j, v) => j with { KillGrace = v })
         .Add("onLost", OneOf(JobDocumentWords.OnLost), j => j.OnLost, (j, v) => j with { OnLost = v })
-        .Add("pauseAfterFailures", FailureCount, j => j.PauseAfterFailures, (j, v) => j with { PauseAfterFailures = v })
+        .Add(
+            "pauseAfterFailures",
+            FailureCountFormat,
+            j => j.PauseAfterFailures,
+            (j, v) => j with { PauseAfterFailures = v }
+        )
         .Add("startsAt", Instant, j => j.StartsAt, (j, v) => j with { StartsAt = v })
         .Add("expiresAt", Instant, j => j.ExpiresAt, (j, v) => j with { ExpiresAt = v })
-        .Check(CheckExpiry)
+        .AddCheck(CheckExpiry)
         .Add("ephemeral", Flag, j => j.Ephemeral, (j, v) => j with { Ephemeral = v })
         .Add("history", HistoryFormat, j => j.History, (j, v) => j with { History = v })
         .Add("copyOutput", OutputCopiesFormat, j => j.CopyOutput, (j, v) => j with { CopyOutput = v })
         .Add("priority", Integer(-100, 100, 10), j => j.Priority, (j, v) => j with { Priority = v })
-        .Add("expect", ExpectFormat, j => j.Expect, (j, v) => j with { Expect = v })
-        .Check(CheckRunLengths)
+        .Add("expect", SlaFormat, j => j.Expect, (j, v) => j with { Expect = v })
+        .AddCheck(CheckExpectedDurations)
         .Add("alerts", AlertsFormat, j => j.Alerts, (j, v) => j with { Alerts = v })
         .Add(
             "foreign",
@@ -82,17 +87,17 @@ internal static class JobDocumentFields
             (j, v) => j with { Foreign = v }
         )
         .Add("crontab", CrontabFormat, j => j.Crontab, WithCrontab)
-        .Check(CheckCrontab)
+        .AddCheck(CheckCrontab)
         // A field is read after the fields that it depends on. The rest of the order keeps problems listed in the same
         // order as in earlier releases.
         .SetReadOrder(
             first: ["name", "startsAt", "expiresAt", "after", "schedule", "work", "crontab", "inputs"],
             last: ["calendars", "onExcluded", "ignoreBlackouts", "jitter", "jitterPerNode"]
         )
-        .Check(CheckCooldown)
-        .Check(CheckAlertThreshold);
+        .AddCheck(CheckCooldown)
+        .AddCheck(CheckAlertThreshold);
 
-    public static readonly ImmutableArray<string> Members = All.Names;
+    public static readonly ImmutableArray<string> FieldNames = All.Names;
 
     /// <summary>Reads a job, which is incomplete if there are problems.</summary>
     public static JobDefinition Read(JsonObjectReader document, JobId? nameFromUrl)
@@ -107,7 +112,7 @@ internal static class JobDocumentFields
     {
         if (job.Name == default)
             document.ReportIfMissing("name", JobNameRule.Example);
-        return document.Has("name") ? job with { Name = ParseName(document, job.Name) ?? default } : job;
+        return document.HasMember("name") ? job with { Name = ParseName(document, job.Name) ?? default } : job;
     }
 
     private static JobId? ParseName(JsonObjectReader document, JobId urlName)
@@ -132,7 +137,7 @@ internal static class JobDocumentFields
 
     private static JobDefinition ReadSchedule(JsonObjectReader document, JobDefinition job)
     {
-        if (document.Has("after"))
+        if (document.HasMember("after"))
             return job;
         var zone = document.ReadString("timezone", ZoneRule);
         document.ReportIfMissing("schedule", ScheduleRule.Example);
@@ -144,7 +149,7 @@ internal static class JobDocumentFields
         var isValid = ScheduleParser.TryParse(text, zone, name, out var schedule, out var problems);
         foreach (var problem in problems)
             document.AddProblem(problem.Field, problem.Message, problem.Example);
-        var hasInvalidZone = zone is null && document.Has("timezone");
+        var hasInvalidZone = zone is null && document.HasMember("timezone");
         return isValid && !hasInvalidZone ? job with { Schedule = schedule! } : job;
     }
 
@@ -182,7 +187,7 @@ internal static class JobDocumentFields
 
     private static TimeSpan? ReadJitter(JsonObjectReader document, string name)
     {
-        var jitter = document.ReadDuration(name, 2 * Second, Day, "5m");
+        var jitter = document.ReadDuration(name, 2 * OneSecond, OneDay, "5m");
         if (jitter?.Ticks % TimeSpan.TicksPerSecond > 0)
             document.AddProblem(name, "must be a whole number of seconds", "5m");
         return jitter;
@@ -217,7 +222,7 @@ internal static class JobDocumentFields
         document.AddProblem("retry.maxDelay", $"is {maxDelay}, shorter than the delay of {delay}", delay);
     }
 
-    private static void CheckRunLengths(JsonObjectReader document, JobDefinition job)
+    private static void CheckExpectedDurations(JsonObjectReader document, JobDefinition job)
     {
         if (job.Expect.RunsAtLeast?.Fixed > job.Expect.RunsAtMost?.Fixed)
             document.AddProblem("expect.runsAtLeast", "must not be longer than runsAtMost; no run could meet both");

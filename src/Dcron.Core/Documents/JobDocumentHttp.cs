@@ -24,14 +24,14 @@ internal static class JobDocumentHttp
     public static readonly DocumentFields<HttpWork> Fields = new DocumentFields<HttpWork>(new HttpWork { Url = "" })
         .Add("method", Text(MethodRule, WhyInvalidMethod), h => h.Method, (h, v) => h with { Method = v })
         .Add("url", Text(UrlRule, WhyInvalidUrl), h => h.Url, (h, v) => h with { Url = v })
-        .Require(UrlRule.Example)
+        .MarkRequired(UrlRule.Example)
         .Add(
             "headers",
             Map(100, HeaderValueRule, """{"Accept": "application/json"}""", WhyInvalidHeaderName),
             h => h.Headers,
             (h, v) => h with { Headers = v }
         )
-        .Check(CheckHeaders)
+        .AddCheck(CheckHeaders)
         .Add("body", Text(ContentRule), h => h.Body, (h, v) => h with { Body = v })
         .AddCustom("expectedStatus", ReadExpectedStatus, WriteExpectedStatus)
         .Add(
@@ -48,7 +48,7 @@ internal static class JobDocumentHttp
 
     private static HttpWork ReadExpectedStatus(JsonObjectReader work, HttpWork http)
     {
-        if (work.HasKeyword("expectedStatus", JobDocumentWords.AnyStatus))
+        if (work.HasKeyword("expectedStatus", JobDocumentWords.AnyStatusKeyword))
             return http with { AnyStatus = true };
         return http with { ExpectedStatus = work.ReadIntegers("expectedStatus", 50, 100, 599, 200) ?? [] };
     }
@@ -56,7 +56,7 @@ internal static class JobDocumentHttp
     private static void WriteExpectedStatus(Utf8JsonWriter writer, HttpWork http)
     {
         if (http.AnyStatus)
-            writer.WriteString("expectedStatus", JobDocumentWords.AnyStatus);
+            writer.WriteString("expectedStatus", JobDocumentWords.AnyStatusKeyword);
         else if (http.ExpectedStatus is [var only])
             writer.WriteNumber("expectedStatus", only);
         else if (!http.ExpectedStatus.IsDefaultOrEmpty)

@@ -13,7 +13,7 @@ internal static class JobDocumentInputs
     private const string Example = """[{"name": "region", "default": "eu"}]""";
     private const string ChoicesExample = """["eu", "us"]""";
 
-    private static readonly JobDocumentWords<InputKind> Kinds = new(
+    private static readonly JobDocumentWords<InputKind> KindNames = new(
         ("text", InputKind.Text),
         ("number", InputKind.Number),
         ("boolean", InputKind.Boolean),
@@ -28,12 +28,12 @@ internal static class JobDocumentInputs
 
     private static readonly DocumentFields<JobInput> Fields = new DocumentFields<JobInput>(Defaults)
         .Add("name", Text(ReadName), i => i.Name, (i, v) => i with { Name = v })
-        .Require("region")
-        .Add("kind", OneOf(Kinds), i => i.Kind, (i, v) => i with { Kind = v })
+        .MarkRequired("region")
+        .Add("kind", OneOf(KindNames), i => i.Kind, (i, v) => i with { Kind = v })
         .Add("choices", Strings(100, ChoiceRule, ChoicesExample), i => i.Choices, (i, v) => i with { Choices = v })
         .Add("default", Text(ReadDefault), i => i.Default, (i, v) => i with { Default = v })
         .Add("description", Text(DescriptionRule), i => i.Description, (i, v) => i with { Description = v })
-        .Check(CheckValues);
+        .AddCheck(CheckValues);
 
     public static readonly ValueFormat<ImmutableArray<JobInput>?> Format = Fields.AsArray(MaxInputs, Example);
 
@@ -42,11 +42,14 @@ internal static class JobDocumentInputs
         var inputs = new List<JobInput>();
         foreach (var item in document.ReadObjects("inputs", MaxInputs, Example))
         {
-            var input = Fields.Read(item, new JobInput("", item.Has("choices") ? InputKind.Choice : InputKind.Text));
+            var input = Fields.Read(
+                item,
+                new JobInput("", item.HasMember("choices") ? InputKind.Choice : InputKind.Text)
+            );
             item.ReportUnknownMembers();
             if (input.Name.Length > 0 && inputs.Exists(other => other.Name == input.Name))
                 item.AddProblem("name", "is already used by another input; names must be unique");
-            if (!item.Has("default") && job.Schedule is not (null or ManualSchedule))
+            if (!item.HasMember("default") && job.Schedule is not (null or ManualSchedule))
                 item.AddProblem(
                     "default",
                     "is required because automatic runs cannot prompt for a value; "
@@ -76,18 +79,18 @@ internal static class JobDocumentInputs
 
     private static void CheckValues(JsonObjectReader item, JobInput input)
     {
-        if (input.Kind == InputKind.Choice && !item.Has("choices"))
+        if (input.Kind == InputKind.Choice && !item.HasMember("choices"))
             item.AddProblem("choices", "is required when kind is choice", ChoicesExample);
-        else if (input.Kind != InputKind.Choice && item.Has("choices"))
+        else if (input.Kind != InputKind.Choice && item.HasMember("choices"))
             item.AddProblem("choices", "applies only when kind is choice; omit it or change the kind");
-        else if (input.Choices.Select(input.WhyInvalid).FirstOrDefault(why => why is not null) is { } wrongChoice)
+        else if (input.Choices.Select(input.WhyInvalidValue).FirstOrDefault(why => why is not null) is { } wrongChoice)
             item.AddProblem("choices", wrongChoice);
         else if (input is { Kind: InputKind.Secret, Default.Length: > 0 })
             item.AddProblem(
                 "default",
                 "must be empty when kind is secret; for a fixed password, reference a secret in work.environment"
             );
-        else if (input.Default is { } value && input.WhyInvalid(value) is { } wrong)
+        else if (input.Default is { } value && input.WhyInvalidValue(value) is { } wrong)
             item.AddProblem("default", wrong);
     }
 }

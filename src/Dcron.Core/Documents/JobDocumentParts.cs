@@ -13,9 +13,9 @@ internal static class JobDocumentParts
     private static readonly TextRule EmailRule = OwnerRule with { Example = "ops@example.org" };
     private static readonly TextRule FolderRule = new(4096, "/var/log/jobs");
     private static readonly TextRule CrontabWordRule = new(256);
-    private static readonly ValueFormat<TimeSpan?> StartDelayFormat = Duration(Second, 30 * Day, "5m");
-    private static readonly ValueFormat<TimeSpan?> DampingFormat = Duration(TimeSpan.Zero, Day, "10m");
-    private static readonly CrontabSource EmptyCrontab = new()
+    private static readonly ValueFormat<TimeSpan?> StartDelayFormat = Duration(OneSecond, 30 * OneDay, "5m");
+    private static readonly ValueFormat<TimeSpan?> DampingFormat = Duration(TimeSpan.Zero, OneDay, "10m");
+    private static readonly CrontabSource EmptyCrontabSource = new()
     {
         File = "",
         Line = 1,
@@ -25,7 +25,7 @@ internal static class JobDocumentParts
         Digest = "",
     };
 
-    public static readonly ValueFormat<int?> FailureCount = Integer(1, 1000, 3);
+    public static readonly ValueFormat<int?> FailureCountFormat = Integer(1, 1000, 3);
 
     public static readonly ValueFormat<ImmutableSortedDictionary<string, string>> TagsFormat = Map(
         JobEdit.MaxTags,
@@ -42,22 +42,22 @@ internal static class JobDocumentParts
     public static readonly ValueFormat<Target> TargetFormat = new DocumentFields<Target>(Target.AnyOneNode)
         .Add("tags", TagsFormat, t => t.Tags, (t, v) => t with { Tags = v })
         .AddCustom("nodes", ReadNodeCount, WriteNodeCount)
-        .Add("place", OneOf(JobDocumentWords.Place), t => t.Place, (t, v) => t with { Place = v })
-        .Add("wait", Duration(TimeSpan.Zero, 30 * Day, "10m"), t => t.Wait, (t, v) => t with { Wait = v })
+        .Add("place", OneOf(JobDocumentWords.Placement), t => t.Place, (t, v) => t with { Place = v })
+        .Add("wait", Duration(TimeSpan.Zero, 30 * OneDay, "10m"), t => t.Wait, (t, v) => t with { Wait = v })
         .AsObject("""{"tags": {"dc": "eu"}, "nodes": 1}""");
 
     public static readonly ValueFormat<MisfirePolicy> MisfireFormat = new DocumentFields<MisfirePolicy>(
         MisfirePolicy.Default
     )
         .Add("policy", OneOf(JobDocumentWords.CatchUp), m => m.Policy, (m, v) => m with { Policy = v })
-        .Add("window", Duration(Second, 366 * Day, "1h"), m => m.Window, (m, v) => m with { Window = v })
+        .Add("window", Duration(OneSecond, 366 * OneDay, "1h"), m => m.Window, (m, v) => m with { Window = v })
         .AsObject("""{"policy": "latest", "window": "1h"}""");
 
     public static readonly ValueFormat<RetryPolicy> RetryFormat = new DocumentFields<RetryPolicy>(RetryPolicy.None)
         .Add("attempts", Integer(1, 100, 3), r => r.Attempts, (r, v) => r with { Attempts = v })
-        .Add("delay", Duration(TimeSpan.Zero, 30 * Day, "10s"), r => r.Delay, (r, v) => r with { Delay = v })
+        .Add("delay", Duration(TimeSpan.Zero, 30 * OneDay, "10s"), r => r.Delay, (r, v) => r with { Delay = v })
         .Add("backoff", Number(1, 1000, "2"), r => r.Backoff, (r, v) => r with { Backoff = v })
-        .Add("maxDelay", Duration(TimeSpan.Zero, 30 * Day, "1h"), r => r.MaxDelay, (r, v) => r with { MaxDelay = v })
+        .Add("maxDelay", Duration(TimeSpan.Zero, 30 * OneDay, "1h"), r => r.MaxDelay, (r, v) => r with { MaxDelay = v })
         .Add("jitter", Number(0, 1, "0.2"), r => r.Jitter, (r, v) => r with { Jitter = v })
         .Add("otherNode", Flag, r => r.OtherNode, (r, v) => r with { OtherNode = v })
         .AsObject("""{"attempts": 3, "delay": "10s"}""");
@@ -73,29 +73,36 @@ internal static class JobDocumentParts
         new OutputCopy(To: default)
     )
         .Add("to", OneOf(JobDocumentWords.OutputPlace), c => c.To, (c, v) => c with { To = v })
-        .Require("file", $"is missing; expected one of {string.Join(", ", JobDocumentWords.OutputPlace.All)}")
+        .MarkRequired("file", $"is missing; expected one of {string.Join(", ", JobDocumentWords.OutputPlace.All)}")
         .Add("folder", Text(FolderRule), c => c.Folder, (c, v) => c with { Folder = v })
-        .Check(CheckFolder)
+        .AddCheck(CheckFolder)
         .Add("inHistory", Flag, c => c.InHistory, (c, v) => c with { InHistory = v })
         .Add("bodyOnly", Flag, c => c.BodyOnly, (c, v) => c with { BodyOnly = v })
         .AsArray(10, """[{"to": "file", "folder": "/var/log/jobs"}]""");
 
-    public static readonly ValueFormat<Expectations> ExpectFormat = new DocumentFields<Expectations>(Expectations.None)
-        .Add("doneBy", Formatted(ReadDoneBy, DayTime.Format), e => e.DoneBy, (e, v) => e with { DoneBy = v })
-        .Add("timezone", Text(ReadDoneByZone), e => e.TimeZone, (e, v) => e with { TimeZone = v })
+    public static readonly ValueFormat<Expectations> SlaFormat = new DocumentFields<Expectations>(Expectations.None)
+        .Add(
+            "doneBy",
+            FormattedAsString(ReadSlaDeadline, DayTime.Format),
+            e => e.DoneBy,
+            (e, v) => e with { DoneBy = v }
+        )
+        .Add("timezone", Text(ReadSlaTimeZone), e => e.TimeZone, (e, v) => e with { TimeZone = v })
         .Add("startsWithin", StartDelayFormat, e => e.StartsWithin, (e, v) => e with { StartsWithin = v })
-        .Add("runsAtMost", DurationOrUsual("30m"), e => e.RunsAtMost, (e, v) => e with { RunsAtMost = v })
-        .Add("runsAtLeast", DurationOrUsual("10s"), e => e.RunsAtLeast, (e, v) => e with { RunsAtLeast = v })
+        .Add("runsAtMost", RunLengthFormat("30m"), e => e.RunsAtMost, (e, v) => e with { RunsAtMost = v })
+        .Add("runsAtLeast", RunLengthFormat("10s"), e => e.RunsAtLeast, (e, v) => e with { RunsAtLeast = v })
         .AsObject("""{"doneBy": "06:00", "runsAtMost": "usual"}""");
 
     public static readonly ValueFormat<AlertOptions> AlertsFormat = new DocumentFields<AlertOptions>(AlertOptions.None)
-        .Add("afterFailures", FailureCount, a => a.AfterFailures, (a, v) => a with { AfterFailures = v })
+        .Add("afterFailures", FailureCountFormat, a => a.AfterFailures, (a, v) => a with { AfterFailures = v })
         .Add("keepFiringFor", DampingFormat, a => a.KeepFiringFor, (a, v) => a with { KeepFiringFor = v })
         .AsObject("""{"afterFailures": 3, "keepFiringFor": "10m"}""");
 
     /// <summary>Clients cannot set a job's crontab source. It still needs a document format, because the trash and
     /// earlier revisions are read from documents.</summary>
-    public static readonly ValueFormat<CrontabSource> CrontabFormat = new DocumentFields<CrontabSource>(EmptyCrontab)
+    public static readonly ValueFormat<CrontabSource> CrontabFormat = new DocumentFields<CrontabSource>(
+        EmptyCrontabSource
+    )
         .Add("file", Text(new TextRule(4096, "/etc/cron.d/backup")), c => c.File, (c, v) => c with { File = v })
         .AlwaysWrite()
         .Add("line", Integer(1, int.MaxValue, 3), c => c.Line, (c, v) => c with { Line = v })
@@ -110,7 +117,7 @@ internal static class JobDocumentParts
 
     private static Target ReadNodeCount(JsonObjectReader json, Target target)
     {
-        if (json.HasKeyword("nodes", JobDocumentWords.AllNodes))
+        if (json.HasKeyword("nodes", JobDocumentWords.AllNodesKeyword))
             return target with { Nodes = null };
         if (json.ReadRaw("nodes") is not { ValueKind: JsonValueKind.String })
             return target with { Nodes = json.ReadInteger("nodes", 1, 10_000, 1) ?? target.Nodes };
@@ -121,16 +128,16 @@ internal static class JobDocumentParts
     private static void WriteNodeCount(Utf8JsonWriter writer, Target target)
     {
         if (target.Nodes is not { } count)
-            writer.WriteString("nodes", JobDocumentWords.AllNodes);
+            writer.WriteString("nodes", JobDocumentWords.AllNodesKeyword);
         else if (count > 1)
             writer.WriteNumber("nodes", count);
     }
 
     private static HistoryPolicy ReadMaxAge(JsonObjectReader json, HistoryPolicy history)
     {
-        var maxAge = json.HasKeyword("maxAge", JobDocumentWords.NoLimit)
+        var maxAge = json.HasKeyword("maxAge", JobDocumentWords.NoLimitKeyword)
             ? null
-            : json.ReadDuration("maxAge", Second, 36_500 * Day, "720h") ?? history.MaxAge;
+            : json.ReadDuration("maxAge", OneSecond, 36_500 * OneDay, "720h") ?? history.MaxAge;
         return history with { MaxAge = maxAge };
     }
 
@@ -138,20 +145,23 @@ internal static class JobDocumentParts
     {
         if (history.MaxAge == HistoryPolicy.Default.MaxAge)
             return;
-        writer.WriteString("maxAge", history.MaxAge is { } age ? DurationText.Format(age) : JobDocumentWords.NoLimit);
+        writer.WriteString(
+            "maxAge",
+            history.MaxAge is { } age ? DurationText.Format(age) : JobDocumentWords.NoLimitKeyword
+        );
     }
 
     private static void CheckFolder(JsonObjectReader json, OutputCopy copy)
     {
-        if (copy.To == OutputPlace.File && !json.Has("folder"))
+        if (copy.To == OutputPlace.File && !json.HasMember("folder"))
             json.AddProblem("folder", "is required when copying output to files", FolderRule.Example);
-        else if (copy.To != default && copy.To != OutputPlace.File && json.Has("folder"))
+        else if (copy.To != default && copy.To != OutputPlace.File && json.HasMember("folder"))
             json.AddProblem("folder", "applies only when copying output to files; omit it");
         else if (copy.Folder is not null && !OutputCopy.IsAbsolute(copy.Folder))
             json.AddProblem("folder", "must be an absolute path", FolderRule.Example);
     }
 
-    private static TimeOnly? ReadDoneBy(JsonObjectReader expect, string name)
+    private static TimeOnly? ReadSlaDeadline(JsonObjectReader expect, string name)
     {
         if (expect.ReadString(name, new TextRule(128, "06:00")) is not { } text)
             return null;
@@ -161,19 +171,19 @@ internal static class JobDocumentParts
         return null;
     }
 
-    private static string? ReadDoneByZone(JsonObjectReader expect, string name)
+    private static string? ReadSlaTimeZone(JsonObjectReader expect, string name)
     {
         if (expect.ReadString(name, new TextRule(128, "Europe/Berlin")) is not { } zone)
             return null;
         List<Problem> problems = [];
         if (ZoneClock.Resolve(zone, problems) is null)
             expect.AddProblem(name, problems[0].Message, problems[0].Example);
-        else if (!expect.Has("doneBy"))
+        else if (!expect.HasMember("doneBy"))
             expect.AddProblem(name, "applies only to doneBy, which is missing; set doneBy or omit timezone");
         return zone.Trim();
     }
 
-    private static ValueFormat<RunLength> DurationOrUsual(string example)
+    private static ValueFormat<RunLength> RunLengthFormat(string example)
     {
         return new(Read, (writer, length) => writer.WriteStringValue(length.ToString()));
 
@@ -181,7 +191,9 @@ internal static class JobDocumentParts
         {
             if (expect.HasKeyword(name, RunLength.HistoryBasedKeyword))
                 return RunLength.HistoryBased;
-            return expect.ReadDuration(name, Second, 30 * Day, example) is { } length ? new RunLength(length) : null;
+            return expect.ReadDuration(name, OneSecond, 30 * OneDay, example) is { } length
+                ? new RunLength(length)
+                : null;
         }
     }
 

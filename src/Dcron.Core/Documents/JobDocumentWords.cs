@@ -53,7 +53,7 @@ internal static class JobDocumentWords
         ("next", Dcron.Core.Definitions.OnExcluded.Next)
     );
 
-    public static readonly JobDocumentWords<PlacementPolicy> Place = new(
+    public static readonly JobDocumentWords<PlacementPolicy> Placement = new(
         ("random", PlacementPolicy.Random),
         ("round-robin", PlacementPolicy.RoundRobin),
         ("least-running", PlacementPolicy.LeastRunning)
@@ -77,11 +77,11 @@ internal static class JobDocumentWords
 
     /// <summary>Disables <c>history.maxAge</c>. A keyword is needed because omitting the field applies the default
     /// limit.</summary>
-    public const string NoLimit = "none";
+    public const string NoLimitKeyword = "none";
 
     /// <summary>For <c>target.nodes</c>: every node that matches.</summary>
-    public const string AllNodes = "all";
+    public const string AllNodesKeyword = "all";
 
     /// <summary>For <c>work.expectedStatus</c>: every status code.</summary>
-    public const string AnyStatus = "any";
+    public const string AnyStatusKeyword = "any";
 }

@@ -20,8 +20,8 @@ internal static class JobDocumentWork
     private static readonly TextRule EncodingRule = NameRule with { Example = "windows-1252" };
 
     // A lower limit would kill a shell at startup.
-    private const long MinMemory = 1L << 20;
-    private const long MaxMemory = 1L << 50;
+    private const long MinMemoryBytes = 1L << 20;
+    private const long MaxMemoryBytes = 1L << 50;
 
     // Dcron sets these for every job, and would silently overwrite a job's own values.
     private static readonly string[] ReservedVariables =
@@ -36,7 +36,7 @@ internal static class JobDocumentWork
 
     public static readonly ValueFormat<WorkSpec> Format = new(Read, Write);
     private static readonly ValueFormat<string> EncodingFormat = Text(EncodingRule, WhyInvalidEncoding);
-    private static readonly ValueFormat<long?> MemoryFormat = Formatted(ReadMemoryLimit, ByteSizeText.Format);
+    private static readonly ValueFormat<long?> MemoryFormat = FormattedAsString(ReadMemoryLimit, ByteSizeText.Format);
 
     private static readonly DocumentFields<ShellWork> ShellFields = new DocumentFields<ShellWork>(new ShellWork())
         .Add("command", Text(ReadCommand), s => s.Command, (s, v) => s with { Command = v })
@@ -46,7 +46,7 @@ internal static class JobDocumentWork
             s => s.Arguments,
             (s, v) => s with { Arguments = v }
         )
-        .Check(CheckProgram)
+        .AddCheck(CheckProgram)
         .Add("shell", Text(FilePathRule with { Example = "/bin/bash" }), s => s.Shell, (s, v) => s with { Shell = v })
         .Add("workingDirectory", Text(FilePathRule), s => s.WorkingDirectory, (s, v) => s with { WorkingDirectory = v })
         .Add(
@@ -61,9 +61,19 @@ internal static class JobDocumentWork
         .Add("outputEncoding", EncodingFormat, s => s.OutputEncoding, (s, v) => s with { OutputEncoding = v })
         .Add("markStderr", Flag, s => s.MarkStderr, (s, v) => s with { MarkStderr = v })
         .Add("pam", Flag, s => s.Pam, (s, v) => s with { Pam = v })
-        .Add("successExitCodes", ExitCodes(min: 0), s => s.SuccessExitCodes, (s, v) => s with { SuccessExitCodes = v })
-        .Add("noRetryExitCodes", ExitCodes(min: 1), s => s.NoRetryExitCodes, (s, v) => s with { NoRetryExitCodes = v })
-        .Check(CheckExitCodes)
+        .Add(
+            "successExitCodes",
+            ExitCodesFormat(min: 0),
+            s => s.SuccessExitCodes,
+            (s, v) => s with { SuccessExitCodes = v }
+        )
+        .Add(
+            "noRetryExitCodes",
+            ExitCodesFormat(min: 1),
+            s => s.NoRetryExitCodes,
+            (s, v) => s with { NoRetryExitCodes = v }
+        )
+        .AddCheck(CheckExitCodes)
         .SetReadOrder(first: ["arguments", "successExitCodes", "noRetryExitCodes"]);
 
     private static readonly DocumentFields<ForeignWork> ForeignFields = new DocumentFields<ForeignWork>(
@@ -152,15 +162,15 @@ internal static class JobDocumentWork
 
     private static ShellWork ReadShell(JsonObjectReader work)
     {
-        var hasCommand = work.Has("command");
-        var hasArguments = work.Has("arguments");
+        var hasCommand = work.HasMember("command");
+        var hasArguments = work.HasMember("arguments");
         const string missing = "is missing; a shell job needs either command or arguments";
         const string needless = "cannot be combined with arguments, which run without a shell; omit it, or use command";
         if (hasCommand && hasArguments)
             work.AddProblem("arguments", "cannot be combined with command; remove one");
         if (!hasCommand && !hasArguments)
             work.AddProblem("command", missing, CommandRule.Example);
-        if (work.Has("shell") && hasArguments && !hasCommand)
+        if (work.HasMember("shell") && hasArguments && !hasCommand)
             work.AddProblem("shell", needless);
         return ShellFields.Read(work);
     }
@@ -186,16 +196,16 @@ internal static class JobDocumentWork
         if (work.ReadString(name, NameRule with { Example = "512MiB" }) is not { } text)
             return null;
         var isSize = ByteSizeText.TryParse(text, out var bytes);
-        if (isSize && bytes is >= MinMemory and <= MaxMemory)
+        if (isSize && bytes is >= MinMemoryBytes and <= MaxMemoryBytes)
             return bytes;
         var message = isSize
-            ? $"must be from {ByteSizeText.Format(MinMemory)} to {ByteSizeText.Format(MaxMemory)}"
+            ? $"must be from {ByteSizeText.Format(MinMemoryBytes)} to {ByteSizeText.Format(MaxMemoryBytes)}"
             : $"is not a valid size: expected {ByteSizeText.FormatDescription}";
         work.AddProblem(name, message, "512MiB");
         return null;
     }
 
-    private static ValueFormat<ImmutableArray<int>?> ExitCodes(int min)
+    private static ValueFormat<ImmutableArray<int>?> ExitCodesFormat(int min)
     {
         return ArrayOf(ReadCodes, (writer, code) => writer.WriteNumberValue(code));
 

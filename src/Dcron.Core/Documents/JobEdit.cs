@@ -117,7 +117,7 @@ public sealed record JobEdit
             document.HasEmptyArray(name) ? [] : document.ReadStrings(name, maxCount, nameRule, """["old"]""") ?? [];
 
         TimeSpan? ReadDurationOrNone(string name, ValueFormat<TimeSpan?> format) =>
-            document.HasKeyword(name, JobDocumentWords.NoLimit) ? TimeSpan.Zero : format.Read(document, name);
+            document.HasKeyword(name, JobDocumentWords.NoLimitKeyword) ? TimeSpan.Zero : format.Read(document, name);
     }
 
     private string? ApplyZoneAndMinute(JobDefinition job, out Schedule? schedule)

@@ -9,9 +9,9 @@ public sealed class JsonObjectReader
 {
     /// <summary>The problem that is reported for invalid Unicode in a request opened with
     /// <see cref="OpenFlatRequest"/>.</summary>
-    public static readonly Problem InvalidUnicode = new("", "contains invalid Unicode");
+    public static readonly Problem InvalidUnicodeProblem = new("", "contains invalid Unicode");
 
-    private const int MaxFlatProblems = 20;
+    private const int MaxFlatRequestProblems = 20;
     private const string DuplicateMessage = "is specified twice; remove one";
 
     private readonly Dictionary<string, JsonElement> members = [];
@@ -55,14 +55,14 @@ public sealed class JsonObjectReader
     )
     {
         var request = new JsonObjectReader("", new ProblemList());
-        foreach (var problem in root.EnumerateObject().Select(AddMember).OfType<Problem>().Take(MaxFlatProblems))
+        foreach (var problem in root.EnumerateObject().Select(AddMember).OfType<Problem>().Take(MaxFlatRequestProblems))
             request.problems.Add(problem);
         return request;
 
         Problem? AddMember(JsonProperty member)
         {
             if (DecodeName(member) is not { } name)
-                return InvalidUnicode;
+                return InvalidUnicodeProblem;
             if (!fields.Contains(name))
                 return new Problem(Excerpt.TruncateForErrorMessage(name), "is not a known field; " + suggestFix(name));
             if (validateValue?.Invoke(name, member.Value) is { } problem)
@@ -71,7 +71,7 @@ public sealed class JsonObjectReader
         }
     }
 
-    public bool Has(string name) => ReadRaw(name) is not null;
+    public bool HasMember(string name) => ReadRaw(name) is not null;
 
     public bool HasKeyword(string name, string keyword) => ReadRaw(name) is { } value && DecodeString(value) == keyword;
 
@@ -80,7 +80,7 @@ public sealed class JsonObjectReader
 
     public void ReportIfMissing(string name, string? example, string message = "is missing")
     {
-        if (!Has(name))
+        if (!HasMember(name))
             AddProblem(name, message, example);
     }
 
@@ -332,18 +332,20 @@ public sealed class JsonObjectReader
     {
         private const int MaxListed = 100;
 
-        private readonly List<Problem> listed = [];
+        private readonly List<Problem> listedProblems = [];
         private int omittedCount;
 
         public void Add(Problem problem)
         {
-            if (listed.Count < MaxListed)
-                listed.Add(problem);
+            if (listedProblems.Count < MaxListed)
+                listedProblems.Add(problem);
             else
                 omittedCount++;
         }
 
         public IReadOnlyList<Problem> ToList() =>
-            omittedCount == 0 ? listed : [.. listed, new Problem("", $"{omittedCount} more problems are not shown")];
+            omittedCount == 0
+                ? listedProblems
+                : [.. listedProblems, new Problem("", $"{omittedCount} more problems are not shown")];
     }
 }

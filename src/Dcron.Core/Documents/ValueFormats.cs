@@ -13,15 +13,15 @@ internal sealed record ValueFormat<T>(
 /// <summary>The common formats for <see cref="DocumentFields{T}"/>.</summary>
 internal static class ValueFormats
 {
-    public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-    public static readonly TimeSpan Day = TimeSpan.FromDays(1);
+    public static readonly TimeSpan OneSecond = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan OneDay = TimeSpan.FromDays(1);
 
     public static readonly ValueFormat<bool?> Flag = new(
         (json, name) => json.ReadBoolean(name),
         (writer, flag) => writer.WriteBooleanValue(flag!.Value)
     );
 
-    public static readonly ValueFormat<DateTimeOffset?> Instant = Formatted(
+    public static readonly ValueFormat<DateTimeOffset?> Instant = FormattedAsString(
         (json, name) => json.ReadInstant(name),
         time => Instants.FormatWithFullPrecision(time)
     );
@@ -36,10 +36,10 @@ internal static class ValueFormats
         new((json, name) => json.ReadNumber(name, min, max, example), (writer, n) => writer.WriteNumberValue(n!.Value));
 
     public static ValueFormat<TimeSpan?> Duration(TimeSpan min, TimeSpan max, string example) =>
-        Formatted((json, name) => json.ReadDuration(name, min, max, example), DurationText.Format);
+        FormattedAsString((json, name) => json.ReadDuration(name, min, max, example), DurationText.Format);
 
     public static ValueFormat<T?> OneOf<T>(JobDocumentWords<T> words)
-        where T : struct, Enum => Formatted((json, name) => json.ReadEnum(name, words), words.Format);
+        where T : struct, Enum => FormattedAsString((json, name) => json.ReadEnum(name, words), words.Format);
 
     /// <param name="whyInvalid">A further validation, which returns its error or null.</param>
     public static ValueFormat<string> Text(TextRule rule, Func<string, string?>? whyInvalid = null) =>
@@ -57,7 +57,7 @@ internal static class ValueFormats
         new(read, (writer, text) => writer.WriteStringValue(text));
 
     /// <summary>A value that is written as a string.</summary>
-    public static ValueFormat<T?> Formatted<T>(Func<JsonObjectReader, string, T?> read, Func<T, string> format)
+    public static ValueFormat<T?> FormattedAsString<T>(Func<JsonObjectReader, string, T?> read, Func<T, string> format)
         where T : struct => new(read, (writer, value) => writer.WriteStringValue(format(value!.Value)));
 
     public static ValueFormat<ImmutableArray<string>?> Strings(int maxCount, TextRule rule, string example) =>

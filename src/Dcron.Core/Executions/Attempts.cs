@@ -116,7 +116,7 @@ public sealed record LedgerEntry(AttemptId Id, LedgerPhase Phase, DateTimeOffset
 public sealed record AttemptRecord(
     AttemptId Id,
     Trigger Trigger,
-    long Revision,
+    long JobRevision,
     AttemptResult Result,
     string Output,
     long TruncatedOutputBytes,
@@ -141,7 +141,7 @@ public sealed record AttemptRecord(
     }
 
     /// <summary>The options of a manual run. Null if there were none or they are unknown.</summary>
-    public RunRequest? Request { get; init; }
+    public RunRequest? ManualRunRequest { get; init; }
 
     /// <param name="why">Appended to the result's reason if the record had output.</param>
     public AttemptRecord WithoutOutput(string why)

@@ -1,7 +1,7 @@
 namespace Dcron.Core.Executions;
 
 /// <summary>
-/// An execution as shown to users. The scheduler supplies the current state, and <see cref="ExecutionFacts"/> adds the
+/// An execution as shown to users. The scheduler supplies the current state, and <see cref="ExecutionMerger"/> adds the
 /// history.
 /// </summary>
 /// <param name="Revision">The revision of the definition that it was planned with.</param>

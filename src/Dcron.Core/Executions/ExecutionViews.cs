@@ -10,11 +10,12 @@ public static class ExecutionViews
     {
         var decisive = GetDecidingAttempt(recorded);
         var attempts = SortByNodeAndNumber(GetRelevantAttempts(recorded).Select(a => ToAttemptView(a, withOutput)));
-        return new ExecutionView(recorded.Id, decisive.Trigger, recorded.Attempts.Max(a => a.Revision), attempts)
+        return new ExecutionView(recorded.Id, decisive.Trigger, recorded.Attempts.Max(a => a.JobRevision), attempts)
         {
             Outcome = decisive.Result.Outcome,
             Reason = decisive.Result.Reason,
-            Request = recorded.Attempts.Select(a => a.Request).FirstOrDefault(r => r is not null) ?? RunRequest.None,
+            Request = recorded.Attempts.Select(a => a.ManualRunRequest).FirstOrDefault(r => r is not null)
+                ?? RunRequest.None,
         };
     }
 

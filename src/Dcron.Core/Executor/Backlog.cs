@@ -76,7 +76,7 @@ internal sealed class Backlog
     // the oldest attempt in such a backlog has misfired, all attempts but the latest are skipped, even those within the
     // threshold.
     private static bool HasNoCatchUpPolicy(LedgerItem item) =>
-        item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
+        item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.MisfireThreshold;
 
     // Only first attempts of scheduled and dependent runs keep arriving while a job hangs. The scheduler already limits
     // catch-ups, backfills and manual runs.

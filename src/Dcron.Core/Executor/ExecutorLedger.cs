@@ -152,19 +152,19 @@ public sealed class ExecutorLedger
 
     /// <summary>Applies the overlap policy to due and waiting attempts. Those that may start become available from
     /// <see cref="StartNextDue"/>. The caller must end the returned attempts, whether running or armed.</summary>
-    public IReadOnlyList<OverlapEnd> ApplyOverlapPolicies(DateTimeOffset now) =>
+    public IReadOnlyList<OverlapTermination> ApplyOverlapPolicies(DateTimeOffset now) =>
         overlapEnforcer.ApplyPoliciesToDueAttempts(now);
 
     /// <summary>The number of due attempts that are waiting for an execution lease, a slot or another
     /// execution.</summary>
-    public int CountWaiting(DateTimeOffset now) =>
+    public int CountWaitingAttempts(DateTimeOffset now) =>
         EarliestQueuedStartTime <= now || BlockedByOverlapCount > 0
             ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now)
             : AwaitingSlotCount;
 
     /// <summary>Marks the next due attempt that gets a slot as running, and returns it. Null if there is none. Call
     /// <see cref="TakeSkippedAttempts"/> afterwards.</summary>
-    public DueStart? StartNextDue(DateTimeOffset now)
+    public DueAttemptStart? StartNextDue(DateTimeOffset now)
     {
         while (EarliestQueuedStartTime is { } next && next <= now)
         {
@@ -201,13 +201,13 @@ public sealed class ExecutorLedger
             ? requestSlots
             : commandSlots;
 
-    private DueStart MarkRunning(LedgerItem item, DateTimeOffset now)
+    private DueAttemptStart MarkRunning(LedgerItem item, DateTimeOffset now)
     {
         item.Phase = LedgerPhase.Running;
         item.StartedAt = now;
         ArmedCount--;
         RunningCount++;
-        return new DueStart(item.Attempt, now);
+        return new DueAttemptStart(item.Attempt, now);
     }
 
     public DateTimeOffset GetStartTime(AttemptId id) => GetRequiredItem(id).StartedAt!.Value;
@@ -318,7 +318,7 @@ public sealed class ExecutorLedger
 }
 
 /// <summary>An attempt that starts now.</summary>
-public readonly record struct DueStart(ArmedAttempt Attempt, DateTimeOffset StartedAt);
+public readonly record struct DueAttemptStart(ArmedAttempt Attempt, DateTimeOffset StartedAt);
 
 /// <summary>An attempt that its job's overlap policy skips or replaces.</summary>
-public readonly record struct OverlapEnd(ArmedAttempt Attempt, Outcome Outcome, string Reason);
+public readonly record struct OverlapTermination(ArmedAttempt Attempt, Outcome Outcome, string Reason);

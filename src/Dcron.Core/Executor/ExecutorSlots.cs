@@ -11,7 +11,7 @@ internal sealed class ExecutorSlots
 {
     private readonly Dictionary<JobId, JobShare> jobShares = [];
     private readonly Dictionary<string, HostShare> hostShares = new();
-    private readonly string slotName;
+    private readonly string slotKindLabel;
     private readonly HostShare shareForWorkWithoutHost;
     private readonly RecentStarts recentStarts = new();
     private readonly SortedSet<HostShare> waitingHosts = new(
@@ -25,7 +25,7 @@ internal sealed class ExecutorSlots
     /// <param name="slotName">The term for a slot in the messages of <see cref="GetWaitReason"/>.</param>
     public ExecutorSlots(string slotName)
     {
-        this.slotName = slotName;
+        this.slotKindLabel = slotName;
         shareForWorkWithoutHost = new HostShare(this, null);
     }
 
@@ -74,7 +74,7 @@ internal sealed class ExecutorSlots
 
         var job = RegisterWithJobAndHost(item);
         var mayStartAtOnce = WaitingCount == 0 && !IsStartRateLimited;
-        if (mayStartAtOnce && HasFreeSlotBeyondReserve(GetTotalReserve(job, item.SlotHostShare!)))
+        if (mayStartAtOnce && HasFreeSlotBeyondReserve(GetSlotsToLeaveFree(job, item.SlotHostShare!)))
         {
             GrantSlot(item, job);
             return true;
@@ -171,17 +171,17 @@ internal sealed class ExecutorSlots
         if (job.RateLimitedUntil is not null)
             return $"waiting on {node} while the job's backlog starts gradually";
         var host = job.Backlog.First.SlotHostShare!;
-        if (HasFreeSlotBeyondReserve(GetTotalReserve(job, host)))
+        if (HasFreeSlotBeyondReserve(GetSlotsToLeaveFree(job, host)))
             return IsStartRateLimited ? $"waiting on {node} while a burst of requests starts gradually" : null;
         var share =
             SlotsInUse >= Capacity.SlotLimit ? ""
-            : GetHostReserve(host) > 0 && host.HeldSlots > job.HeldSlots
+            : GetSlotsToLeaveFreeForHost(host) > 0 && host.HeldSlots > job.HeldSlots
                 ? $"; {host.Name} hold {host.HeldSlots}, and the rest is reserved for other work"
             : $"; this job holds {job.HeldSlots}, and the rest is reserved for other jobs";
         var files = Capacity.OpenFileLimit is { } limit
             ? $"; the open file limit of {limit} (LimitNOFILE, ulimit -n) allows no more slots"
             : "";
-        return $"waiting for a free {slotName} on {node}, {SlotsInUse} of {Capacity.SlotLimit} in use{share}{files}";
+        return $"waiting for a free {slotKindLabel} on {node}, {SlotsInUse} of {Capacity.SlotLimit} in use{share}{files}";
     }
 
     private JobShare RegisterWithJobAndHost(LedgerItem item)
@@ -236,10 +236,10 @@ internal sealed class ExecutorSlots
     private bool HasFreeSlotBeyondReserve(int reserve) =>
         Capacity.SlotLimit - SlotsInUse > (jobsHoldingSlots <= 1 && Capacity.SingleJobMayUseAllSlots ? 0 : reserve);
 
-    private int GetTotalReserve(JobShare job, HostShare host) =>
-        Capacity.GetSlotsJobMustLeaveFree(job.HeldSlots) + GetHostReserve(host);
+    private int GetSlotsToLeaveFree(JobShare job, HostShare host) =>
+        Capacity.GetSlotsJobMustLeaveFree(job.HeldSlots) + GetSlotsToLeaveFreeForHost(host);
 
-    private int GetHostReserve(HostShare host) =>
+    private int GetSlotsToLeaveFreeForHost(HostShare host) =>
         host == shareForWorkWithoutHost ? 0 : Capacity.GetSlotsHostMustLeaveFree(host.HeldSlots);
 
     private HostShare GetOrAddHost(ArmedAttempt attempt)
@@ -287,7 +287,7 @@ internal sealed class ExecutorSlots
         host.IsQueued = host.WaitingJobs.Count > 0;
         if (host.WaitingJobs.Min is not { } first)
             return;
-        host.QueuePriority = (GetTotalReserve(first, host), first.QueuePriority, ++lastSequenceNumber);
+        host.QueuePriority = (GetSlotsToLeaveFree(first, host), first.QueuePriority, ++lastSequenceNumber);
         waitingHosts.Add(host);
     }
 }

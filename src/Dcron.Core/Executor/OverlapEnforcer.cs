@@ -9,7 +9,7 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAl
 {
     private readonly PriorityQueue<LedgerItem, (DateTimeOffset At, long Number)> undecidedAttempts = new();
     private readonly HashSet<JobId> changedJobs = [];
-    private readonly List<OverlapEnd> attemptsToEnd = [];
+    private readonly List<OverlapTermination> attemptsToEnd = [];
     private long lastSequenceNumber;
 
     public int WaitingAttemptCount { get; private set; }
@@ -49,7 +49,7 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAl
             changedJobs.Add(item.Attempt.Id.Execution.Job);
     }
 
-    public IReadOnlyList<OverlapEnd> ApplyPoliciesToDueAttempts(DateTimeOffset now)
+    public IReadOnlyList<OverlapTermination> ApplyPoliciesToDueAttempts(DateTimeOffset now)
     {
         if (changedJobs.Count == 0 && (NextDecisionAt is not { } next || next > now))
             return [];
@@ -113,7 +113,7 @@ internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onAl
         if (item.OverlapState == OverlapState.WaitingForOtherAttempt)
             StopWaiting(item, OverlapState.SkippingOrCancelling);
         item.OverlapState = OverlapState.SkippingOrCancelling;
-        attemptsToEnd.Add(new OverlapEnd(item.Attempt, outcome, reason));
+        attemptsToEnd.Add(new OverlapTermination(item.Attempt, outcome, reason));
     }
 
     private void StopWaiting(LedgerItem item, OverlapState turn)

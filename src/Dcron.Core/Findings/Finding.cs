@@ -23,8 +23,8 @@ public sealed record Finding(string CheckName, string Code, Severity Severity, s
 {
     public const string ClusterSubject = "cluster";
 
-    private const string JobPrefix = "job/",
-        NodePrefix = "node/";
+    private const string JobSubjectPrefix = "job/",
+        NodeSubjectPrefix = "node/";
 
     /// <summary><c>cluster</c>, <c>node/NAME</c>, <c>job/NAME</c> or <c>channel/NAME</c>.</summary>
     public string Subject { get; init; } = ClusterSubject;
@@ -37,18 +37,18 @@ public sealed record Finding(string CheckName, string Code, Severity Severity, s
 
     /// <summary>Null if the subject is not a node.</summary>
     public string? NodeName =>
-        Subject.StartsWith(NodePrefix, StringComparison.Ordinal) ? Subject[NodePrefix.Length..] : null;
+        Subject.StartsWith(NodeSubjectPrefix, StringComparison.Ordinal) ? Subject[NodeSubjectPrefix.Length..] : null;
 
     public bool IsProblem => Severity >= Severity.Warning;
 
     public static Finding Ok(string check, string detail) => new(check, "ok", Severity.Ok, detail, "");
 
     public static string? GetJobName(string subject) =>
-        subject.StartsWith(JobPrefix, StringComparison.Ordinal) ? subject[JobPrefix.Length..] : null;
+        subject.StartsWith(JobSubjectPrefix, StringComparison.Ordinal) ? subject[JobSubjectPrefix.Length..] : null;
 
-    public Finding ForJob(JobId job) => this with { Subject = JobPrefix + job };
+    public Finding ForJob(JobId job) => this with { Subject = JobSubjectPrefix + job };
 
     /// <summary>A finding about several nodes has the cluster as its subject, and names them in its cause.</summary>
     public Finding ForNodes(params IReadOnlyList<string> nodes) =>
-        nodes is [var node] ? this with { Subject = NodePrefix + node } : this;
+        nodes is [var node] ? this with { Subject = NodeSubjectPrefix + node } : this;
 }

@@ -16,7 +16,7 @@ public static class JobFindings
 
     /// <summary>An intentionally stopped job counts as neither healthy nor failing, regardless of earlier
     /// results.</summary>
-    public static bool IsStoppedOnPurpose(JobView job, JobProblem? blocker = null) =>
+    public static bool IsIntentionallyStopped(JobView job, JobProblem? blocker = null) =>
         job is { QuarantineReason: null, Pause.IsAutomatic: false } || blocker?.Reason.IsIntended() == true;
 
     /// <param name="blocker">The result of <see cref="Rules.JobBlockers.FindBlockingProblem"/>, or null if the nodes are
@@ -24,7 +24,7 @@ public static class JobFindings
     /// <returns>Null if the job is healthy or was stopped on purpose.</returns>
     public static FailingJob? Evaluate(JobView job, JobProblem? blocker)
     {
-        if (IsStoppedOnPurpose(job, blocker))
+        if (IsIntentionallyStopped(job, blocker))
             return null;
         if (job.QuarantineReason is { } fault)
             return FromBlocker(job, new JobProblem(MissReason.Quarantined, fault));
@@ -39,7 +39,7 @@ public static class JobFindings
         // Prefer the alert for the root cause: a failure explains a missed deadline, and a hung run explains the skips
         // that follow it.
         var (alert, kind) = job
-            .Alerts.Select(alert => (alert, kind: AlertWords.ParseKind(alert.Kind)))
+            .Alerts.Select(alert => (alert, kind: AlertFormatter.ParseKind(alert.Kind)))
             .MinBy(one => GetAlertPriority(one.kind));
         if (kind.IsSlaBreach() || byLastRun is null)
         {

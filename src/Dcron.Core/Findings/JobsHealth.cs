@@ -27,7 +27,7 @@ public sealed record JobsHealth(int TotalCount, int PausedCount, ImmutableArray<
         {
             total++;
             var blocker = blockers.FindBlockingProblem(job);
-            if (JobFindings.IsStoppedOnPurpose(job, blocker))
+            if (JobFindings.IsIntentionallyStopped(job, blocker))
                 paused++;
             else if (JobFindings.Evaluate(job, blocker) is { } problem)
                 failing.Add(problem);

@@ -46,4 +46,7 @@ public sealed record JournalView(string Id, long SequenceNr, long Snapshot, Time
 
 /// <summary>One scheduler node's view of the cluster members.</summary>
 /// <param name="StatusByMemberName">Null if the node did not respond.</param>
-public sealed record MembersSeen(string ObserverNode, ImmutableSortedDictionary<string, string>? StatusByMemberName);
+public sealed record ObservedMemberStatuses(
+    string ObserverNode,
+    ImmutableSortedDictionary<string, string>? StatusByMemberName
+);

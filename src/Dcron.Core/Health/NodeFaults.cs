@@ -3,7 +3,7 @@ using Dcron.Core.Executions;
 namespace Dcron.Core.Health;
 
 /// <summary>Recognizes attempts that failed to start because of their node, not their job. Like
-/// <see cref="NotAllowed"/>, it parses the reason text, which executors of every release report.</summary>
+/// <see cref="NotAllowedResults"/>, it parses the reason text, which executors of every release report.</summary>
 public static class NodeFaults
 {
     public static bool IsNodeFault(AttemptResult result) =>

@@ -26,7 +26,7 @@ public interface IOutcomeContext
 
     /// <summary>Whether an attempt that became ready at <paramref name="ready"/> is just waiting its turn: the node's
     /// queue for slots is making progress and has not yet passed the attempt.</summary>
-    bool IsWaitingInMovingSlotQueue(string node, SlotPool pool, DateTimeOffset ready);
+    bool IsInProgressingQueue(string node, SlotPool pool, DateTimeOffset ready);
 
     bool HasConcurrencyLimit(JobDefinition job);
 
@@ -35,14 +35,14 @@ public interface IOutcomeContext
     TimeSpan GetMaxWaitForEligibleNode(JobState job);
 
     /// <summary>Why none of the job's nodes can read its crontab line, or null if one can.</summary>
-    string? WhyCrontabLineInactive(JobState job);
+    string? GetInactiveLineReason(JobState job);
 
     /// <summary>If the node's clock was set back, the time until which it runs no per-node lines. Otherwise
     /// null.</summary>
     DateTimeOffset? GetClockSuspensionEnd(string node);
 
     /// <summary>Why the attempt has not started yet. Empty if the reason is unknown.</summary>
-    string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt);
+    string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt);
 }
 
 /// <summary>Compares a job's schedule with what actually started and ended. The same rule covers cluster jobs, per-node
@@ -61,7 +61,7 @@ public static class OutcomeCheck
             return null;
         if (job.Definition.IsLocal && !context.IsNodeActive(GetCrontabNode(job)))
             return null;
-        if (job.Definition.Crontab is not null && context.WhyCrontabLineInactive(job) is { } why)
+        if (job.Definition.Crontab is not null && context.GetInactiveLineReason(job) is { } why)
             return new(MissReason.LineInactive, why);
         var cutoff = context.Now - late;
         return CheckClockSetBack(job, context)
@@ -73,7 +73,7 @@ public static class OutcomeCheck
     {
         var until =
             job.Definition.IsLocal ? context.GetClockSuspensionEnd(GetCrontabNode(job))
-            : ClockResets.IsAhead(job.Cursor, context.PlanningHorizon) ? job.Cursor
+            : ClockResets.IsTooFarAhead(job.Cursor, context.PlanningHorizon) ? job.Cursor
             : null;
         if (until is null || job.Definition.NextDue(context.Now) is not { } due || due > until || job.IsPlanned(due))
             return null;
@@ -141,10 +141,10 @@ public static class OutcomeCheck
         // for an overlapping run.
         var isQueued =
             attempt.Phase == AttemptPhase.Unplaced
-            || context.IsWaitingInMovingSlotQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
+            || context.IsInProgressingQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
         if (isQueued && !DueTimes.HaveThreeDueTimesPassed(job.Definition, ready, context.Now))
             return null;
-        var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known
+        var why = context.GetWaitReason(job, open, attempt) is { Length: > 0 } known
             ? known
             : $"node {attempt.Id.Node} has not reported a start";
         var waitsForLimit =

@@ -9,7 +9,7 @@ namespace Dcron.Core.Health;
 /// </summary>
 /// <param name="schedulerNode">The node of the active scheduler, to which the scheduler's own stalls belong.</param>
 public sealed class StallDetector(
-    StallTimes stallThresholds,
+    StallThresholds stallThresholds,
     string schedulerNode,
     int partitionCount,
     DateTimeOffset startedAt
@@ -87,7 +87,7 @@ public sealed class StallDetector(
             .Values.Where(node =>
                 node is { Status: NodeStatus.Up, Drain: null } && node.Roles.Contains(NodeRoles.Executor)
             )
-            .Where(node => fresh.Count > 0 && !fresh.Exists(sample => sample.AcceptingNodes.Contains(node.Name)))
+            .Where(node => fresh.Count > 0 && !fresh.Exists(sample => sample.NodesAcceptingWork.Contains(node.Name)))
             .Select(node => node.Name)
             .ToHashSet();
         var names = items
@@ -100,12 +100,12 @@ public sealed class StallDetector(
             .. names.Select(name => new NodeEvidence(name, [.. items[name]])
             {
                 RefusesWork = refusing.Contains(name),
-                PoolsMakingProgress =
+                ProgressingPools =
                 [
                     .. Enum.GetValues<SlotPool>()
                         .Where(pool => fresh.Exists(sample => sample.ProgressingQueues.Contains((name, pool)))),
                 ],
-                LastProcessStart = fresh.Max(sample =>
+                LastProcessStartedAt = fresh.Max(sample =>
                     sample.LastProcessStarts.TryGetValue(name, out var at) ? at : (DateTimeOffset?)null
                 ),
                 MissedJobsByReason = misses[name].ToLookup(miss => miss.Reason, miss => miss.Job),

@@ -15,8 +15,8 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> WorkIte
     /// it.</summary>
     public bool RefusesWork { get; init; }
 
-    public IReadOnlyList<SlotPool> PoolsMakingProgress { get; init; } = [];
-    public DateTimeOffset? LastProcessStart { get; init; }
+    public IReadOnlyList<SlotPool> ProgressingPools { get; init; } = [];
+    public DateTimeOffset? LastProcessStartedAt { get; init; }
     public NodeView? NodeStatus { get; init; }
     public ExecutorProbe? Probe { get; init; }
 
@@ -36,7 +36,7 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> WorkIte
         this with
         {
             WorkItems = [.. WorkItems.Where(item => item.Pool == pool)],
-            PoolsMakingProgress = [.. PoolsMakingProgress.Where(moving => moving == pool)],
+            ProgressingPools = [.. ProgressingPools.Where(moving => moving == pool)],
         };
 }
 
@@ -47,7 +47,7 @@ internal static class StallRules
     private const int MaxReasonLength = 200;
 
     /// <summary>Null if the node is idle or making progress. Root causes are checked before their effects.</summary>
-    public static Stall? Diagnose(NodeEvidence node, StallTimes times, DateTimeOffset now)
+    public static Stall? Diagnose(NodeEvidence node, StallThresholds times, DateTimeOffset now)
     {
         const string ClockSetBack = "the clock was set back, so jobs are suspended";
         const string NotPlanning = "the scheduler neither starts nor skips due times";
@@ -82,7 +82,7 @@ internal static class StallRules
         if (node.Probe is not { ReportedAttempts: null })
             return null;
         var waiting = node.ItemsInState(WorkState.Waiting);
-        var running = node.ItemsInState(WorkState.Running, WorkState.Overrun);
+        var running = node.ItemsInState(WorkState.Running, WorkState.RunningPastTimeout);
         if (waiting.Count + running.Count == 0 && !node.RefusesWork)
             return null;
         var counts = $"{Pluralize(waiting.Count, "attempt")} overdue and {running.Count} running";
@@ -90,11 +90,11 @@ internal static class StallRules
         return new(StallCauses.Unresponsive, $"its executor does not respond, with {counts}", jobs);
     }
 
-    private static Symptom? CheckMissingResults(NodeEvidence node, StallTimes times)
+    private static Symptom? CheckMissingResults(NodeEvidence node, StallThresholds times)
     {
         if (node.Probe is not { ReportedAttempts: { } answer } probe)
             return null;
-        var expected = node.ItemsInState(WorkState.Running, WorkState.Overrun)
+        var expected = node.ItemsInState(WorkState.Running, WorkState.RunningPastTimeout)
             .FindAll(item => item.StateSince <= probe.SentAt - times.LateThreshold);
         if (expected.Count <= answer.Running)
             return null;
@@ -105,7 +105,7 @@ internal static class StallRules
 
     private static Symptom? CheckTimeoutOverruns(NodeEvidence node)
     {
-        if (node.ItemsInState(WorkState.Overrun) is not { Count: > 0 } overrun)
+        if (node.ItemsInState(WorkState.RunningPastTimeout) is not { Count: > 0 } overrun)
             return null;
         var detail = $"{Pluralize(overrun.Count, "attempt")} still running after the timeout and the kill grace";
         return new(StallCauses.TimeoutOverrun, detail, SelectJobs(overrun));
@@ -128,7 +128,7 @@ internal static class StallRules
 
     private static Symptom? CheckBlockedQueue(NodeEvidence node, string slot, int? running, int? limit)
     {
-        if (node.PoolsMakingProgress.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting)
+        if (node.ProgressingPools.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting)
             return null;
         var overdue = $"{Pluralize(waiting.Count, "attempt")} overdue";
         var holders = node.ItemsInState(WorkState.Running);
@@ -156,7 +156,7 @@ internal static class StallRules
 
     // A process that started later shows that the node works again, whichever job it belonged to.
     private static Symptom? CheckFailedStarts(NodeEvidence node) =>
-        node.ItemsInState(WorkState.FailedToStart).FindAll(item => !(node.LastProcessStart > item.StateSince))
+        node.ItemsInState(WorkState.FailedToStart).FindAll(item => !(node.LastProcessStartedAt > item.StateSince))
             is { Count: > 0 } failed
             ? new(
                 StallCauses.StartFailures,

@@ -5,12 +5,12 @@ namespace Dcron.Core.Health;
 /// <summary>What one partition knows about the progress of its jobs' work.</summary>
 public sealed record WorkSample(DateTimeOffset SampledAt)
 {
-    /// <summary>Attempts that have been in their state for at least <see cref="StallTimes.LateThreshold"/>, and failed
-    /// starts.</summary>
+    /// <summary>Attempts that have been in their state for at least <see cref="StallThresholds.LateThreshold"/>, and
+    /// failed starts.</summary>
     public ImmutableArray<WorkItem> Items { get; init; } = [];
 
     /// <summary>The nodes on which the partition can place work.</summary>
-    public ImmutableHashSet<string> AcceptingNodes { get; init; } = [];
+    public ImmutableHashSet<string> NodesAcceptingWork { get; init; } = [];
 
     /// <summary>The nodes and slot pools in which a waiting attempt recently started.</summary>
     public ImmutableHashSet<(string Node, SlotPool Pool)> ProgressingQueues { get; init; } = [];
@@ -49,7 +49,7 @@ public enum WorkState
     Running,
 
     /// <summary>The attempt is still running after its timeout and kill grace period.</summary>
-    Overrun,
+    RunningPastTimeout,
 
     /// <summary>The job's latest attempt on the node failed to start because of the node.</summary>
     FailedToStart,

@@ -8,24 +8,24 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Health;
 
 /// <summary>The partition's state, other than its jobs, at the time of a sample.</summary>
-/// <param name="ActiveSince">When the partition became active. It knows of no starts until the executors report
+/// <param name="PartitionActiveSince">When the partition became active. It knows of no starts until the executors report
 /// again.</param>
 /// <param name="Nodes">The nodes that can accept work.</param>
-/// <param name="IsInGracePeriod">Whether a process is gone and its work awaits confirmation of the loss, or adoption. That
+/// <param name="IsInLossGracePeriod">Whether a process is gone and its work awaits confirmation of the loss, or adoption. That
 /// wait ends by itself.</param>
 public sealed record SampleContext(
     DateTimeOffset Now,
-    DateTimeOffset ActiveSince,
+    DateTimeOffset PartitionActiveSince,
     IReadOnlyDictionary<AttemptId, DateTimeOffset> AttemptStartTimes,
     IReadOnlyList<NodeInfo> Nodes,
     Func<JobId, JobState?> FindJob,
-    Func<Incarnation, bool> IsInGracePeriod
+    Func<Incarnation, bool> IsInLossGracePeriod
 );
 
 /// <summary>Makes the <see cref="WorkSample"/> of one partition. It compares what the scheduler ordered with what
 /// executors reported, so it needs no cooperation from a node that is stuck. Not thread-safe, and not
 /// durable.</summary>
-public sealed class WorkSampler(StallTimes times)
+public sealed class WorkSampler(StallThresholds stallThresholds)
 {
     private readonly Dictionary<
         (string Node, SlotPool Pool),
@@ -37,9 +37,9 @@ public sealed class WorkSampler(StallTimes times)
 
     /// <summary>A sample needs only the jobs with an attempt that was to start by this instant, or that is being
     /// revoked.</summary>
-    /// <remarks>The cutoff is more recent than <see cref="StallTimes.LateThreshold"/>, so that an attempt is seen as
-    /// queued before it becomes a symptom.</remarks>
-    public DateTimeOffset GetSamplingCutoff(DateTimeOffset now) => now - (times.LateThreshold / 2);
+    /// <remarks>The cutoff is more recent than <see cref="StallThresholds.LateThreshold"/>, so that an attempt is seen
+    /// as queued before it becomes a symptom.</remarks>
+    public DateTimeOffset GetSamplingCutoff(DateTimeOffset now) => now - (stallThresholds.LateThreshold / 2);
 
     /// <summary>Called for every attempt, so it does almost nothing for work that is on time.</summary>
     public void RecordReport(Incarnation on, Report report, DateTimeOffset now)
@@ -71,10 +71,10 @@ public sealed class WorkSampler(StallTimes times)
             RecordProcessStart(id.Node, startedAt);
     }
 
-    /// <inheritdoc cref="IOutcomeContext.IsWaitingInMovingSlotQueue"/>
+    /// <inheritdoc cref="IOutcomeContext.IsInProgressingQueue"/>
     public bool IsInProgressingQueue(string node, SlotPool pool, DateTimeOffset ready) =>
         lastProgressByQueue.TryGetValue((node, pool), out var moved)
-        && moved.LatestReady <= ready + times.LateThreshold;
+        && moved.LatestReady <= ready + stallThresholds.LateThreshold;
 
     public WorkSample TakeSample(IEnumerable<JobState> jobs, SampleContext context)
     {
@@ -92,7 +92,7 @@ public sealed class WorkSampler(StallTimes times)
         return new WorkSample(context.Now)
         {
             Items = [.. items, .. failedStarts.Values],
-            AcceptingNodes = accepting,
+            NodesAcceptingWork = accepting,
             ProgressingQueues = [.. lastProgressByQueue.Keys],
             LastProcessStarts = lastProcessStartByNode.ToImmutableDictionary(),
         };
@@ -104,30 +104,34 @@ public sealed class WorkSampler(StallTimes times)
         if (attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking))
             return null;
         var cutoff = GetSamplingCutoff(context.Now);
-        if ((attempt.Phase == AttemptPhase.Armed && attempt.StartAt > cutoff) || context.IsInGracePeriod(attempt.On))
+        if (
+            (attempt.Phase == AttemptPhase.Armed && attempt.StartAt > cutoff) || context.IsInLossGracePeriod(attempt.On)
+        )
             return null;
 
-        var late = context.Now - times.LateThreshold;
+        var late = context.Now - stallThresholds.LateThreshold;
         if (context.AttemptStartTimes.TryGetValue(attempt.Id, out var startedAt))
         {
             if (startedAt > late)
                 return null;
             if (job.Definition.Work is ShellWork)
                 RecordProcessStart(attempt.Id.Node, startedAt);
-            var state = IsOverrun(job, open, late - startedAt) ? WorkState.Overrun : WorkState.Running;
+            var state = HasOverrunTimeout(job, open, late - startedAt)
+                ? WorkState.RunningPastTimeout
+                : WorkState.Running;
             return new WorkItem(attempt.Id.Node, job.Name, state, startedAt);
         }
 
         if (GetReadyTime(job, open, attempt, context) is not { } ready)
             return null;
-        var since = Instants.Later(ready, context.ActiveSince);
+        var since = Instants.Later(ready, context.PartitionActiveSince);
         if (since <= cutoff)
             queuedAttempts[attempt.Id] = (SlotPools.ForWork(job.Definition.Work), ready);
         return since <= late ? new WorkItem(attempt.Id.Node, job.Name, WorkState.Waiting, since) : null;
     }
 
     // An execution of an earlier revision may have been started with another timeout.
-    private static bool IsOverrun(JobState job, OpenExecution open, TimeSpan ran) =>
+    private static bool HasOverrunTimeout(JobState job, OpenExecution open, TimeSpan ran) =>
         open.Revision == job.Revision
         && job.Definition.Timeout is { } timeout
         && ran > timeout
@@ -173,7 +177,7 @@ public sealed class WorkSampler(StallTimes times)
     private void RemoveStaleEntries(SampleContext context, ImmutableHashSet<string> accepting)
     {
         foreach (var (queue, moved) in lastProgressByQueue)
-            if ((context.Now - moved.At).Duration() > times.LateThreshold)
+            if ((context.Now - moved.At).Duration() > stallThresholds.LateThreshold)
                 lastProgressByQueue.Remove(queue);
         foreach (var node in lastProcessStartByNode.Keys)
             if (!accepting.Contains(node))

@@ -111,7 +111,7 @@ public static class Accounting
         return new(execution.Id.Due, (DueTimeOutcome)outcome, reason, nodes is "" ? null : nodes, execution.Id)
         {
             // A rerun of a manual run keeps the manual run's suffix, so that it is not counted as a scheduled run.
-            Suffix = decisive.Request?.InPlaceOf ?? GetEntrySuffix(execution.Id, decisive.Trigger),
+            Suffix = decisive.ManualRunRequest?.InPlaceOf ?? GetEntrySuffix(execution.Id, decisive.Trigger),
             StartedAt = execution.Attempts.Min(a => a.Result.StartedAt),
             ToStartAt = Lateness.GetExpectedStart(execution),
             DecidedAt = execution.Attempts.Min(a => a.PlannedAt),
@@ -181,7 +181,7 @@ public static class Accounting
         // yet and may still have run it.
         if (job.Definition.IsLocal && due > job.ScheduleCursor && due <= now)
             return Pending(
-                (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.FormatReason(job.Definition)
+                (due > job.Pause?.At ? "the job is paused; " : "") + UnreportedDueTimes.FormatReason(job.Definition)
             );
         if (job.Pause is { } pause && due > pause.At)
             return Pending("the job is paused");
@@ -194,7 +194,7 @@ public static class Accounting
             };
         if (due <= trimmed)
             return new(due, DueTimeOutcome.Trimmed, "removed by history retention", null, null);
-        var isRecent = due > now - ExecutionFacts.RecordingGracePeriod;
+        var isRecent = due > now - ExecutionMerger.RecordingGracePeriod;
         var reason = isRecent ? "no record yet; it may still be written" : "no record";
         return new(due, DueTimeOutcome.Unknown, reason, null, null);
 

@@ -13,7 +13,7 @@ namespace Dcron.Core.History;
 /// backfill leaves them out.</param>
 /// <param name="PendingCount">The number of due times that are in the future or not settled yet.</param>
 public sealed record BackfillPlan(
-    long Revision,
+    long JobRevision,
     ImmutableArray<DateTimeOffset> MissingDueTimes,
     int ExecutedCount,
     int UnknownCount,

@@ -5,7 +5,7 @@ namespace Dcron.Core.History;
 /// opaque.</summary>
 public readonly record struct ExecutionCursor(DateTimeOffset Due, string Suffix)
 {
-    public static ExecutionCursor After(ExecutionId id) => new(id.Due, id.Suffix ?? "");
+    public static ExecutionCursor AfterExecution(ExecutionId id) => new(id.Due, id.Suffix ?? "");
 
     public static bool TryParse([NotNullWhen(true)] string? text, out ExecutionCursor cursor)
     {

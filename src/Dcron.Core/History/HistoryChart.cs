@@ -17,7 +17,7 @@ public sealed record ChartStep(
     ChartLateness? Lateness
 )
 {
-    public int Total => Outcomes.Values.Sum();
+    public int TotalCount => Outcomes.Values.Sum();
 }
 
 /// <summary>Start delay statistics. Values are exact below one second, and have three significant digits

@@ -2,16 +2,16 @@ namespace Dcron.Core.History;
 
 /// <summary>A size limit for the history, and its split between packs (compressed batches) and rows.
 /// <see cref="HistoryShares"/> divides the rows' part among jobs.</summary>
-public sealed record HistoryLimit(string SettingName, long Bytes)
+public sealed record HistoryLimit(string SettingName, long MaxBytes)
 {
-    private const string OutputRemovedPrefix = OutputNotes.RemovedPrefix;
+    private const string OutputRemovedPrefix = OutputNotes.HistoryFullPrefix;
 
     /// <summary>How much a node may write before it measures the history again. An eviction also frees this much extra,
     /// so that evictions are rare.</summary>
-    public long HeadroomBytes => Bytes / 20;
+    public long HeadroomBytes => MaxBytes / 20;
 
     /// <summary>The maximum total size of packs. Rows get the remainder.</summary>
-    public long MaxPackBytes => Bytes / 2;
+    public long MaxPackBytes => MaxBytes / 2;
 
     /// <summary>The note that replaces evicted output. It is ASCII, so its length equals its size in bytes.</summary>
     public string OutputRemovedNote => $"{OutputRemovedPrefix}{SettingName}]\n";

@@ -2,13 +2,13 @@ namespace Dcron.Core.History;
 
 /// <summary>The size of one attempt or skip in the history, or of a group of them.</summary>
 /// <param name="Due">Entries with the same due time are kept or evicted together.</param>
-public readonly record struct HistoryEntry(long Due, bool IsRun, long RecordBytes, long OutputBytes);
+public readonly record struct HistoryEntry(long Due, bool IsAttempt, long RecordBytes, long OutputBytes);
 
 /// <summary>
 /// The retained part of a job's history: its newest <paramref name="KeptRecordCount"/> entries, of which the newest
 /// <paramref name="KeptOutputCount"/> keep their output.
 /// </summary>
-public readonly record struct HistoryCut(int KeptRecordCount, int KeptOutputCount, long KeptBytes);
+public readonly record struct RetainedHistory(int KeptRecordCount, int KeptOutputCount, long KeptBytes);
 
 /// <summary>Divides a size limit among the histories of jobs. All jobs get the same share, the largest that fits, so a
 /// job that is below it loses nothing. A job above it loses old output first, then old records, but not its last
@@ -17,7 +17,7 @@ public static class HistoryShares
 {
     /// <param name="jobs">The entries of each job, newest first.</param>
     /// <returns>The retained part of each job's history. The total never exceeds the limit.</returns>
-    public static HistoryCut[] PlanRetention(IReadOnlyList<IReadOnlyList<HistoryEntry>> jobs, long limit)
+    public static RetainedHistory[] PlanRetention(IReadOnlyList<IReadOnlyList<HistoryEntry>> jobs, long limit)
     {
         var fits = 0L;
         var tooLarge = limit + 1;
@@ -49,14 +49,14 @@ public static class HistoryShares
         return cuts;
     }
 
-    private static HistoryCut TrimToShare(IReadOnlyList<HistoryEntry> job, long share)
+    private static RetainedHistory TrimToShare(IReadOnlyList<HistoryEntry> job, long share)
     {
         var recordBytes = 0L;
         var lastRun = 0;
         for (var i = job.Count - 1; i >= 0; i--)
         {
             recordBytes += job[i].RecordBytes;
-            if (job[i].IsRun)
+            if (job[i].IsAttempt)
                 lastRun = i;
         }
 
@@ -77,6 +77,6 @@ public static class HistoryShares
             bytes += size;
         }
 
-        return new HistoryCut(records, Math.Min(outputs, records), bytes);
+        return new RetainedHistory(records, Math.Min(outputs, records), bytes);
     }
 }

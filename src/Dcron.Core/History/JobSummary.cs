@@ -15,16 +15,16 @@ public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> SuccessfulD
 
     /// <summary>Whether the job was left out of the summaries. If true, this summary is empty and the job's history
     /// must be read separately.</summary>
-    public bool IsOmitted { get; init; }
+    public bool RequiresSeparateRead { get; init; }
 
     public static JobSummary Empty(JobId job) => new(job, [], NoOtherRecords);
 
-    public static JobSummary Omitted(JobId job) => new(job, [], NoOtherRecords) { IsOmitted = true };
+    public static JobSummary Omitted(JobId job) => new(job, [], NoOtherRecords) { RequiresSeparateRead = true };
 
     /// <summary>Joins this summary with that of the range that follows it.</summary>
     public JobSummary Append(JobSummary later)
     {
-        if (IsOmitted || later.IsOmitted)
+        if (RequiresSeparateRead || later.RequiresSeparateRead)
             return Omitted(Job);
         var successes = SuccessfulDueTimes.AddRange(later.SuccessfulDueTimes);
         if (OtherRecords == NoOtherRecords)
@@ -38,14 +38,14 @@ public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> SuccessfulD
 }
 
 /// <summary>Evenly spaced due times, in Unix seconds.</summary>
-public readonly record struct DueSeries(long First, long StepSeconds, int Count)
+public readonly record struct DueSeries(long FirstUnixSeconds, long StepSeconds, int Count)
 {
-    public long Last => First + (StepSeconds * (Count - 1));
+    public long LastUnixSeconds => FirstUnixSeconds + (StepSeconds * (Count - 1));
 
     public void CopyTo(List<long> dueTimes)
     {
         for (var i = 0; i < Count; i++)
-            dueTimes.Add(First + (StepSeconds * i));
+            dueTimes.Add(FirstUnixSeconds + (StepSeconds * i));
     }
 
     /// <summary>Returns false if the due time does not continue the series.</summary>
@@ -53,12 +53,12 @@ public readonly record struct DueSeries(long First, long StepSeconds, int Count)
     {
         if (series.Count == 0)
             series = new DueSeries(due, 0, 1);
-        else if (due == series.Last)
+        else if (due == series.LastUnixSeconds)
             return true;
         else if (series.Count == 1)
-            series = new DueSeries(series.First, due - series.First, 2);
-        else if (due == series.Last + series.StepSeconds)
-            series = new DueSeries(series.First, series.StepSeconds, series.Count + 1);
+            series = new DueSeries(series.FirstUnixSeconds, due - series.FirstUnixSeconds, 2);
+        else if (due == series.LastUnixSeconds + series.StepSeconds)
+            series = new DueSeries(series.FirstUnixSeconds, series.StepSeconds, series.Count + 1);
         else
             return false;
         return true;

@@ -19,9 +19,9 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
     private JobAccumulator? lastAccessedJob;
     private int nonSuccessCount;
 
-    public DateTimeOffset After => after;
+    public DateTimeOffset StartExclusive => after;
 
-    public DateTimeOffset Through => through;
+    public DateTimeOffset EndInclusive => through;
 
     /// <summary>The due times whose executions must be read in full, as scheduled execution IDs.</summary>
     public List<ExecutionId> GetExecutionsToLoad() =>
@@ -46,7 +46,7 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
 
     public void Add(RecordedExecution execution)
     {
-        if (execution.Attempts.Any(a => a.Output.Length > 0 || a.Request is not null))
+        if (execution.Attempts.Any(a => a.Output.Length > 0 || a.ManualRunRequest is not null))
             execution = execution with { Attempts = [.. execution.Attempts.Select(StripOutputAndOverrides)] };
         (GetOrAddJob(execution.Id.Job.Value).Executions ??= []).Add(execution);
 
@@ -54,7 +54,12 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
             attempt with
             {
                 Output = "",
-                Request = attempt.Request is { } request ? request with { Overrides = RunOverrides.None } : null,
+                ManualRunRequest = attempt.ManualRunRequest is { } request
+                    ? request with
+                    {
+                        Overrides = RunOverrides.None,
+                    }
+                    : null,
             };
     }
 
@@ -153,7 +158,7 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
                 return
                 [
                     currentSeries.StepSeconds < 0
-                        ? new DueSeries(currentSeries.Last, -currentSeries.StepSeconds, currentSeries.Count)
+                        ? new DueSeries(currentSeries.LastUnixSeconds, -currentSeries.StepSeconds, currentSeries.Count)
                         : currentSeries,
                 ];
 

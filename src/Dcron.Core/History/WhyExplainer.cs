@@ -190,7 +190,7 @@ public static class WhyExplainer
     {
         foreach (var attempt in open.Attempts)
             if (attempt.NodeRestartDeadline is { } until)
-                sentences.Add(DescribeAwaitedAttempt(job, attempt, until, isKilled: open.Reason.Length > 0));
+                sentences.Add(DescribeRestartWait(job, attempt, until, isKilled: open.Reason.Length > 0));
         var waits = open
             .Attempts.Where(a => a is { Reason.Length: > 0, Result: null, NodeRestartDeadline: null })
             .Select(a => a.Reason)
@@ -208,7 +208,7 @@ public static class WhyExplainer
     private static bool IsRunning(AttemptView attempt) =>
         attempt is { State: AttemptState.Running, NodeRestartDeadline: null };
 
-    private static string DescribeAwaitedAttempt(JobView job, AttemptView attempt, DateTimeOffset until, bool isKilled)
+    private static string DescribeRestartWait(JobView job, AttemptView attempt, DateTimeOffset until, bool isKilled)
     {
         var kill = isKilled ? " Its kill takes effect when the node returns." : "";
         var meanwhile =
@@ -229,8 +229,8 @@ public static class WhyExplainer
         var candidates = candidateHistory.GetCandidatesAt(Instants.Later(now, job.UpdatedAt));
         if (job.Definition.IsLocal && candidates is not { Others: [{ Reason: Candidates.DrainedReason }] })
         {
-            var silence = Unreported.DescribeOverdueReport(job, now)
-                ?? (candidates is { Count: 0 } ? Unreported.FormatReason(job.Definition) : null);
+            var silence = UnreportedDueTimes.DescribeOverdueReport(job, now)
+                ?? (candidates is { Count: 0 } ? UnreportedDueTimes.FormatReason(job.Definition) : null);
             if (silence is not null)
                 sentences.Add(
                     $"Results are {silence}. While dcrond runs there, it starts this line without a scheduler, and reports when it reconnects."

@@ -51,10 +51,10 @@ public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableAr
     public bool CanAccess(JobDefinition job) => Labels.All(label => label.IsSetOn(job));
 
     /// <summary>Whether every job that has all of these labels is in the caller's scope.</summary>
-    public bool CanAccessAllWith(ImmutableArray<JobLabel> labels) => Labels.All(labels.Contains);
+    public bool CanAccessJobsWithLabels(ImmutableArray<JobLabel> labels) => Labels.All(labels.Contains);
 
     /// <summary>Whether this caller has at least the other's role and scope.</summary>
-    public bool HasAllRightsOf(Caller other) => Role >= other.Role && CanAccessAllWith(other.Labels);
+    public bool HasAllRightsOf(Caller other) => Role >= other.Role && CanAccessJobsWithLabels(other.Labels);
 
     /// <summary>The error message for a caller who lacks the right.</summary>
     public string DescribeMissingRight(Right right) =>

@@ -72,7 +72,7 @@ public sealed record DependencyInbox(
             var updated = missed.WithResult(e);
             return e.Revives
                 ? inbox.WithJoin(updated with { Settled = false, Again = true }, parents).EvictOldestJoins()
-                : inbox.WithMissed(updated, parents);
+                : inbox.WithMissedJoin(updated, parents);
         }
 
         var join = FindJoin(due, suffix);
@@ -98,12 +98,12 @@ public sealed record DependencyInbox(
         var hadNothingToDo = runsOnFailure && join.Ends.All(end => end.Outcome == Outcome.Succeeded);
         return hadNothingToDo && join.HasAllResults(parents)
             ? inbox
-            : inbox.WithMissed(join with { Settled = true }, parents);
+            : inbox.WithMissedJoin(join with { Settled = true }, parents);
     }
 
     /// <summary>Settles a due time that was run manually, so that later upstream results for it start
     /// nothing.</summary>
-    internal DependencyInbox SettleManually(
+    internal DependencyInbox SettleJoinForManualRun(
         DateTimeOffset due,
         string suffix,
         DateTimeOffset at,
@@ -132,7 +132,7 @@ public sealed record DependencyInbox(
         return this with { Joins = isObsolete ? others : InsertInOrder(others, join) };
     }
 
-    private DependencyInbox WithMissed(Join join, ImmutableArray<JobId> parents)
+    private DependencyInbox WithMissedJoin(Join join, ImmutableArray<JobId> parents)
     {
         var missed = InsertInOrder(Missed, join);
         if (missed.Length <= MaxMissedJoins)

@@ -75,9 +75,13 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         : JobEvent(Job, At);
 
     /// <summary>An attempt that never started is moved off its lost node.</summary>
-    /// <param name="To">Null if no node is eligible yet.</param>
-    public sealed record AttemptMoved(JobId Job, DateTimeOffset At, AttemptId From, PlannedAttempt? To)
-        : JobEvent(Job, At);
+    /// <param name="Replacement">Null if no node is eligible yet.</param>
+    public sealed record AttemptMoved(
+        JobId Job,
+        DateTimeOffset At,
+        AttemptId OriginalAttempt,
+        PlannedAttempt? Replacement
+    ) : JobEvent(Job, At);
 
     /// <summary>Skips every due time after <c>After</c> and through <c>Through</c>; the cursor moves there.</summary>
     public sealed record DueTimesSkipped(
@@ -127,7 +131,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     ) : JobEvent(Job, At)
     {
         /// <summary>Whether the execution belongs to a deleted job whose name has been reused.</summary>
-        public bool IsOrphan { get; init; }
+        public bool BelongsToDeletedJob { get; init; }
 
         /// <summary>The dependent jobs to notify.</summary>
         public ImmutableArray<JobId> Dependents { get; init; } = [];

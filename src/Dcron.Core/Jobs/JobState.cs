@@ -98,11 +98,11 @@ public sealed record JobState
 
     /// <summary>Nothing is planned while a revocation is unconfirmed, because the executor's reply determines what is
     /// still due.</summary>
-    public bool IsRevoking => HasAttempt(AttemptPhase.Revoking);
+    public bool IsRevoking => HasAttemptInPhase(AttemptPhase.Revoking);
 
     /// <summary>Whether any open attempt is in this phase. It is called for every job on each change, so it allocates
     /// nothing.</summary>
-    internal bool HasAttempt(AttemptPhase phase)
+    internal bool HasAttemptInPhase(AttemptPhase phase)
     {
         foreach (var execution in Open)
         foreach (var attempt in execution.Attempts)
@@ -111,7 +111,7 @@ public sealed record JobState
         return false;
     }
 
-    public OpenExecution? Find(ExecutionId id)
+    public OpenExecution? FindOpenExecution(ExecutionId id)
     {
         foreach (var execution in Open)
             if (execution.Id == id)
@@ -120,10 +120,10 @@ public sealed record JobState
     }
 
     /// <summary>The next due time without an execution. Null if none, or if the job is paused or deleted.</summary>
-    public DateTimeOffset? NextDue => Pause is not null || Deleted ? null : NextUnsettled;
+    public DateTimeOffset? NextDue => Pause is not null || Deleted ? null : NextDueIgnoringPause;
 
     /// <summary>Like <see cref="NextDue"/>, but also for a paused or deleted job.</summary>
-    internal DateTimeOffset? NextUnsettled
+    internal DateTimeOffset? NextDueIgnoringPause
     {
         get
         {
@@ -142,10 +142,10 @@ public sealed record JobState
         Open.Where(o => o.IsScheduled && o.Due > Cursor).Select(o => o.Due).Concat(EndedAhead);
 
     /// <summary>Whether the execution belongs to an earlier, deleted job with this name.</summary>
-    internal bool IsOrphan(OpenExecution open) => open.Withdrawn && open.Due <= CreatedAt;
+    internal bool BelongsToDeletedJob(OpenExecution open) => open.Withdrawn && open.Due <= CreatedAt;
 
     /// <summary>Whether the execution is open and belongs to an earlier job of this name.</summary>
-    public bool IsOrphan(ExecutionId id) => Find(id) is { } open && IsOrphan(open);
+    public bool BelongsToDeletedJob(ExecutionId id) => FindOpenExecution(id) is { } open && BelongsToDeletedJob(open);
 
     internal bool IsPlanned(DateTimeOffset due)
     {
@@ -181,17 +181,17 @@ public sealed record JobState
             JobEvent.Resumed => ApplyResumed(),
             JobEvent.ExecutionPlanned x => ApplyExecutionPlanned(x),
             JobEvent.AttemptPlanned x => ApplyAttemptPlanned(x),
-            JobEvent.AttemptMoved x => WithExecution(GetExecution(x.From.Execution).WithAttemptMoved(x))
-                .RecordLastNode(x.To),
+            JobEvent.AttemptMoved x => WithExecution(GetExecution(x.OriginalAttempt.Execution).WithAttemptMoved(x))
+                .RecordLastNode(x.Replacement),
             JobEvent.DueTimesSkipped x => AdvanceCursor(x.Through, x.At).WithOutbox(ParentOutbox.EnqueueSkips(x)),
             JobEvent.AttemptsRevoked x => x.Attempts.Aggregate(this, (state, id) =>
-                state.WithPhase(id, AttemptPhase.Revoking)
+                state.WithAttemptPhase(id, AttemptPhase.Revoking)
             ),
-            JobEvent.AttemptDisarmed x => WithPhase(x.Attempt, AttemptPhase.Disarmed)
+            JobEvent.AttemptDisarmed x => WithAttemptPhase(x.Attempt, AttemptPhase.Disarmed)
                 .DropIfRevokedAfterCursor(x.Attempt.Execution, x.At),
-            JobEvent.RevocationRefused x => WithPhase(x.Attempt, AttemptPhase.Armed) with
+            JobEvent.RevocationRefused x => WithAttemptPhase(x.Attempt, AttemptPhase.Armed) with
             {
-                StartedThrough = GetStartedThroughIncluding(GetExecution(x.Attempt.Execution)),
+                StartedThrough = AdvanceStartedThrough(GetExecution(x.Attempt.Execution)),
             },
             JobEvent.ExecutionKilled x => WithExecution(GetExecution(x.Execution) with { KillReason = x.Reason }),
             JobEvent.AttemptFinished x => ApplyAttemptFinished(x),
@@ -244,7 +244,7 @@ public sealed record JobState
         if (!inbox.Equals(DependencyInbox.None) && !state.Definition.Schedule.Equals(e.Definition.Schedule))
             edited = edited with { DependentInbox = inbox.ClearJoins() };
         // If the edit does not affect launches, armed attempts and the cursor stay unchanged.
-        return state.Definition.HasSameLaunches(e.Definition)
+        return state.Definition.HasSameWorkAndTiming(e.Definition)
             ? edited
             : edited.WithdrawRunsAfter(state.GetRewoundCursor(e.At), e.At);
     }
@@ -308,7 +308,7 @@ public sealed record JobState
     private DependencyInbox SettleJoin(OpenExecution open, DateTimeOffset at)
     {
         if (open is { IsManual: true, InPlaceOf: { } suffix })
-            return DependentInbox.SettleManually(open.Due, suffix, at, Parents);
+            return DependentInbox.SettleJoinForManualRun(open.Due, suffix, at, Parents);
         return open.Trigger == Trigger.After ? DependentInbox.RecordPlanned(open.Id, Parents) : DependentInbox;
     }
 
@@ -329,14 +329,14 @@ public sealed record JobState
     private JobState ApplyAttemptFinished(JobEvent.AttemptFinished e)
     {
         var open = GetExecution(e.Attempt.Execution);
-        var isOrphan = IsOrphan(open);
+        var isOrphan = BelongsToDeletedJob(open);
         var mayHaveStarted = e.Result is { StartedAt: not null } or { Outcome: Outcome.Lost };
         var attempt = GetAttempt(e.Attempt) with { Phase = AttemptPhase.Ended, Result = e.Result };
         var next = this with
         {
-            Open = ReplaceAttemptInOpen(attempt),
+            Open = ReplaceOpenAttempt(attempt),
             Counters = isOrphan ? Counters : Counters.Add(e.Result),
-            StartedThrough = mayHaveStarted ? GetStartedThroughIncluding(open) : StartedThrough,
+            StartedThrough = mayHaveStarted ? AdvanceStartedThrough(open) : StartedThrough,
         };
         return isOrphan ? next : next.RecordRunEnd(e.Result, e.At);
     }
@@ -345,12 +345,12 @@ public sealed record JobState
     {
         // Remember an execution that was killed before its due time, because a pause or an edit may move the cursor
         // back before it.
-        var open = Find(e.Execution);
+        var open = FindOpenExecution(e.Execution);
         var endedAhead = EndedAhead;
         if (open is { IsScheduled: true } && (open.Due > Cursor || open.Due > e.At))
             endedAhead = endedAhead.Add(open.Due);
-        var remaining = open is null ? Open : Open.RemoveAt(GetOpenIndex(open.Id));
-        var next = IsOrphan(e.Execution)
+        var remaining = open is null ? Open : Open.RemoveAt(GetOpenExecutionIndex(open.Id));
+        var next = BelongsToDeletedJob(e.Execution)
             ? this with
             {
                 Open = remaining,
@@ -390,7 +390,7 @@ public sealed record JobState
         return RecordOutcome(new LastOutcome(e.Execution, Outcome.Succeeded, e.Reason, e.At), Open, EndedAhead) with
         {
             Recent = Recent,
-            DependentInbox = DependentInbox.SettleManually(due, suffix, e.At, Parents),
+            DependentInbox = DependentInbox.SettleJoinForManualRun(due, suffix, e.At, Parents),
             ParentOutbox = ParentOutbox.Enqueue(result),
         };
     }
@@ -438,7 +438,7 @@ public sealed record JobState
     private JobState WithBackfill(Backfill? backfill) =>
         ReferenceEquals(backfill, Backfill) ? this : this with { Backfill = backfill };
 
-    private int GetOpenIndex(ExecutionId id)
+    private int GetOpenExecutionIndex(ExecutionId id)
     {
         for (var i = 0; i < Open.Length; i++)
             if (Open[i].Id == id)
@@ -446,27 +446,27 @@ public sealed record JobState
         throw new InvalidOperationException($"Execution {id} is not running or queued.");
     }
 
-    private OpenExecution GetExecution(ExecutionId id) => Open[GetOpenIndex(id)];
+    private OpenExecution GetExecution(ExecutionId id) => Open[GetOpenExecutionIndex(id)];
 
     private OpenAttempt GetAttempt(AttemptId id) =>
-        GetExecution(id.Execution).Find(id)
+        GetExecution(id.Execution).FindAttempt(id)
         ?? throw new InvalidOperationException($"Attempt {id} is not running or queued.");
 
     private JobState WithExecution(OpenExecution changed) =>
         this with
         {
-            Open = Open.SetItem(GetOpenIndex(changed.Id), changed),
+            Open = Open.SetItem(GetOpenExecutionIndex(changed.Id), changed),
         };
 
-    private JobState WithPhase(AttemptId id, AttemptPhase phase) =>
+    private JobState WithAttemptPhase(AttemptId id, AttemptPhase phase) =>
         this with
         {
-            Open = ReplaceAttemptInOpen(GetAttempt(id) with { Phase = phase }),
+            Open = ReplaceOpenAttempt(GetAttempt(id) with { Phase = phase }),
         };
 
-    private ImmutableArray<OpenExecution> ReplaceAttemptInOpen(OpenAttempt changed)
+    private ImmutableArray<OpenExecution> ReplaceOpenAttempt(OpenAttempt changed)
     {
-        var index = GetOpenIndex(changed.Id.Execution);
+        var index = GetOpenExecutionIndex(changed.Id.Execution);
         return Open.SetItem(index, Open[index].WithAttempt(changed));
     }
 
@@ -482,11 +482,11 @@ public sealed record JobState
     )
     {
         var cursor = Instants.Later(Cursor, due);
-        return (cursor, EndedAhead.IsEmpty ? [] : GetEndedAfter(Instants.Earlier(cursor, at)));
+        return (cursor, EndedAhead.IsEmpty ? [] : GetEndedDueTimesAfter(Instants.Earlier(cursor, at)));
     }
 
     // A separate method, so that its closure is not allocated when the list is empty.
-    private ImmutableArray<DateTimeOffset> GetEndedAfter(DateTimeOffset instant) =>
+    private ImmutableArray<DateTimeOffset> GetEndedDueTimesAfter(DateTimeOffset instant) =>
         EndedAhead.RemoveAll(due => due <= instant);
 
     /// <summary>The cursor after an edit or a pause. It never moves back before a due time that has started.</summary>
@@ -508,7 +508,7 @@ public sealed record JobState
     // still applies.
     private JobState DropIfRevokedAfterCursor(ExecutionId id, DateTimeOffset at)
     {
-        var open = Find(id)!;
+        var open = FindOpenExecution(id)!;
         if (open.IsScheduled && open.Due > Cursor && open.KillReason is null && open.Attempts.All(a => a.NeverStarted))
             return this with { Open = Open.Remove(open), Rate = Rate.AdjustCount(open, at, -1) };
         return this;
@@ -521,7 +521,7 @@ public sealed record JobState
         return LastNode == placed.Node ? this : this with { LastNode = placed.Node };
     }
 
-    private DateTimeOffset GetStartedThroughIncluding(OpenExecution started) =>
+    private DateTimeOffset AdvanceStartedThrough(OpenExecution started) =>
         started.IsScheduled ? Instants.Later(StartedThrough, started.Due) : StartedThrough;
 
     internal static DateTimeOffset TruncateToSecond(DateTimeOffset at) =>

@@ -43,7 +43,7 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
     /// <summary>Whether a pause cancels its pending attempts. Manual runs are exempt.</summary>
     public bool StopsWithPause => !IsManual;
 
-    public OpenAttempt? Find(AttemptId id)
+    public OpenAttempt? FindAttempt(AttemptId id)
     {
         foreach (var attempt in Attempts)
             if (attempt.Id == id)
@@ -65,9 +65,9 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
         var attempts = ImmutableArray.CreateBuilder<OpenAttempt>(Attempts.Length);
         foreach (var attempt in Attempts)
         {
-            if (attempt.Id != e.From)
+            if (attempt.Id != e.OriginalAttempt)
                 attempts.Add(attempt);
-            else if (e.To is { } target)
+            else if (e.Replacement is { } target)
                 attempts.Add(OpenAttempt.CreateArmed(Id, target, e.At));
             else
                 attempts.Add(attempt with { Phase = AttemptPhase.Unplaced });

@@ -10,13 +10,13 @@ namespace Dcron.Core.Jobs;
 public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<UndeliveredEnd> Undelivered)
 {
     /// <summary>The maximum number of results kept for unreachable dependents. The oldest is evicted first.</summary>
-    public const int MaxUndelivered = 1000;
+    public const int MaxUndeliveredResults = 1000;
 
     public static readonly ParentOutbox None = new(0, 0, []);
 
     /// <summary>The results that would be evicted by adding this many new ones.</summary>
-    public ImmutableArray<UndeliveredEnd> GetEvictedBy(int ends) =>
-        Undelivered[..Math.Clamp(Undelivered.Length + ends - MaxUndelivered, 0, Undelivered.Length)];
+    public ImmutableArray<UndeliveredEnd> GetResultsToEvict(int ends) =>
+        Undelivered[..Math.Clamp(Undelivered.Length + ends - MaxUndeliveredResults, 0, Undelivered.Length)];
 
     /// <summary>Adds a result under the next sequence number, unless it has no dependent jobs.</summary>
     internal ParentOutbox Enqueue(UndeliveredEnd result)
@@ -24,7 +24,7 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
         if (result.Dependents.IsEmpty)
             return this;
         var epoch = Epoch == 0 ? result.At.UtcTicks : Epoch;
-        var kept = Undelivered.RemoveRange(0, GetEvictedBy(1).Length);
+        var kept = Undelivered.RemoveRange(0, GetResultsToEvict(1).Length);
         return new ParentOutbox(epoch, Number + 1, kept.Add(result with { Number = Number + 1 }));
     }
 
@@ -42,7 +42,7 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
             Again = open?.InPlaceOf is not null,
             // If the execution belongs to a deleted job whose name has been reused, the current dependent jobs may
             // belong to another team, so mask the values.
-            Inputs = e.IsOrphan ? InputInheritance.MaskAllValues(inputs) : inputs,
+            Inputs = e.BelongsToDeletedJob ? InputInheritance.MaskAllValues(inputs) : inputs,
         };
         return Enqueue(result);
     }

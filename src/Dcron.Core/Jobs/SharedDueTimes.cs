@@ -11,7 +11,7 @@ public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
     private const int MaxTotalDueTimes = 8_000_000;
 
     private readonly Dictionary<JobDefinition, long[]?> dueTimesCache = new(new DueTimesComparer());
-    private int computedCount;
+    private int computedDueTimeCount;
 
     /// <summary>Like <see cref="DueTimes.Between"/>, in Unix seconds. Null if there are too many, or a calendar may
     /// move them.</summary>
@@ -21,13 +21,13 @@ public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
             return null;
         if (dueTimesCache.TryGetValue(job, out var shared))
             return shared;
-        if (computedCount > MaxTotalDueTimes)
+        if (computedDueTimeCount > MaxTotalDueTimes)
             return null;
 
         var found = new List<long>();
         foreach (var due in DueTimes.Between(job, after, through).Take(MaxDueTimesPerJob + 1))
             found.Add(due.ToUnixTimeSeconds());
-        computedCount += found.Count;
+        computedDueTimeCount += found.Count;
         return dueTimesCache[job] = found.Count > MaxDueTimesPerJob ? null : [.. found];
     }
 

@@ -21,8 +21,8 @@ public sealed class ExecutorRegistration(
 
     private readonly Dictionary<Incarnation, GatewayState> gateways = [];
     private readonly Dictionary<Incarnation, Incarnation?> gatewayByExecutor = [];
-    private readonly Dictionary<Incarnation, long> absentSince = [];
-    private readonly Dictionary<Incarnation, long> barredInVersion = [];
+    private readonly Dictionary<Incarnation, long> absentSinceSeconds = [];
+    private readonly Dictionary<Incarnation, long> barVersionByProcess = [];
     private readonly Dictionary<Incarnation, TimeSpan> renewalsStoppedAt = [];
     private long elapsedSeconds;
 
@@ -33,12 +33,12 @@ public sealed class ExecutorRegistration(
     {
         Registry = Registry.WithChange(change);
         foreach (var bar in change.Barred)
-            barredInVersion[bar.Process] = change.Version;
+            barVersionByProcess[bar.Process] = change.Version;
         foreach (var process in change.Gone)
         {
             gatewayByExecutor.Remove(process);
-            absentSince.Remove(process);
-            barredInVersion.Remove(process);
+            absentSinceSeconds.Remove(process);
+            barVersionByProcess.Remove(process);
             renewalsStoppedAt.Remove(process);
         }
     }
@@ -49,8 +49,11 @@ public sealed class ExecutorRegistration(
         HashSet<Incarnation> all = [localGateway, .. schedulerNodes];
         foreach (var gone in gateways.Keys.Except(all).ToList())
             gateways.Remove(gone);
-        foreach (var hub in all)
-            gateways.TryAdd(hub, new GatewayState(new ConnectionsReport(hub, 0, [], [], []), [], ReportedAt: null));
+        foreach (var gateway in all)
+            gateways.TryAdd(
+                gateway,
+                new GatewayState(new ConnectionsReport(gateway, 0, [], [], []), [], ReportedAtSeconds: null)
+            );
     }
 
     public void RecordReport(ConnectionsReport report)
@@ -59,8 +62,8 @@ public sealed class ExecutorRegistration(
             return;
         // The gateway was silent, possibly because of a network partition. Restart the absence timers, because the
         // executors need time to reconnect too.
-        if (elapsedSeconds - before.ReportedAt > MaxReportAgeSeconds)
-            absentSince.Clear();
+        if (elapsedSeconds - before.ReportedAtSeconds > MaxReportAgeSeconds)
+            absentSinceSeconds.Clear();
         gateways[report.From] = new GatewayState(report, report.Absent.ToDictionary(a => a.Process), elapsedSeconds);
     }
 
@@ -74,11 +77,11 @@ public sealed class ExecutorRegistration(
         List<(LinkedNode, Incarnation?)> changed = [];
         foreach (var node in Registry.AdmittedByName.Values)
         {
-            var hub = FindGateway(node);
-            if (gatewayByExecutor.TryGetValue(node.Process, out var before) && before == hub)
+            var gateway = FindGateway(node);
+            if (gatewayByExecutor.TryGetValue(node.Process, out var before) && before == gateway)
                 continue;
-            gatewayByExecutor[node.Process] = hub;
-            changed.Add((node, hub));
+            gatewayByExecutor[node.Process] = gateway;
+            changed.Add((node, gateway));
         }
 
         return changed;
@@ -95,7 +98,7 @@ public sealed class ExecutorRegistration(
         {
             var isHeard = FindGateway(node) is not null;
             if (isHeard)
-                absentSince.Remove(node.Process);
+                absentSinceSeconds.Remove(node.Process);
             if (Registry.BarReasonsByProcess.ContainsKey(node.Process))
             {
                 if (HasLeaseExpired(node, now))
@@ -107,7 +110,11 @@ public sealed class ExecutorRegistration(
                 bars[node.Process] = "no scheduler node received its heartbeats";
         }
 
-        foreach (var bar in gateways.Values.SelectMany(hub => hub.Report.Downed).Where(bar => IsAdmitted(bar.Process)))
+        foreach (
+            var bar in gateways
+                .Values.SelectMany(gateway => gateway.Report.Downed)
+                .Where(bar => IsAdmitted(bar.Process))
+        )
             bars[bar.Process] = bar.Why;
         var version = Registry.Version + 1;
         var admitted = ProcessAdmissionRequests(bars);
@@ -127,8 +134,8 @@ public sealed class ExecutorRegistration(
         var added = new List<LinkedNode>();
         var bytes = Registry.EstimatedBytes;
         var calls = gateways
-            .Values.Where(hub => hub.Report.Version == Registry.Version)
-            .SelectMany(hub => hub.Report.Calls)
+            .Values.Where(gateway => gateway.Report.Version == Registry.Version)
+            .SelectMany(gateway => gateway.Report.Calls)
             .DistinctBy(call => call.Node.Process);
         foreach (var (node, obeyed, _) in calls.DistinctBy(call => call.Node.Name))
         {
@@ -141,7 +148,7 @@ public sealed class ExecutorRegistration(
                 bars[node.Process] = "the cluster continued without it";
             else if (Registry.AdmittedByName.TryGetValue(node.Name, out var earlier))
             {
-                if (!gateways.Values.All(hub => ReportsAbsent(hub, earlier) || IsSilent(hub)))
+                if (!gateways.Values.All(gateway => ReportsAbsent(gateway, earlier) || IsSilent(gateway)))
                     continue;
                 bars[earlier.Process] = "it was replaced by a new process with the same name";
             }
@@ -151,7 +158,8 @@ public sealed class ExecutorRegistration(
 
         return added;
 
-        bool IsSilent(GatewayState hub) => elapsedSeconds - (hub.ReportedAt ?? 0) > timeouts.UnavailableAfterSeconds;
+        bool IsSilent(GatewayState gateway) =>
+            elapsedSeconds - (gateway.ReportedAtSeconds ?? 0) > timeouts.UnavailableAfterSeconds;
     }
 
     private bool IsAdmitted(Incarnation process) =>
@@ -163,32 +171,32 @@ public sealed class ExecutorRegistration(
             return localGateway;
         if (gatewayByExecutor.GetValueOrDefault(node.Process) is { } present && IsConnectedVia(present, node))
             return present;
-        foreach (var hub in gateways.Keys)
-            if (IsConnectedVia(hub, node))
-                return hub;
+        foreach (var gateway in gateways.Keys)
+            if (IsConnectedVia(gateway, node))
+                return gateway;
         return null;
     }
 
     private bool IsConnectedVia(Incarnation process, LinkedNode node) =>
-        gateways.TryGetValue(process, out var hub)
-        && elapsedSeconds - hub.ReportedAt <= timeouts.UnavailableAfterSeconds
-        && hub.Report.Version >= node.Ticket
-        && !ReportsAbsent(hub, node);
+        gateways.TryGetValue(process, out var gateway)
+        && elapsedSeconds - gateway.ReportedAtSeconds <= timeouts.UnavailableAfterSeconds
+        && gateway.Report.Version >= node.Ticket
+        && !ReportsAbsent(gateway, node);
 
-    private static bool ReportsAbsent(GatewayState hub, LinkedNode node) =>
-        hub.AbsentExecutors.ContainsKey(node.Process);
+    private static bool ReportsAbsent(GatewayState gateway, LinkedNode node) =>
+        gateway.AbsentExecutors.ContainsKey(node.Process);
 
     // An executor has stopped if it announced its shutdown, or if most gateways find its port closed and none is
     // connected to it.
     private Absence? FindConfirmedStop(LinkedNode node)
     {
         var ends = gateways
-            .Values.Select(hub => hub.AbsentExecutors.GetValueOrDefault(node.Process))
+            .Values.Select(gateway => gateway.AbsentExecutors.GetValueOrDefault(node.Process))
             .Where(absence => absence?.StoppedBy is not null)
             .ToList();
         if (ends.Find(end => end!.HasLeft) is { } left)
             return left;
-        return 2 * ends.Count > gateways.Count && gateways.Values.All(hub => ReportsAbsent(hub, node))
+        return 2 * ends.Count > gateways.Count && gateways.Values.All(gateway => ReportsAbsent(gateway, node))
             ? ends.MaxBy(end => end!.StoppedBy)
             : null;
     }
@@ -197,15 +205,15 @@ public sealed class ExecutorRegistration(
     // it stops.
     private bool IsAbsentTooLong(LinkedNode node)
     {
-        absentSince.TryAdd(node.Process, elapsedSeconds);
-        return elapsedSeconds - absentSince[node.Process]
+        absentSinceSeconds.TryAdd(node.Process, elapsedSeconds);
+        return elapsedSeconds - absentSinceSeconds[node.Process]
                 > timeouts.DownAfterSeconds + 2 * LinkTimeouts.GetReconnectWindow(Registry.Nodes.Count).TotalSeconds
-            && gateways.Values.All(hub => elapsedSeconds - hub.ReportedAt <= MaxReportAgeSeconds);
+            && gateways.Values.All(gateway => elapsedSeconds - gateway.ReportedAtSeconds <= MaxReportAgeSeconds);
     }
 
     private bool HasLeaseExpired(LinkedNode node, TimeSpan now)
     {
-        if (gateways.Values.All(hub => hub.Report.Version >= barredInVersion[node.Process]))
+        if (gateways.Values.All(gateway => gateway.Report.Version >= barVersionByProcess[node.Process]))
             renewalsStoppedAt.TryAdd(node.Process, now);
         return renewalsStoppedAt.TryGetValue(node.Process, out var since)
             && now - since >= leaseDuration
@@ -215,7 +223,7 @@ public sealed class ExecutorRegistration(
     private sealed record GatewayState(
         ConnectionsReport Report,
         Dictionary<Incarnation, Absence> AbsentExecutors,
-        long? ReportedAt
+        long? ReportedAtSeconds
     );
 }
 

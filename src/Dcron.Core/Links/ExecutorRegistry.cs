@@ -40,7 +40,7 @@ public sealed class ExecutorRegistry
     public int EstimatedBytes { get; private init; }
 
     /// <summary>The whole registry as a change from the empty one.</summary>
-    public RegistryChange ToFullChange()
+    public RegistryChange ToSnapshotChange()
     {
         var barred = barReasonsByProcess.Select(b => new BarredExecutor(b.Key, b.Value));
         return new(0, Version, [.. nodes.Values], [.. barred], []);

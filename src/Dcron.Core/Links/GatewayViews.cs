@@ -23,9 +23,9 @@ public sealed class GatewayViews
         MergeViews(latestTermView);
     }
 
-    public void OnConnectionClosed(string hub)
+    public void OnConnectionClosed(string gateway)
     {
-        if (!connectedViews.Remove(hub) || latestTermView is null)
+        if (!connectedViews.Remove(gateway) || latestTermView is null)
             return;
         // Prefer a connected gateway's view to the last view of one that has died.
         latestTermView = connectedViews.Values.FirstOrDefault(view => view.Term == latestTermView.Term)

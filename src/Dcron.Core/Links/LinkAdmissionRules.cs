@@ -23,7 +23,7 @@ public static class LinkAdmissionRules
             return $"its name '{node.Name}' does not match its certificate; set dcron.node.name = {certified.Name} on that node";
         if (certified is not null && !certified.HasRole(NodeRoles.Executor))
             return "its certificate lacks the executor role";
-        if (node.Process.Value < LinkedNode.MinProcessId)
+        if (node.Process.Value < LinkedNode.MinIncarnationId)
             return "it claims the identity of another node";
         if (node.EstimateSize() > MaxNodeBytes)
             return TooLargeReason;

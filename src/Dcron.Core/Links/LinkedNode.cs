@@ -18,7 +18,7 @@ public sealed record LinkedNode(
 )
 {
     /// <summary>Members have 32-bit process IDs, so IDs from this value up never collide with theirs.</summary>
-    public const long MinProcessId = 1L << 32;
+    public const long MinIncarnationId = 1L << 32;
 
     /// <summary>The registry version that admitted the process, or 0 if none has. A process is admitted only
     /// once.</summary>

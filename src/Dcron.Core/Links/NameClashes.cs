@@ -14,7 +14,7 @@ public sealed class NameClashes(LinkTimeouts timeouts)
 
     /// <summary>The problems by node name. Brief clashes are ignored, because a crashed process's successor is also
     /// rejected until the old connection times out.</summary>
-    public ImmutableDictionary<string, string> Problems =>
+    public ImmutableDictionary<string, string> ProblemsByNode =>
         clashesByName
             .Where(one => one.Value.LastRefusedAtSecond - one.Value.FirstRefusedAtSecond > timeouts.CloseAfterSeconds)
             .ToImmutableDictionary(

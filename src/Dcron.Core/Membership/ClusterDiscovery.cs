@@ -4,12 +4,12 @@ namespace Dcron.Core.Membership;
 
 /// <summary>Decides whether a lone scheduler node joins a cluster or, only if no member is alive, forms one.</summary>
 /// <param name="seeds">Addresses at which a cluster without a membership table may be running.</param>
-/// <param name="acceptablePause">The longest silence after which a node still counts as alive.</param>
+/// <param name="acceptableHeartbeatPause">The longest silence after which a node still counts as alive.</param>
 internal sealed class ClusterDiscovery(
     ListedNode self,
     string clusterName,
     ImmutableArray<string> seeds,
-    TimeSpan acceptablePause
+    TimeSpan acceptableHeartbeatPause
 )
 {
     /// <summary>A node whose heartbeat has not advanced for this long counts as dead.</summary>
@@ -17,7 +17,7 @@ internal sealed class ClusterDiscovery(
 
     /// <summary>A shorter timeout, used when new processes have taken over the addresses of all the nodes that this
     /// node is waiting for.</summary>
-    private static readonly TimeSpan ReplacedNodeTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReusedAddressTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>How long to try the seed addresses. A cluster without a membership table may be running there, and can
     /// be slow to admit a node.</summary>
@@ -26,7 +26,7 @@ internal sealed class ClusterDiscovery(
     private static readonly TimeSpan JoinRetryInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>The shorter retry interval for when a new address has appeared.</summary>
-    private static readonly TimeSpan NewAddressJoinInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan NewAddressRetryInterval = TimeSpan.FromSeconds(1);
 
     private ImmutableArray<string> lastJoinAddresses = [];
     private TimeSpan? observingSince;
@@ -73,8 +73,8 @@ internal sealed class ClusterDiscovery(
         if (list?.MayBeRunningLegacyRelease ?? !observation.StoreIsNew)
         {
             var others = seeds.Remove(self.Address);
-            var seedTimeout = acceptablePause > SeedTimeout ? acceptablePause : SeedTimeout;
-            if (quiet < (others.All(a => IsAddressReused(a, default, beats)) ? ReplacedNodeTimeout : seedTimeout))
+            var seedTimeout = acceptableHeartbeatPause > SeedTimeout ? acceptableHeartbeatPause : SeedTimeout;
+            if (quiet < (others.All(a => IsAddressReused(a, default, beats)) ? ReusedAddressTimeout : seedTimeout))
                 return others.IsEmpty ? null : JoinIfDue(others, now);
             if (list is null)
                 return new SearchStep.FormCluster(
@@ -88,7 +88,7 @@ internal sealed class ClusterDiscovery(
         if (list.Members.IsEmpty)
             return new SearchStep.FormCluster("all previous members had left", AllPreviousSchedulersDead: true);
         var areDead = list.Members.All(m => IsAddressReused(m.Address, m.Process, beats));
-        return quiet >= (areDead ? ReplacedNodeTimeout : HeartbeatTimeout)
+        return quiet >= (areDead ? ReusedAddressTimeout : HeartbeatTimeout)
             ? new SearchStep.FormCluster("none of the previous scheduler nodes was still running", areDead)
             : null;
     }
@@ -108,7 +108,7 @@ internal sealed class ClusterDiscovery(
 
     private SearchStep.Join? JoinIfDue(ImmutableArray<string> addresses, TimeSpan now)
     {
-        var interval = addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval;
+        var interval = addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressRetryInterval;
         if (now - lastJoinAttemptAt < interval)
             return null;
         lastJoinAttemptAt = now;

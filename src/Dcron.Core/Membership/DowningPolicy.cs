@@ -7,10 +7,10 @@ namespace Dcron.Core.Membership;
 internal sealed class DowningPolicy
 {
     /// <summary>A minority waits this long, plus three store reads, so that the majority can act first.</summary>
-    private static readonly TimeSpan MinorityDelay = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan MinorityDowningDelay = TimeSpan.FromSeconds(4);
 
     /// <summary>How long the heartbeat of a node that refuses connections must be stalled.</summary>
-    private static readonly TimeSpan RefusalStallThreshold = TimeSpan.FromMilliseconds(700);
+    private static readonly TimeSpan ConnectionRefusedStallThreshold = TimeSpan.FromMilliseconds(700);
 
     /// <summary>How long the heartbeat of a merely unreachable node must be stalled: three intervals.</summary>
     private static readonly TimeSpan UnreachableStallThreshold = TimeSpan.FromSeconds(3);
@@ -28,7 +28,7 @@ internal sealed class DowningPolicy
     public void RecordGossip(GossipView seen, TimeSpan now)
     {
         gossip = seen;
-        var departed = connectionRefusals.Keys.Where(r => seen.Find(r) is null or { Status: SeenStatus.Down });
+        var departed = connectionRefusals.Keys.Where(r => seen.Find(r) is null or { Status: GossipMemberStatus.Down });
         foreach (var process in departed.ToList())
             connectionRefusals.Remove(process);
         var recovered = unreachableSince.Keys.Where(s => seen.PersistentlyUnreachable?.Contains(s) != true);
@@ -61,20 +61,20 @@ internal sealed class DowningPolicy
         if (gossip.PersistentlyUnreachable is null)
             return null;
         foreach (var (process, refusal) in connectionRefusals)
-            if (!refusal.IsCertain && beats.LastAdvancedAt(process) > refusal.At + RefusalStallThreshold)
+            if (!refusal.IsCertain && beats.LastAdvancedAt(process) > refusal.At + ConnectionRefusedStallThreshold)
                 connectionRefusals.Remove(process);
 
         var remaining = gossip
-            .Nodes.Where(n => n.Status != SeenStatus.Down && list.FindDowningChange(n.Node.Process) is null)
+            .Nodes.Where(n => n.Status != GossipMemberStatus.Down && list.FindDowningChange(n.Node.Process) is null)
             .ToList();
         ImmutableArray<ListedNode> gone = [.. remaining.Select(n => n.Node).Where(n => HasFailed(n.Process, beats))];
         // If this node lost both the store and most peers, it was itself cut off, and its connections need time to
         // recover. A joining node may have connected after the outage, so reaching it proves nothing.
         var witnesses = remaining.Count(n =>
-            n.Status != SeenStatus.Joining || n.Node.Process == self || gone.Contains(n.Node)
+            n.Status != GossipMemberStatus.Joining || n.Node.Process == self || gone.Contains(n.Node)
         );
         var silent = gone.Count(g => !connectionRefusals.ContainsKey(g.Process));
-        if (2 * silent >= witnesses && now - beats.ReadsResumedAt < MinorityDelay)
+        if (2 * silent >= witnesses && now - beats.ReadsResumedAt < MinorityDowningDelay)
             return null;
         gone = gone.RemoveAll(g => MayReconnectSoon(g.Process, beats, now));
         if (gone.IsEmpty)
@@ -100,7 +100,7 @@ internal sealed class DowningPolicy
         unreachableSince.ContainsKey(process)
         || (
             connectionRefusals.TryGetValue(process, out var refusal)
-            && (refusal.IsCertain || beats.IsStalledFor(process, refusal.At, RefusalStallThreshold))
+            && (refusal.IsCertain || beats.IsStalledFor(process, refusal.At, ConnectionRefusedStallThreshold))
         );
 
     // If this node recently lost the store, it may itself have been cut off, so wait for executors to reconnect.
@@ -118,7 +118,7 @@ internal sealed class DowningPolicy
     )
     {
         var isRefusing = connectionRefusals.TryGetValue(process, out var refusal);
-        if (isRefusing && beats.IsStalledFor(process, refusal.At, RefusalStallThreshold))
+        if (isRefusing && beats.IsStalledFor(process, refusal.At, ConnectionRefusedStallThreshold))
             return true;
         // A node on the other side that was never seen has no unreachable-since time, so use the earliest one.
         var since =
@@ -126,7 +126,7 @@ internal sealed class DowningPolicy
             : unreachableSince.Count > 0 ? unreachableSince.Values.Min()
             : now;
         return beats.IsStalledFor(process, since - UnreachableStallThreshold, UnreachableStallThreshold)
-            || now - since >= MinorityDelay + 3 * look.Duration;
+            || now - since >= MinorityDowningDelay + 3 * look.Duration;
     }
 
     private static bool HasMajority(ImmutableArray<ListedNode> ownSide, MemberList list) =>

@@ -22,7 +22,7 @@ public static class EvictionRule
             return EvictionVerdict.Member;
         // Only scheduler nodes that this node does not know have confirmed it. Akka ignores gossip from unknown
         // members, so this node can learn of them only through a scheduler node that it already knows and can reach.
-        return live.Exists(s => s.IsReachable) ? EvictionVerdict.Undecided : EvictionVerdict.Stranded;
+        return live.Exists(s => s.IsReachable) ? EvictionVerdict.Undecided : EvictionVerdict.NoKnownSchedulerReachable;
     }
 }
 
@@ -42,5 +42,5 @@ public enum EvictionVerdict
 
     /// <summary>This node is listed as a member only by scheduler nodes that it can never discover. Those nodes cannot
     /// become Up while it remains a member.</summary>
-    Stranded,
+    NoKnownSchedulerReachable,
 }

@@ -6,7 +6,10 @@ namespace Dcron.Core.Membership;
 /// <param name="Nodes">The nodes of all roles, including this one. Empty if this node is not in a cluster.</param>
 /// <param name="PersistentlyUnreachable">The nodes that this node's part of the cluster has been unable to reach for a while. Null if
 /// this node is itself unreachable and belongs to no part.</param>
-public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet<Incarnation>? PersistentlyUnreachable)
+public sealed record GossipView(
+    ImmutableArray<GossipMember> Nodes,
+    ImmutableHashSet<Incarnation>? PersistentlyUnreachable
+)
 {
     public static readonly GossipView None = new([], []);
 
@@ -19,13 +22,13 @@ public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet
         get
         {
             foreach (var node in Nodes)
-                if (node is { IsScheduler: true, UsesMembershipTable: false, Status: not SeenStatus.Down })
+                if (node is { IsScheduler: true, UsesMembershipTable: false, Status: not GossipMemberStatus.Down })
                     return false;
             return true;
         }
     }
 
-    public SeenNode? Find(Incarnation process)
+    public GossipMember? Find(Incarnation process)
     {
         foreach (var node in Nodes)
             if (node.Node.Process == process)
@@ -36,9 +39,14 @@ public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet
 
 /// <param name="UsesMembershipTable">Whether its release supports the membership table and it can reach the
 /// store.</param>
-public sealed record SeenNode(ListedNode Node, bool IsScheduler, bool UsesMembershipTable, SeenStatus Status);
+public sealed record GossipMember(
+    ListedNode Node,
+    bool IsScheduler,
+    bool UsesMembershipTable,
+    GossipMemberStatus Status
+);
 
-public enum SeenStatus
+public enum GossipMemberStatus
 {
     Joining = 1,
     Up = 2,

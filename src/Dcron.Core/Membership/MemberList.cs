@@ -18,7 +18,7 @@ public sealed record MemberList(
     ImmutableArray<ListChange> Changes
 )
 {
-    public const int MaxChanges = 20;
+    public const int MaxRetainedChanges = 20;
 
     // These reasons are stored and compared later, so their text must not change.
     internal const string CreatedAfterUpgradeReason = "all scheduler nodes know the list now";
@@ -87,7 +87,7 @@ public sealed record MemberList(
         {
             Number = Number + 1,
             Members = members,
-            Changes = [.. Changes.TakeLast(MaxChanges - 1), change with { Number = Number + 1 }],
+            Changes = [.. Changes.TakeLast(MaxRetainedChanges - 1), change with { Number = Number + 1 }],
         };
     }
 }

@@ -9,14 +9,14 @@ namespace Dcron.Core.Membership;
 /// </summary>
 /// <param name="seeds">Addresses of a possible existing cluster that has no membership table yet.</param>
 /// <param name="newId">Generates IDs for changes and for a new cluster.</param>
-/// <param name="toleratedPause">The longest tolerated pause of a live node. The seeds are probed for at least this
+/// <param name="acceptableHeartbeatPause">The longest tolerated pause of a live node. The seeds are probed for at least this
 /// long.</param>
 public sealed class MembershipCoordinator(
     ListedNode self,
     string clusterName,
     ImmutableArray<string> seeds,
     Func<string> newId,
-    TimeSpan toleratedPause = default
+    TimeSpan acceptableHeartbeatPause = default
 )
 {
     /// <summary>A store read older than this is too stale to act on.</summary>
@@ -37,9 +37,9 @@ public sealed class MembershipCoordinator(
 
     private readonly HeartbeatMonitor heartbeats = new();
     private readonly DowningPolicy downingPolicy = new();
-    private readonly GossipSplit splitDetector = new(self);
-    private readonly RevocationCheck revocations = new();
-    private readonly ClusterDiscovery discovery = new(self, clusterName, seeds, toleratedPause);
+    private readonly GossipSplitDetector splitDetector = new(self);
+    private readonly RevocationCheck revocationCheck = new();
+    private readonly ClusterDiscovery discovery = new(self, clusterName, seeds, acceptableHeartbeatPause);
     private readonly HashSet<Incarnation> seenInGossip = [];
     private GossipView gossip = GossipView.None;
     private MembershipObservation? lastStoreRead;
@@ -117,7 +117,7 @@ public sealed class MembershipCoordinator(
     }
 
     /// <summary>Records the result of <see cref="MembershipStep.ReadRevocations"/>: null if it failed.</summary>
-    public void RecordRevocations(RevokedNodes? read, TimeSpan now) => revocations.RecordRead(read, now);
+    public void RecordRevocations(RevokedNodes? read, TimeSpan now) => revocationCheck.RecordRead(read, now);
 
     /// <summary>Records that a node refuses connections. This is certain if a majority has observed it, and not only
     /// this node.</summary>
@@ -140,7 +140,7 @@ public sealed class MembershipCoordinator(
     }
 
     /// <summary>Downs nodes that an operator has declared dead.</summary>
-    public void RemoveMembers(IEnumerable<Incarnation> nodes, string why) => requestedRemoval = ([.. nodes], why);
+    public void RequestRemoval(IEnumerable<Incarnation> nodes, string why) => requestedRemoval = ([.. nodes], why);
 
     /// <summary>Records the result of the last <see cref="MembershipStep.Write"/>. Only the next store read updates the
     /// known table.</summary>
@@ -168,7 +168,7 @@ public sealed class MembershipCoordinator(
             return isLeaving ? [] : JoinOrFoundCluster(now, at);
         if (Table is null)
             return BeginTableWrite(CreateTableAfterUpgrade(now, at));
-        var steps = PropagateRemovals(Table);
+        var steps = ApplyRemovalsToGossip(Table);
         if (!Table.Contains(self.Process))
             return BeginTableWrite(ResumeAbandonedTable(Table, now, at));
         // The pending write may still be applied. Resend only that write until a store read shows its result.
@@ -184,7 +184,7 @@ public sealed class MembershipCoordinator(
         if (Table is not { } list || !IsTableAuthoritative)
             return MembershipVerdict.NoMembershipTable;
         var isIn =
-            gossip.Find(executor) is { Status: not SeenStatus.Down }
+            gossip.Find(executor) is { Status: not GossipMemberStatus.Down }
             && list.FindDowningChange(executor) is null
             && pendingTableWrite?.FindDowningChange(executor) is null;
         // This node must be in the table, but need not be Up. Gossip moves no node to Up while a member is unreachable,
@@ -193,7 +193,7 @@ public sealed class MembershipCoordinator(
             isIn
             && storeRollbackReason is null
             && list.Contains(self.Process)
-            && gossip.Find(self.Process) is { Status: not SeenStatus.Down };
+            && gossip.Find(self.Process) is { Status: not GossipMemberStatus.Down };
         return new MembershipVerdict(true, isIn, isSure ? now - lastStoreRead!.StartedAt : null);
     }
 
@@ -201,7 +201,7 @@ public sealed class MembershipCoordinator(
     {
         if (storeRollbackReason is not null)
             return storeRollbackReason;
-        if (revocations.KnownRevocations.IncludesSelf)
+        if (revocationCheck.KnownRevocations.IncludesSelf)
             return "its certificate is revoked";
         if (Table is null || isLeaving)
             return null;
@@ -219,14 +219,16 @@ public sealed class MembershipCoordinator(
     }
 
     // Applies the table's removals to gossip, regardless of which node wrote them.
-    private ImmutableArray<MembershipStep> PropagateRemovals(MemberList list)
+    private ImmutableArray<MembershipStep> ApplyRemovalsToGossip(MemberList list)
     {
         var steps = ImmutableArray.CreateBuilder<MembershipStep>();
         if (!list.Contains(self.Process))
             return [];
         foreach (var change in list.Changes.Where(c => c.Kind == ListChangeKind.TakenOut))
         {
-            var still = change.Nodes.RemoveAll(n => gossip.Find(n.Process) is not { Status: not SeenStatus.Down });
+            var still = change.Nodes.RemoveAll(n =>
+                gossip.Find(n.Process) is not { Status: not GossipMemberStatus.Down }
+            );
             if (!still.IsEmpty)
                 steps.Add(new MembershipStep.RemoveMembers(still, change.Why));
         }
@@ -288,7 +290,7 @@ public sealed class MembershipCoordinator(
     private MemberList WithDownedNodes(MemberList list, string why, ImmutableArray<ListedNode> nodes, DateTimeOffset at)
     {
         var change = CreateChange(ListChangeKind.TakenOut, why, nodes, at);
-        return list.WithChange(change with { Free = gossip.Find(self.Process) is { Status: SeenStatus.Up } });
+        return list.WithChange(change with { Free = gossip.Find(self.Process) is { Status: GossipMemberStatus.Up } });
     }
 
     // A member never seen in gossip may be on the other side of a split. It has left only if another process has its
@@ -311,7 +313,7 @@ public sealed class MembershipCoordinator(
         var schedulers = gossip.Nodes.Where(n => n.IsScheduler).ToList();
         var isReady =
             downingPolicy.AllReachable
-            && schedulers.TrueForAll(n => n is { UsesMembershipTable: true, Status: SeenStatus.Up });
+            && schedulers.TrueForAll(n => n is { UsesMembershipTable: true, Status: GossipMemberStatus.Up });
         if (!isReady || schedulers.MinBy(n => n.Node.Address, StringComparer.Ordinal)?.Node.Process != self.Process)
         {
             changeNeededSince = null;
@@ -350,17 +352,17 @@ public sealed class MembershipCoordinator(
         var isListed = Table?.Contains(self.Process) == true;
         if (isListed && Table?.LastFoundingChange is { } founding && founding.IncludesProcess(self.Process))
             return [new MembershipStep.FoundCluster(founding.Why)];
-        if (ChecksRevocations && !revocations.AllowsClusterDiscovery(lastStoreRead!, at))
-            return ReadRevocations(now, at);
-        var next = discovery.DecideNextStep(Table, lastStoreRead!, heartbeats, revocations.KnownRevocations, now);
+        if (ChecksRevocations && !revocationCheck.AllowsClusterDiscovery(lastStoreRead!, at))
+            return BeginRevocationReadIfDue(now, at);
+        var next = discovery.DecideNextStep(Table, lastStoreRead!, heartbeats, revocationCheck.KnownRevocations, now);
         if (next is not SearchStep.FormCluster)
-            revocations.CancelFounding();
+            revocationCheck.CancelFounding();
         switch (next)
         {
             case SearchStep.Join join:
                 return [new MembershipStep.Join(join.Addresses)];
-            case SearchStep.FormCluster when ChecksRevocations && !revocations.AllowsFounding(lastStoreRead!, now):
-                return ReadRevocations(now, at);
+            case SearchStep.FormCluster when ChecksRevocations && !revocationCheck.AllowsFounding(lastStoreRead!, now):
+                return BeginRevocationReadIfDue(now, at);
             case SearchStep.FormCluster found:
                 var founded = CreateChange(ListChangeKind.Founded, found.Reason, [self], at) with
                 {
@@ -371,15 +373,15 @@ public sealed class MembershipCoordinator(
             case SearchStep.GiveUp no:
                 return [new MembershipStep.StopProcess(no.Reason)];
             default:
-                return ReadRevocations(now, at);
+                return BeginRevocationReadIfDue(now, at);
         }
     }
 
-    private ImmutableArray<MembershipStep> ReadRevocations(TimeSpan now, DateTimeOffset at) =>
-        ChecksRevocations ? revocations.BeginReadIfDue(lastStoreRead!, now, at) : [];
+    private ImmutableArray<MembershipStep> BeginRevocationReadIfDue(TimeSpan now, DateTimeOffset at) =>
+        ChecksRevocations ? revocationCheck.BeginReadIfDue(lastStoreRead!, now, at) : [];
 
-    private bool ShouldAddToTable(SeenNode seen, MemberList list) =>
-        seen is { IsScheduler: true, Status: SeenStatus.Joining or SeenStatus.Up }
+    private bool ShouldAddToTable(GossipMember seen, MemberList list) =>
+        seen is { IsScheduler: true, Status: GossipMemberStatus.Joining or GossipMemberStatus.Up }
         && !list.Contains(seen.Node.Process)
         && list.FindDowningChange(seen.Node.Process) is null
         && !downingPolicy.IsSuspected(seen.Node.Process);

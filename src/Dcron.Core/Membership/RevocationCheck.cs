@@ -7,7 +7,7 @@ internal sealed class RevocationCheck
     /// <summary>For this long after a cluster is first founded, its store counts as new and the revocations are not
     /// read. The founder is still creating the journal's tables, and a concurrent reader would try to create them
     /// too.</summary>
-    private static readonly TimeSpan NewStoreGrace = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan NewStoreReadDelay = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -58,5 +58,5 @@ internal sealed class RevocationCheck
 
     private static bool IsNewStore(MembershipObservation look, DateTimeOffset at) =>
         look.StoreIsNew
-        || (look.Table?.LastFoundingChange is { Number: 1 } first && (at - first.At).Duration() < NewStoreGrace);
+        || (look.Table?.LastFoundingChange is { Number: 1 } first && (at - first.At).Duration() < NewStoreReadDelay);
 }

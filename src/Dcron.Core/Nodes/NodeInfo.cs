@@ -5,7 +5,7 @@ public readonly record struct Incarnation(long Value)
 {
     /// <summary>Stands for a node's local planner in the scheduler's copy of a per-node crontab line's state. No real
     /// process has this value.</summary>
-    public static readonly Incarnation Local = new(long.MinValue);
+    public static readonly Incarnation LocalPlanner = new(long.MinValue);
 
     public override string ToString() => Value.ToString("x");
 }

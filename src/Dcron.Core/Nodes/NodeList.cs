@@ -99,12 +99,12 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
             (a, b) => string.CompareOrdinal(a.Node.Name, b.Node.Name)
         );
 
-        public NodeInfo[] AsArray { get; } = new NodeInfo[1];
+        public NodeInfo[] SingleNodeArray { get; } = new NodeInfo[1];
 
         public required NodeInfo Node
         {
-            get => AsArray[0];
-            set => AsArray[0] = value;
+            get => SingleNodeArray[0];
+            set => SingleNodeArray[0] = value;
         }
     }
 
@@ -114,7 +114,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
 
         public NodeInfo this[int index] => entries[index].Node;
 
-        public NodeInfo[] AsSingleNodeList(int index) => entries[index].AsArray;
+        public NodeInfo[] AsSingleNodeList(int index) => entries[index].SingleNodeArray;
 
         public void Add(Entry seat) => entries.Insert(~entries.BinarySearch(seat, Entry.ByName), seat);
 

@@ -3,7 +3,7 @@ namespace Dcron.Core.Nodes;
 /// <summary>Builds <see cref="NodeView.Problems"/>. The keys are the check names of <c>dcron doctor</c>.</summary>
 public static class NodeProblems
 {
-    public const int MaxLength = 600;
+    public const int MaxTextLength = 600;
 
     public const int MaxNodesWithDetails = 20;
 
@@ -39,7 +39,9 @@ public static class NodeProblems
     public static string Join(IReadOnlyList<string> problems)
     {
         var length = More(99999).Length;
-        var fitting = problems.TakeWhile(problem => (length += problem.Length + Separator.Length) <= MaxLength).Count();
+        var fitting = problems
+            .TakeWhile(problem => (length += problem.Length + Separator.Length) <= MaxTextLength)
+            .Count();
         var shown = Math.Max(1, fitting);
         var listed = shown < problems.Count ? problems.Take(shown).Append(More(problems.Count - shown)) : problems;
         return TruncateAndSanitize(string.Join(Separator, listed));
@@ -63,7 +65,7 @@ public static class NodeProblems
     /// <summary>The text comes from another node and is shown in a terminal, so it must be one short line without
     /// control characters.</summary>
     public static string TruncateAndSanitize(string text) =>
-        Excerpt.Truncate(text, MaxLength).ReplaceControlCharacters();
+        Excerpt.Truncate(text, MaxTextLength).ReplaceControlCharacters();
 
     /// <summary>Only the first few nodes keep their problem texts. One bad file may affect thousands of nodes, and the
     /// node list must fit into one message.</summary>

@@ -29,7 +29,7 @@ public sealed record NodeQuery(string? SearchText, IReadOnlyList<string> Tags, s
     }
 
     /// <summary>Sorts nodes that need attention first, then members, for lists that are truncated.</summary>
-    public static IEnumerable<NodeView> OrderByNeedForAttention(IEnumerable<NodeView> nodes) =>
+    public static IEnumerable<NodeView> OrderByUrgency(IEnumerable<NodeView> nodes) =>
         nodes.OrderBy(node =>
             node switch
             {

@@ -5,9 +5,9 @@ namespace Dcron.Core.Nodes;
 /// <param name="Nodes">How many of the matching nodes to use, or null for all.</param>
 [JobPart]
 public sealed record Target(
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)]
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
         ImmutableSortedDictionary<string, string> Tags,
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AltersRuns = false)] int? Nodes
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)] int? Nodes
 )
 {
     /// <summary>How to choose when more nodes match than are needed.</summary>

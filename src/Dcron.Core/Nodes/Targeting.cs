@@ -16,7 +16,7 @@ public static class Targeting
             return eligible;
 
         var start = (int)(ComputeExecutionHash(execution) % (ulong)eligible.Count);
-        return wanted == 1 ? NodeList.AsSingleNodeList(eligible, start) : TakeWrapping(eligible, start, wanted);
+        return wanted == 1 ? NodeList.AsSingleNodeList(eligible, start) : TakeWithWraparound(eligible, start, wanted);
     }
 
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
@@ -56,11 +56,11 @@ public static class Targeting
             return $"no node with this crontab line is up ({NameList.Summarize(holders)})";
         if (target.Tags.IsEmpty || nodes.Count == 0)
             return "no executor is up";
-        return $"none of {nodes.Count} executors has {FormatTags(target.Tags)}{DescribeNearestNodes(target, nodes)}{ConnectorTag.GetRemedySuffix(target, nodes)}";
+        return $"none of {nodes.Count} executors has {FormatTags(target.Tags)}{DescribeClosestMatches(target, nodes)}{ConnectorTag.GetInstallHintSuffix(target, nodes)}";
     }
 
     // Lists the nodes that lack the fewest tags, unless they lack all of them.
-    private static string DescribeNearestNodes(Target target, IReadOnlyList<NodeInfo> nodes)
+    private static string DescribeClosestMatches(Target target, IReadOnlyList<NodeInfo> nodes)
     {
         if (target.Tags.Count == 1)
             return "";
@@ -69,15 +69,16 @@ public static class Targeting
         if (least == target.Tags.Count)
             return "";
         var nearest = lacking.Where(l => l.Tags.Count == least).ToList();
-        var more = nearest.Count > MaxNearestNodesListed ? $" and {nearest.Count - MaxNearestNodesListed} more" : "";
-        var listed = nearest.Take(MaxNearestNodesListed).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})");
+        var more =
+            nearest.Count > MaxListedClosestMatches ? $" and {nearest.Count - MaxListedClosestMatches} more" : "";
+        var listed = nearest.Take(MaxListedClosestMatches).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})");
         return $"; nearest: {string.Join(", ", listed)}{more}";
 
         static bool HasTag(NodeInfo node, KeyValuePair<string, string> tag) =>
             node.Tags.TryGetValue(tag.Key, out var value) && value == tag.Value;
     }
 
-    private const int MaxNearestNodesListed = 3;
+    private const int MaxListedClosestMatches = 3;
 
     private static string FormatTags(IEnumerable<KeyValuePair<string, string>> tags) =>
         string.Join(" and ", tags.Select(t => $"{t.Key}={t.Value}"));
@@ -110,7 +111,7 @@ public static class Targeting
             : [.. GetEligibleNodes(target, nodes).Where(n => !taken.Contains(n.Name))];
 
     /// <summary>Takes consecutive nodes, wrapping around at the end of the list.</summary>
-    internal static IReadOnlyList<NodeInfo> TakeWrapping(IReadOnlyList<NodeInfo> nodes, int start, int count) =>
+    internal static IReadOnlyList<NodeInfo> TakeWithWraparound(IReadOnlyList<NodeInfo> nodes, int start, int count) =>
         [.. Enumerable.Range(0, count).Select(i => nodes[(start + i) % nodes.Count])];
 
     /// <summary>The hash of the execution ID's text, computed without allocating a string for each due time.</summary>

@@ -14,6 +14,6 @@ public static class Clock
     /// Whether a wait until <paramref name="at"/> is over. It also ends if more than <paramref name="longest"/>
     /// remains, which means that the clock was set back.
     /// </summary>
-    public static bool HasReached(this DateTimeOffset now, DateTimeOffset at, TimeSpan longest) =>
+    public static bool HasReachedDeadline(this DateTimeOffset now, DateTimeOffset at, TimeSpan longest) =>
         now >= at || at - now > longest;
 }

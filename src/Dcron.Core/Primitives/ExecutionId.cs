@@ -5,7 +5,7 @@ namespace Dcron.Core.Primitives;
 /// <c>backup.20261124T070003Z.m4f1d09ab</c>.</summary>
 public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string Suffix)
 {
-    private const string DueFormat = "yyyyMMdd'T'HHmmss'Z'";
+    private const string DueTimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
     // The due time is stored as ticks, which take half the space of a DateTimeOffset. That matters because a dozen
     // objects per execution hold this ID.
@@ -26,7 +26,7 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
         if (parts.Length is < 2 or > 3 || !JobId.TryParse(parts[0], out var job))
             return false;
         const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
-        if (!DateTimeOffset.TryParseExact(parts[1], DueFormat, CultureInfo.InvariantCulture, Utc, out var due))
+        if (!DateTimeOffset.TryParseExact(parts[1], DueTimeFormat, CultureInfo.InvariantCulture, Utc, out var due))
             return false;
         if (parts.Length == 3 && (parts[2].Length is 0 or > 40 || !parts[2].All(char.IsAsciiLetterOrDigit)))
             return false;
@@ -42,7 +42,7 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
 
     public override string ToString()
     {
-        var due = Due.UtcDateTime.ToString(DueFormat, CultureInfo.InvariantCulture);
+        var due = Due.UtcDateTime.ToString(DueTimeFormat, CultureInfo.InvariantCulture);
         return Suffix is null or "" ? $"{Job}.{due}" : $"{Job}.{due}.{Suffix}";
     }
 }

@@ -16,7 +16,7 @@ public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribut
 
     /// <summary>False if the field only describes the job, or decides when or where it runs. A forecast reports an edit
     /// of any other field as altered runs.</summary>
-    public bool AltersRuns { get; init; } = true;
+    public bool AffectsWhatRuns { get; init; } = true;
 
     /// <summary>The storage format that a job needs unless the field is false, zero or empty. Release 0.2.0 reads
     /// format 2.</summary>
@@ -43,7 +43,7 @@ public enum Secrecy
 public enum OnEdit
 {
     /// <summary>The armed attempts start unchanged.</summary>
-    Keep,
+    KeepArmed,
 
     /// <summary>The armed attempts are revoked and planned again, because the field decides what starts, when or
     /// where.</summary>

@@ -10,7 +10,7 @@ public sealed class JobFields
     public static readonly JobFields All = new(_ => true);
     public static readonly JobFields Secret = new(field => field.Secrecy == Secrecy.Secret);
     public static readonly JobFields RearmingOnEdit = new(field => field.OnEdit == OnEdit.Rearm);
-    public static readonly JobFields AlteringRuns = new(field => field.AltersRuns);
+    public static readonly JobFields AffectingWhatRuns = new(field => field.AffectsWhatRuns);
     public static readonly JobFields UnsupportedByFastPath = new(field => !field.SupportsFastPath);
     public static readonly JobFields RequiringStorageFormat3 = new(field => field.MinStorageFormat == 3);
 
@@ -30,11 +30,11 @@ public sealed class JobFields
             return AreAllEqual(parts, (IList)other);
         foreach (var property in GetProperties(one.GetType()))
         {
-            if (property.PartType is null && property.HasEqualValueIn(one, other))
+            if (property.NestedObjectType is null && property.HasEqualValueIn(one, other))
                 continue;
             var a = property.GetValue(one);
             var b = property.GetValue(other);
-            if (!(property.PartType is null ? HaveEqualContent(a, b) : AreEqual(a, b)))
+            if (!(property.NestedObjectType is null ? HaveEqualContent(a, b) : AreEqual(a, b)))
                 return false;
         }
 
@@ -51,9 +51,9 @@ public sealed class JobFields
             return EnumerateItems(parts).Select(FindFirstSetField).FirstOrDefault(path => path is not null);
         foreach (var property in GetProperties(part.GetType()))
         {
-            if (property.PartType is null && property.IsSetIn(part))
+            if (property.NestedObjectType is null && property.IsSetIn(part))
                 return property.Name;
-            if (property.PartType is not null && FindFirstSetField(property.GetValue(part)) is { } path)
+            if (property.NestedObjectType is not null && FindFirstSetField(property.GetValue(part)) is { } path)
                 return $"{property.Name}.{path}";
         }
 
@@ -70,7 +70,7 @@ public sealed class JobFields
                     ImmutableSortedDictionary<string, string> map => map.Select(entry =>
                         ($"{prefix}{property.Name}.{entry.Key}", entry.Value)
                     ),
-                    { } nested and not IList when property.PartType is not null => GetTextValues(
+                    { } nested and not IList when property.NestedObjectType is not null => GetTextValues(
                         nested,
                         $"{prefix}{property.Name}."
                     ),
@@ -90,7 +90,7 @@ public sealed class JobFields
                             copy,
                             map.SetItems(map.Keys.Select(key => KeyValuePair.Create(key, text)))
                         ),
-                    { } nested and not IList when property.PartType is not null => (T)
+                    { } nested and not IList when property.NestedObjectType is not null => (T)
                         property.CopyWithValue(copy, ReplaceTextValues(nested, text)),
                     _ => copy,
                 });
@@ -100,7 +100,7 @@ public sealed class JobFields
 
     // An abstract part is always included, because its fields depend on the concrete type.
     private bool Includes(JobProperty property) =>
-        property.PartType is { } part
+        property.NestedObjectType is { } part
             ? part.IsAbstract || GetProperties(part).Length > 0
             : fieldFilter(property.Traits);
 

@@ -18,7 +18,7 @@ internal sealed class JobProperty(PropertyInfo property)
     public string Name { get; } = JsonNamingPolicy.CamelCase.ConvertName(property.Name);
 
     /// <summary>The type of the part, or of each part in a list; null for a field.</summary>
-    public Type? PartType { get; } = GetPartType(property.PropertyType);
+    public Type? NestedObjectType { get; } = GetNestedObjectType(property.PropertyType);
 
     public JobFieldAttribute Traits => declaredTraits ?? UnclassifiedTraits;
 
@@ -44,7 +44,7 @@ internal sealed class JobProperty(PropertyInfo property)
         return copy;
     }
 
-    private static Type? GetPartType(Type type)
+    private static Type? GetNestedObjectType(Type type)
     {
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>))
             type = type.GenericTypeArguments[0];

@@ -8,7 +8,7 @@ public static class OutputNotes
     public const string MailPendingPrefix = "[the output may not have been mailed: ";
     public const string NotCopiedPrefix = "[not copied to ";
     public const string SecretNotMaskedPrefix = "[the secret '";
-    public const string RemovedPrefix = "[output removed: the history reached ";
+    public const string HistoryFullPrefix = "[output removed: the history reached ";
     public const string DeletedNote = "[output deleted]\n";
     public const string TruncatedPrefix = "[... ";
 
@@ -18,7 +18,7 @@ public static class OutputNotes
         MailPendingPrefix,
         NotCopiedPrefix,
         SecretNotMaskedPrefix,
-        RemovedPrefix,
+        HistoryFullPrefix,
         DeletedNote.TrimEnd(),
         TruncatedPrefix,
     ];

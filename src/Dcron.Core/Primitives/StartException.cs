@@ -5,5 +5,5 @@ namespace Dcron.Core.Primitives;
 public sealed class StartException(NodeExitCode code, string message, Exception? inner = null)
     : Exception(message, inner)
 {
-    public NodeExitCode Code { get; } = code;
+    public NodeExitCode ExitCode { get; } = code;
 }

@@ -11,7 +11,7 @@ public static class StoredReason
     private const string DependencyPrefix = "after: ";
     private const string DeclinedPrefix = "declined: ";
     private const string DuplicatePrefix = "duplicate: ";
-    private const string InactivePrefix = "the line is inactive on node ";
+    private const string InactiveLinePrefix = "the line is inactive on node ";
     private const string MarkedSucceededPrefix = "marked as succeeded";
     private const string NotStartedPrefix = "not started: ";
     private const string UnrecordedSuffix = " has no record of this due time; it may have run";
@@ -33,7 +33,7 @@ public static class StoredReason
         (DependencyPrefix, MissReason.Upstream),
         ("quarantined: ", MissReason.Quarantined),
         (DeclinedPrefix, MissReason.LineInactive),
-        (InactivePrefix, MissReason.LineInactive),
+        (InactiveLinePrefix, MissReason.LineInactive),
     ];
 
     /// <summary>The templates in order of precedence: the first match wins.</summary>
@@ -69,12 +69,13 @@ public static class StoredReason
     internal static bool IsUnexplainedKill(string reason) => reason == "killed";
 
     /// <summary>The node refused the attempt or could not start it, so there is no output.</summary>
-    public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || HasPrefix(reason, NotStartedPrefix);
+    public static bool IsNotStarted(string reason) =>
+        IsForbiddenByPolicy(reason) || HasPrefix(reason, NotStartedPrefix);
 
     public static string FormatDeclined(string node) =>
         $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
 
-    public static string FormatInactiveLine(string node, string cause) => $"{InactivePrefix}{node}: {cause}";
+    public static string FormatInactiveLine(string node, string cause) => $"{InactiveLinePrefix}{node}: {cause}";
 
     /// <summary>The reason with which a node declines an attempt of an inactive <c>once</c> crontab line. Another node
     /// may still run the line.</summary>
@@ -142,7 +143,7 @@ public static class StoredReason
         || HasPrefix(reason, DependencyPrefix + "'");
 
     /// <summary>The node's execution policy forbids the attempt.</summary>
-    internal static bool IsNotAllowed(string reason) => HasPrefix(reason, NotAllowedPrefix);
+    internal static bool IsForbiddenByPolicy(string reason) => HasPrefix(reason, NotAllowedPrefix);
 
     /// <summary>The attempt failed to start because of its node, not its job.</summary>
     internal static bool IsNodeFault(string reason) =>

@@ -9,14 +9,14 @@ public static class ClockResets
 {
     /// <summary>A cursor that is ahead of the clock by less than this is ignored, because the clock catches up before
     /// an operator could react.</summary>
-    public static readonly TimeSpan AheadTolerance = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan FutureTimeTolerance = TimeSpan.FromMinutes(1);
 
-    public static bool IsAhead(DateTimeOffset instant, DateTimeOffset now) => instant - now > AheadTolerance;
+    public static bool IsTooFarAhead(DateTimeOffset instant, DateTimeOffset now) => instant - now > FutureTimeTolerance;
 
     public static Decision Reset(Decision decision)
     {
         var job = decision.Job;
-        if (!IsAhead(job.Cursor, decision.Context.PlanningHorizon))
+        if (!IsTooFarAhead(job.Cursor, decision.Context.PlanningHorizon))
             return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
         RewindTimestamps(decision, decision.Now);
         Planning.PlanDueTimes(decision);
@@ -38,12 +38,12 @@ public static class ClockResets
             UpdatedAt = Instants.Earlier(job.UpdatedAt, now),
             EndedAhead = [],
             Open = [.. job.Open.Select(o => o.IsScheduled && o.Due > second ? o with { Withdrawn = true } : o)],
-            Last = job.Last.RemoveAll(end => IsAhead(end.At, now)),
+            Last = job.Last.RemoveAll(end => IsTooFarAhead(end.At, now)),
             LastRunEnd = job.LastRunEnd > now ? now : job.LastRunEnd,
             Rate = JobRate.None,
         };
         var put = new JobEvent.Put(job.Name, decision.Now, job.Definition, job.Revision) { RestoredState = rewound };
         decision.Emit(put);
-        JobDecisions.Revoke(decision, open => open.Withdrawn, "the clock was reset");
+        JobDecisions.RevokeExecutions(decision, open => open.Withdrawn, "the clock was reset");
     }
 }

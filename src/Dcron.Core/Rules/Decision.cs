@@ -51,13 +51,13 @@ public readonly record struct Step(JobState? StateBefore, JobEvent Event);
 
 /// <summary>The time, settings and cluster state that the scheduling rules use.</summary>
 /// <param name="ArmAhead">How long before its due time an attempt is handed to its executor.</param>
-/// <param name="NoNodeGrace">How long past its due time an execution waits for an eligible node before it is
+/// <param name="DefaultNodeWaitTimeout">How long past its due time an execution waits for an eligible node before it is
 /// skipped.</param>
 /// <param name="Nodes">Executors that can take work now, ordered by name.</param>
 public sealed record PlanningContext(
     DateTimeOffset Now,
     TimeSpan ArmAhead,
-    TimeSpan NoNodeGrace,
+    TimeSpan DefaultNodeWaitTimeout,
     IReadOnlyList<NodeInfo> Nodes
 )
 {
@@ -69,7 +69,7 @@ public sealed record PlanningContext(
 
     /// <summary>When this scheduler took over the job. The grace period for a missing node starts no earlier, because
     /// executors need time to report.</summary>
-    public DateTimeOffset ActiveSince { get; init; } = DateTimeOffset.MinValue;
+    public DateTimeOffset SchedulerActiveSince { get; init; } = DateTimeOffset.MinValue;
 
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
     public bool IsAwaitingExecutorReports { get; init; }
@@ -88,7 +88,7 @@ public sealed record PlanningContext(
     /// finishes its work.</summary>
     internal DateTimeOffset GetNodeWaitStart(Target target, DateTimeOffset from)
     {
-        var since = Instants.Later(from, ActiveSince);
+        var since = Instants.Later(from, SchedulerActiveSince);
         foreach (var stopped in StoppedNodes)
             if (stopped.LeftAt > since && Targeting.Matches(target, stopped.Node))
                 since = stopped.LeftAt;
@@ -116,7 +116,7 @@ public sealed record PlanningContext(
     public RunawayLimits RunawayLimits { get; init; } = RunawayLimits.Disabled;
 
     /// <summary>The latest known store rollback, if any.</summary>
-    public StoreRollback? Rollback { get; init; }
+    public StoreRollback? LatestStoreRollback { get; init; }
 
     /// <summary>Pauses that apply to all jobs with a label, or to all jobs.</summary>
     public PauseRules PauseRules { get; init; } = PauseRules.None;

@@ -11,11 +11,11 @@ public sealed class DependencyGraph
     private long lastReservationNumber;
 
     /// <summary>The dependent jobs of each job, sorted by name.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; private set; } =
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> DependentsByJob { get; private set; } =
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     /// <summary>The upstream jobs of each job, including pending saves.</summary>
-    public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> Parents =>
+    public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> ParentsByJob =>
         edgesByJob.Select(j => KeyValuePair.Create(j.Key, j.Value.AllParents.ToImmutableArray()));
 
     /// <summary>The cycle that these parents would create, starting and ending at the job, or null.</summary>
@@ -27,7 +27,7 @@ public sealed class DependencyGraph
         {
             if (parents.Contains(at))
                 return BuildCyclePath(cameFrom, job, at);
-            foreach (var dependent in Dependents.GetValueOrDefault(at, []))
+            foreach (var dependent in DependentsByJob.GetValueOrDefault(at, []))
                 if (dependent != job && cameFrom.TryAdd(dependent, at))
                     next.Enqueue(dependent);
         }
@@ -91,9 +91,11 @@ public sealed class DependencyGraph
 
     private void SetDependents(JobId parent, Func<ImmutableArray<JobId>, ImmutableArray<JobId>> change)
     {
-        var dependents = change(Dependents.GetValueOrDefault(parent, []));
+        var dependents = change(DependentsByJob.GetValueOrDefault(parent, []));
         changedParents = changedParents.Add(parent);
-        Dependents = dependents.IsEmpty ? Dependents.Remove(parent) : Dependents.SetItem(parent, dependents);
+        DependentsByJob = dependents.IsEmpty
+            ? DependentsByJob.Remove(parent)
+            : DependentsByJob.SetItem(parent, dependents);
     }
 
     private static ImmutableArray<JobId> BuildCyclePath(Dictionary<JobId, JobId> cameFrom, JobId job, JobId last)

@@ -43,7 +43,7 @@ internal static class FailureGuard
         OpenExecution? first = null;
         foreach (var open in job.Open)
         {
-            if (job.IsOrphan(open))
+            if (job.BelongsToDeletedJob(open))
                 continue;
             if (waiting is not null && !WasEverPlaced(open) && !OverlapRules.IsEarlierInQueue(open, waiting))
                 continue;

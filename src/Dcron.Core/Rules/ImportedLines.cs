@@ -22,7 +22,7 @@ public static class ImportedLines
     public static Duplication DetectDuplication(
         JobDefinition line,
         JobState imported,
-        LineSite site,
+        CrontabLineHost site,
         DateTimeOffset now
     )
     {
@@ -32,7 +32,7 @@ public static class ImportedLines
             return Duplication.None;
         // An imported job whose start time is within the misfire threshold already counts as a duplicate. The node then
         // learns of it before arming the crontab line for the same due time.
-        if (job.ExpiresAt <= now || job.StartsAt > now + MisfirePolicy.Threshold)
+        if (job.ExpiresAt <= now || job.StartsAt > now + MisfirePolicy.MisfireThreshold)
             return Duplication.None;
         var user = ((ShellWork)job.Work).User;
         if (user is not null && user != ((ShellWork)line.Work).User)
@@ -53,7 +53,7 @@ public static class ImportedLines
         JobDefinition line,
         JobDefinition job,
         string source,
-        LineSite site
+        CrontabLineHost site
     )
     {
         if (source.StartsWith($"{site.Host}:/", StringComparison.OrdinalIgnoreCase))
@@ -71,7 +71,7 @@ public static class ImportedLines
 /// <param name="IsOnlyNode">Its node is the scheduler and the only executor, so the cluster starts when the machine
 /// boots.</param>
 /// <param name="OtherAccountHasSameLine">Another account on that machine has the same line.</param>
-public sealed record LineSite(NodeInfo Node, string Host, bool IsOnlyNode, bool OtherAccountHasSameLine);
+public sealed record CrontabLineHost(NodeInfo Node, string Host, bool IsOnlyNode, bool OtherAccountHasSameLine);
 
 public enum Duplication
 {

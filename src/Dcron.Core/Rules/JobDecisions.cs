@@ -15,7 +15,7 @@ public static class JobDecisions
     {
         var decision = new Decision(state, context);
         if (command is JobCommand.Put { Saved: { } saved } restore)
-            return SavedJobs.Restore(decision, saved.BindCalendars(context.Calendars), restore.CatchesUp);
+            return JobBackupRules.Restore(decision, saved.BindCalendars(context.Calendars), restore.CatchesUp);
         if (command is JobCommand.Put put)
             return Put(decision, put with { Definition = put.Definition.BindCalendars(context.Calendars) });
         if (command is JobCommand.Kill kill)
@@ -42,7 +42,7 @@ public static class JobDecisions
     /// <summary>Runs a <c>@reboot</c> job after the cluster has started.</summary>
     /// <param name="doubtGrace">How long it may take to learn that attempts from before the outage are no longer
     /// running.</param>
-    public static Decision ClusterStarted(JobState state, PlanningContext context, TimeSpan doubtGrace)
+    public static Decision HandleClusterStarted(JobState state, PlanningContext context, TimeSpan doubtGrace)
     {
         var decision = new Decision(state, context);
         if (state.Definition is not { Schedule: ClusterStartSchedule, IsLocal: false })
@@ -50,9 +50,9 @@ public static class JobDecisions
         if (state.Pause is not null || state.Deleted)
             return decision;
         var id = ExecutionId.Scheduled(state.Name, JobState.TruncateToSecond(context.Now));
-        if (state.Find(id) is not null)
+        if (state.FindOpenExecution(id) is not null)
             return decision;
-        if (OverlapRules.WhySkipped(state) is not null)
+        if (OverlapRules.GetOverlapSkipReason(state) is not null)
         {
             PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Schedule, context.Now + doubtGrace);
             return decision;
@@ -72,7 +72,7 @@ public static class JobDecisions
     /// <summary>Treats a calendar change like a schedule edit. Does nothing if the job is unaffected.</summary>
     /// <param name="state">The job, bound to the old calendars.</param>
     /// <param name="context">The context with the new calendars.</param>
-    public static Decision CalendarsChanged(JobState state, PlanningContext context)
+    public static Decision HandleCalendarsChanged(JobState state, PlanningContext context)
     {
         var decision = new Decision(state, context);
         var bound = state.BindCalendars(context.Calendars);
@@ -121,17 +121,17 @@ public static class JobDecisions
             return decision.WithReply(new JobReply.Accepted(change, job.Revision, []));
         }
 
-        var hasSameLaunches = job.Definition.HasSameLaunches(definition);
+        var hasSameLaunches = job.Definition.HasSameWorkAndTiming(definition);
         // New labels may subject the job to another blackout.
         if (hasSameLaunches && !job.Definition.AppliedCalendars.SequenceEqual(definition.AppliedCalendars))
             ChangeCalendars(decision);
         if (!hasSameLaunches)
-            SettleOldSchedule(decision, "the job was edited before it could start");
+            FinalizeOldSchedule(decision, "the job was edited before it could start");
         if (!job.Definition.Schedule.Equals(definition.Schedule))
             Joins.SkipAllWaitingJoins(decision, "the job was edited while it waited for its parents");
         decision.Emit(new JobEvent.Put(job.Name, decision.Now, definition, job.Revision + 1));
         if (!hasSameLaunches)
-            Revoke(decision, _ => true, "the job was edited");
+            RevokeExecutions(decision, _ => true, "the job was edited");
         Pauses.ApplyRequestedPause(decision, put.Paused);
         Pauses.ApplyPauseRules(decision);
         Planning.PlanDueTimes(decision);
@@ -143,13 +143,13 @@ public static class JobDecisions
     private static void ChangeCalendars(Decision decision)
     {
         if (decision.Job.Pause is null)
-            SettleOldSchedule(decision, CalendarChangedReason + " before it could start");
+            FinalizeOldSchedule(decision, CalendarChangedReason + " before it could start");
         decision.Emit(new JobEvent.CalendarsChanged(decision.Job.Name, decision.Now));
         decision.BindCalendars(decision.Context.Calendars);
         var job = decision.Job;
-        Revoke(
+        RevokeExecutions(
             decision,
-            o => o.IsScheduled && (o.Due > job.Cursor || Results.IsLostAndExcludedByCalendar(job, o)),
+            o => o.IsScheduled && (o.Due > job.Cursor || AttemptResultRules.IsLostAndExcludedByCalendar(job, o)),
             CalendarChangedReason
         );
     }
@@ -171,14 +171,14 @@ public static class JobDecisions
     }
 
     // Due times up to now belong to the old definition. Plan them with it if possible, and skip the rest.
-    private static void SettleOldSchedule(Decision decision, string reason)
+    private static void FinalizeOldSchedule(Decision decision, string reason)
     {
         if (decision.Context.QuarantineReason is null)
             Planning.PlanPastDueTimes(decision);
-        SkipUnplanned(decision, reason);
+        SkipUnplannedDueTimes(decision, reason);
     }
 
-    private static void SkipUnplanned(Decision decision, string reason)
+    private static void SkipUnplannedDueTimes(Decision decision, string reason)
     {
         var job = decision.Job;
         var through = JobState.TruncateToSecond(decision.Now);
@@ -208,23 +208,23 @@ public static class JobDecisions
     private static Decision Delete(Decision decision)
     {
         var revision = decision.Job.Revision;
-        Remove(decision);
+        DeleteAndRevokeAttempts(decision);
         return decision.WithReply(new JobReply.Accepted(JobChange.Deleted, revision, []));
     }
 
     /// <summary>Deletes the job and revokes its armed attempts. Running attempts continue.</summary>
-    internal static void Remove(Decision decision)
+    internal static void DeleteAndRevokeAttempts(Decision decision)
     {
         var job = decision.Job;
-        SkipUnplanned(decision, "the job was deleted before it could start");
+        SkipUnplannedDueTimes(decision, "the job was deleted before it could start");
         Joins.SkipAllWaitingJoins(decision, "the job was deleted while it waited for its parents");
         decision.Emit(new JobEvent.Deleted(job.Name, decision.Now));
         // Revoke after the deletion, so that no attempt is placed again.
         if (decision.State is not null)
-            Revoke(decision, _ => true, "the job was deleted");
+            RevokeExecutions(decision, _ => true, "the job was deleted");
     }
 
-    internal static void Revoke(Decision decision, Func<OpenExecution, bool> shouldRevoke, string reason)
+    internal static void RevokeExecutions(Decision decision, Func<OpenExecution, bool> shouldRevoke, string reason)
     {
         var job = decision.Job;
         if (job.Definition.IsLocal)
@@ -243,6 +243,6 @@ public static class JobDecisions
             decision.Emit(new JobEvent.AttemptsRevoked(job.Name, decision.Now, armed.ToImmutable(), reason));
         // No executor holds these attempts, so they need no confirmation.
         foreach (var id in unplaced)
-            Results.HandleRevocationConfirmed(decision, id);
+            AttemptResultRules.HandleRevocationConfirmed(decision, id);
     }
 }

@@ -28,7 +28,7 @@ public static class JobWarnings
     }
 
     /// <summary>The warnings for the stored job of a watched crontab line. A warning has the prefix <c>crontab:</c> if
-    /// the runs are <see cref="Unreported"/>, and <c>target:</c> otherwise.</summary>
+    /// the runs are <see cref="UnreportedDueTimes"/>, and <c>target:</c> otherwise.</summary>
     public static ImmutableArray<string> ForWatchedJob(JobView job, NodeAvailability nodes) =>
         nodes.FindProblem(job) is { } problem
             ? [$"{(problem.Reason == MissReason.Unreported ? "crontab" : "target")}: {problem.Cause}"]

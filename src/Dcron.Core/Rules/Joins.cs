@@ -62,7 +62,7 @@ public static class Joins
     {
         if (decision.Job.Pause is not null || decision.Job.DependentInbox.Joins.IsEmpty)
             return;
-        var readyBefore = decision.Now - MisfirePolicy.Threshold;
+        var readyBefore = decision.Now - MisfirePolicy.MisfireThreshold;
         SkipMisfiredJoins(decision, decision.Job.Definition.Misfire, cause, readyBefore, expected: false);
         foreach (var join in GetReadyJoins(decision.Job, decision.Now))
             StartExecution(decision, join);
@@ -196,7 +196,7 @@ public static class Joins
     {
         var job = decision.Job;
         var id = new ExecutionId(job.Name, join.Due, join.Suffix);
-        if (job.Find(id) is not null)
+        if (job.FindOpenExecution(id) is not null)
         {
             SkipJoin(decision, join, "an execution of this due time is open, of a job of this name that was deleted");
             return;
@@ -210,7 +210,7 @@ public static class Joins
             return;
         }
 
-        if (OverlapRules.WhySkipped(job) is { } overlap)
+        if (OverlapRules.GetOverlapSkipReason(job) is { } overlap)
         {
             SkipJoin(decision, join, overlap);
             return;

@@ -9,11 +9,11 @@ internal static class Kills
 {
     public static Decision HandleCommand(Decision decision, JobCommand.Kill kill)
     {
-        if (decision.State?.Find(kill.Execution) is not { } open)
+        if (decision.State?.FindOpenExecution(kill.Execution) is not { } open)
             return decision.WithReply(new JobReply.NotFound(kill.Job));
         // The caller's labels were checked against the current job of this name, not the deleted one that started this
         // execution.
-        if (kill.Caller is { IsLimitedToLabels: true } && decision.Job.IsOrphan(open))
+        if (kill.Caller is { IsLimitedToLabels: true } && decision.Job.BelongsToDeletedJob(open))
             return decision.WithReply(new JobReply.NotFound(kill.Job));
         Kill(decision, kill.Execution, kill.Reason);
         var nodes = open
@@ -26,12 +26,12 @@ internal static class Kills
 
     public static void Kill(Decision decision, ExecutionId id, string reason)
     {
-        if (decision.State?.Find(id) is not { KillReason: null } open)
+        if (decision.State?.FindOpenExecution(id) is not { KillReason: null } open)
             return;
         decision.Emit(new JobEvent.ExecutionKilled(id.Job, decision.Now, id, reason));
         // No executor holds these attempts, so they can be cancelled directly.
         var cancelled = new AttemptResult(Outcome.Cancelled, null, reason, null, decision.Now);
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Unplaced))
-            Results.FinishAttempt(decision, attempt.Id, cancelled);
+            AttemptResultRules.FinishAttempt(decision, attempt.Id, cancelled);
     }
 }

@@ -37,7 +37,7 @@ public static class LocalJobs
         if (decision.State?.Definition.Crontab is not { Nodes: [var node] })
             return;
         var lost = new AttemptResult(Outcome.Lost, null, StoredReason.FormatUnrecorded(node), null, decision.Now);
-        Results.FinishAttempt(decision, id, lost);
+        AttemptResultRules.FinishAttempt(decision, id, lost);
     }
 
     /// <summary>Catches up after the clock jumped forward or the machine was suspended. As in cron, a line with fixed
@@ -46,7 +46,7 @@ public static class LocalJobs
     {
         if (decision.State is not { Pause: null, Deleted: false, IsRevoking: false } job)
             return;
-        if (jump > MaxClockJumpForCatchUp || !HasFixedTimes(job.Definition.Schedule))
+        if (jump > MaxClockJumpForCatchUp || !HasFixedTimesOfDay(job.Definition.Schedule))
             return;
         var latest = DueTimes.LatestRunnable(job.Definition, job.Cursor, JobState.TruncateToSecond(decision.Now), 1);
         if (latest is not [var due] || job.IsPlanned(due))
@@ -58,7 +58,7 @@ public static class LocalJobs
 
     /// <summary>Applies the pause of the job's mirror (its copy on the scheduler), or resumes the job if the mirror is
     /// not paused.</summary>
-    public static void SyncPause(Decision decision, Pause? pause)
+    public static void SyncPauseFromMirror(Decision decision, Pause? pause)
     {
         if (decision.State is not { Deleted: false } job)
             return;
@@ -76,7 +76,7 @@ public static class LocalJobs
         if (
             wanted.IsManual
             && decision.State is { Deleted: false } job
-            && job.Find(id) is null
+            && job.FindOpenExecution(id) is null
             && !job.RecentRuns.Any(run => run.Execution == id)
         )
         {
@@ -87,7 +87,7 @@ public static class LocalJobs
             {
                 PendingPlacement.PlanUnplacedExecution(decision, id, wanted.Trigger, decision.Now);
                 var skipped = new AttemptResult(Outcome.Skipped, null, refused.Reason, null, decision.Now);
-                Results.FinishAttempt(decision, decision.Job.Find(id)!.Attempts[0].Id, skipped);
+                AttemptResultRules.FinishAttempt(decision, decision.Job.FindOpenExecution(id)!.Attempts[0].Id, skipped);
             }
         }
 
@@ -95,7 +95,7 @@ public static class LocalJobs
             Kills.Kill(decision, id, reason);
     }
 
-    private static bool HasFixedTimes(Schedule schedule) =>
+    private static bool HasFixedTimesOfDay(Schedule schedule) =>
         schedule is CronSchedule { HasWildcardMinuteOrHour: false }
-        || (schedule is UnionSchedule union && union.Parts.All(HasFixedTimes));
+        || (schedule is UnionSchedule union && union.Parts.All(HasFixedTimesOfDay));
 }

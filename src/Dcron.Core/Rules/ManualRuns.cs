@@ -14,13 +14,18 @@ internal static class ManualRuns
             return decision.WithReply(known);
         if (!run.Force && RunawayGuard.EnforceLimitOnRequestedRun(decision) is { } runaway)
             return decision.WithReply(new JobReply.Refused(runaway));
-        if (WhyNotRun(job, run, decision.Context) is { } reason)
+        if (WhyRunRefused(job, run, decision.Context) is { } reason)
             return decision.WithReply(new JobReply.Refused(reason));
 
         var id = new ExecutionId(job.Name, due, run.Suffix);
         var context = decision.Context;
         var nodes = job.Definition.IsLocal
-            ? [.. Placement.ChooseNodes(job, context, id).Select(n => n with { Incarnation = Incarnation.Local })]
+            ?
+            [
+                .. Placement
+                    .ChooseNodes(job, context, id)
+                    .Select(n => n with { Incarnation = Incarnation.LocalPlanner }),
+            ]
             : OverlapRules.ChooseNodes(job, context, id, run.Force);
         if (nodes is { Count: 0 } && !(job.Definition.Target.Wait > TimeSpan.Zero))
         {
@@ -38,7 +43,7 @@ internal static class ManualRuns
         PendingPlacement.PlanUnplacedExecution(decision, unplaced);
         // The run has to wait, and attempts armed for later would overlap it. Revoke them, so they queue behind it.
         if (nodes is null && !OverlapRules.IsEnforcedByExecutor(job.Definition))
-            JobDecisions.Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
+            JobDecisions.RevokeExecutions(decision, o => o.Due > decision.Now, "a run by hand comes before it");
         Planning.PlanDueTimes(decision);
         return decision.WithReply(new JobReply.RunAccepted(id));
     }
@@ -54,14 +59,14 @@ internal static class ManualRuns
         var trigger = run.InPlaceOf is null ? Trigger.Manual : Trigger.Backfill;
         return Planning.CreatePlannedEvent(job, context.Now, id, trigger, nodes, context.Now) with
         {
-            ReplacedSuffix = GetReplacedSuffix(run),
+            ReplacedSuffix = GetReplacedExecutionSuffix(run),
             IgnoresOverlapPolicy = run.Force,
             Overrides = run.Overrides.IsEmpty ? null : run.Overrides.WithSecretInputsFromJob(job.Definition),
             RequestedBy = run.By,
         };
     }
 
-    private static string? GetReplacedSuffix(JobCommand.Run run) =>
+    private static string? GetReplacedExecutionSuffix(JobCommand.Run run) =>
         run.InPlaceOf is { } replaced ? replaced.Suffix ?? "" : null;
 
     // The client chooses the suffix as an idempotency key, so a repeat, even hours later, refers to the same run.
@@ -71,7 +76,10 @@ internal static class ManualRuns
         {
             if (recent.Execution.Suffix != run.Suffix)
                 continue;
-            if (recent.Fingerprint == RecentRun.ComputeFingerprint(run.Force, run.Overrides, GetReplacedSuffix(run)))
+            if (
+                recent.Fingerprint
+                == RecentRun.ComputeFingerprint(run.Force, run.Overrides, GetReplacedExecutionSuffix(run))
+            )
                 return new JobReply.RunAccepted(recent.Execution);
             var conflict = $"this idempotency key was already used for {recent.Execution} with a different request";
             return new JobReply.Refused($"{conflict}; use another key");
@@ -86,7 +94,7 @@ internal static class ManualRuns
         return null;
     }
 
-    private static string? WhyNotRun(JobState job, JobCommand.Run run, PlanningContext context)
+    private static string? WhyRunRefused(JobState job, JobCommand.Run run, PlanningContext context)
     {
         if (job.IsRevoking)
             return "a change of the job is still being made known to its nodes; try again in a moment";

@@ -6,10 +6,10 @@ namespace Dcron.Core.Rules;
 /// <summary>Handles missed due times by the job's misfire policy, limited by its window and a maximum count.</summary>
 public static class Misfires
 {
-    public static bool IsMisfire(DateTimeOffset due, DateTimeOffset now) => due < now - MisfirePolicy.Threshold;
+    public static bool IsMisfire(DateTimeOffset due, DateTimeOffset now) => due < now - MisfirePolicy.MisfireThreshold;
 
-    /// <summary>Plans or skips all misfires, so that the next due time is at most <see cref="MisfirePolicy.Threshold"/>
-    /// old. Returns false if planning must wait for a node.</summary>
+    /// <summary>Plans or skips all misfires, so that the next due time is at most
+    /// <see cref="MisfirePolicy.MisfireThreshold"/> old. Returns false if planning must wait for a node.</summary>
     internal static bool TryApplyPolicy(Decision decision, string cause) =>
         TryApplyPolicyThrough(decision, GetMisfireCutoff(decision.Now), cause, unintended: true, due =>
             IsMisfire(decision.Job.Definition.GetPlannedStart(due), decision.Now)
@@ -23,7 +23,7 @@ public static class Misfires
         return TryApplyPolicyThrough(decision, last, cause, unintended: false, _ => true);
     }
 
-    internal static void SkipDueTimesOfPause(Decision decision, string reason)
+    internal static void SkipPausedDueTimes(Decision decision, string reason)
     {
         if (!decision.Job.IsRevoking)
             Rollbacks.DiscardPossiblyStartedWork(decision);
@@ -102,7 +102,7 @@ public static class Misfires
             CatchUp.All => inWindow,
             _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
         };
-        var merelyLate = start + MisfirePolicy.Threshold;
+        var merelyLate = start + MisfirePolicy.MisfireThreshold;
         return latest < merelyLate ? merelyLate : Instants.Earlier(latest, inWindow);
     }
 
@@ -118,7 +118,7 @@ public static class Misfires
     // The last whole second that counts as a misfire.
     private static DateTimeOffset GetMisfireCutoff(DateTimeOffset now)
     {
-        var limit = now - MisfirePolicy.Threshold;
+        var limit = now - MisfirePolicy.MisfireThreshold;
         var second = JobState.TruncateToSecond(limit);
         return second == limit ? Planning.SecondBefore(second) : second;
     }

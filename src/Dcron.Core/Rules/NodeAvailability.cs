@@ -11,7 +11,8 @@ public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTi
 
     private ILookup<string, NodeView> NodesByName => field ??= nodes.ToLookup(node => node.Name);
 
-    /// <summary>Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null otherwise.</summary>
+    /// <summary>Why no node can run the job, or why its runs are <see cref="UnreportedDueTimes"/>. Null
+    /// otherwise.</summary>
     public JobProblem? FindProblem(JobView job)
     {
         if (nodes.Count == 0)
@@ -26,8 +27,10 @@ public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTi
             return ToProblem(MissReason.NoNode, why);
         if (holders.Exists(node => node.Drain is not null))
             return ToProblem(MissReason.Drained, why);
-        var absence = why is null ? null : $"{Unreported.FormatReason(job.Definition)}: the node is not connected";
-        return ToProblem(MissReason.Unreported, Unreported.DescribeOverdueReport(job, now) ?? absence);
+        var absence = why is null
+            ? null
+            : $"{UnreportedDueTimes.FormatReason(job.Definition)}: the node is not connected";
+        return ToProblem(MissReason.Unreported, UnreportedDueTimes.DescribeOverdueReport(job, now) ?? absence);
     }
 
     private static JobProblem? ToProblem(MissReason reason, string? cause) => cause is null ? null : new(reason, cause);

@@ -10,24 +10,26 @@ public static class OneOffs
     /// none.</param>
     public static ImmutableArray<string> GetPastTimeWarnings(Schedule schedule, JobView? stored, DateTimeOffset now)
     {
-        if (schedule is not OnceSchedule once || once.At > now)
+        if (schedule is not OnceSchedule once || once.DueTime > now)
             return [];
         var wasInTime =
             stored is { Definition.Schedule: OnceSchedule saved }
-            && saved.At == once.At
-            && (stored.UpdatedAt < once.At || !IsMissed(stored));
+            && saved.DueTime == once.DueTime
+            && (stored.UpdatedAt < once.DueTime || !IsMissed(stored));
         const string Remedy = "Set a later time, or run it manually";
-        return wasInTime ? [] : [$"schedule: {Instants.Format(once.At)} has passed, so the job will not run. {Remedy}"];
+        return wasInTime
+            ? []
+            : [$"schedule: {Instants.Format(once.DueTime)} has passed, so the job will not run. {Remedy}"];
     }
 
     /// <summary>Whether the only due time has passed without an execution or a later manual run.</summary>
     public static bool IsMissed(JobView job) =>
         job.Definition.Schedule is OnceSchedule once
-        && job.ScheduleCursor >= once.At
+        && job.ScheduleCursor >= once.DueTime
         && !job
             .OpenExecutions.Select(open => open.Id)
             .Concat(job.LastOutcomes.Select(last => last.Execution))
-            .Any(run => CoversDueTime(run, once.At));
+            .Any(run => CoversDueTime(run, once.DueTime));
 
     // A later run without a suffix belongs to the job's previous schedule.
     private static bool CoversDueTime(ExecutionId run, DateTimeOffset due) =>

@@ -45,7 +45,7 @@ public static class OverlapRules
     }
 
     /// <summary>Why the overlap policy skips the current due time, or null if it does not.</summary>
-    internal static string? WhySkipped(JobState job) =>
+    internal static string? GetOverlapSkipReason(JobState job) =>
         job switch
         {
             { Definition.Overlap: OverlapPolicy.Skip, Open: [var first, ..] } => $"overlap: {first.Id} was still open",

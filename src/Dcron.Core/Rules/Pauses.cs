@@ -126,7 +126,7 @@ public static class Pauses
     internal static void PauseAndRevokeAttempts(Decision decision, JobEvent.Paused paused)
     {
         decision.Emit(paused);
-        JobDecisions.Revoke(decision, o => o.StopsWithPause, "the job was paused");
+        JobDecisions.RevokeExecutions(decision, o => o.StopsWithPause, "the job was paused");
     }
 
     private static void ResumeAndHandleMisfires(Decision decision, bool skipsMissed = false)
@@ -139,7 +139,7 @@ public static class Pauses
         // Skip the missed due times now. A pending revocation would defer planning, and the later planning would apply
         // the job's own misfire policy instead of skipping them.
         if (skipsMissed)
-            Misfires.SkipDueTimesOfPause(decision, Misfires.FormatSkipReason(policy, cause));
+            Misfires.SkipPausedDueTimes(decision, Misfires.FormatSkipReason(policy, cause));
         if (decision.Job.IsRevoking || Misfires.TryApplyPolicyAfterPause(decision, cause))
             Planning.PlanDueTimes(decision, cause);
     }

@@ -40,7 +40,7 @@ public static class PendingPlacement
 
     internal static void PlaceWaitingAttempts(Decision decision)
     {
-        if (!decision.Job.HasAttempt(AttemptPhase.Unplaced))
+        if (!decision.Job.HasAttemptInPhase(AttemptPhase.Unplaced))
             return;
         var seen = decision.Job;
         foreach (var open in seen.Open.OrderBy(o => o.Due).ThenBy(o => o.Id.Suffix, StringComparer.Ordinal))
@@ -68,7 +68,7 @@ public static class PendingPlacement
     {
         if (ReferenceEquals(decision.State, seen))
             return open;
-        if (decision.State?.Find(open.Id) is not { } current)
+        if (decision.State?.FindOpenExecution(open.Id) is not { } current)
             return null;
         return current.Attempts.Any(a => a.Id == attempt.Id && a.Phase == AttemptPhase.Unplaced) ? current : null;
     }
@@ -88,7 +88,7 @@ public static class PendingPlacement
             return;
         if (place.RequiredNode is { } only)
         {
-            var isExcluded = Results.GetExcludedNodes(still, attempt.Id).Contains(only.Name);
+            var isExcluded = AttemptResultRules.GetExcludedNodes(still, attempt.Id).Contains(only.Name);
             if (isExcluded || WaitsForSlot(job, context, still, attempt))
                 return;
             var to = new PlannedAttempt(only.Name, only.Incarnation, attempt.Id.Number, attempt.StartAt);
@@ -103,7 +103,11 @@ public static class PendingPlacement
     }
 
     private static void Skip(Decision decision, AttemptId id, string reason) =>
-        Results.FinishAttempt(decision, id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+        AttemptResultRules.FinishAttempt(
+            decision,
+            id,
+            new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now)
+        );
 
     // Handles a due attempt that an earlier execution blocks. A retry belongs to a started execution, so it waits under
     // any policy.
@@ -187,13 +191,16 @@ public static class PendingPlacement
         var isFirstPlacement = HasPlaceholderNode(attempt.Id) && open.Attempts.Length == 1;
         if (isFirstPlacement)
             return Placement.ChooseNodes(job, context, open.Id);
-        if (Placement.ChooseUnusedNode(job, context, open.Id, Results.GetExcludedNodes(open, attempt.Id)) is { } other)
+        if (
+            Placement.ChooseUnusedNode(job, context, open.Id, AttemptResultRules.GetExcludedNodes(open, attempt.Id)) is
+            { } other
+        )
             return [other];
         return [];
     }
 
     internal static TimeSpan GetNodeWaitTimeout(JobState job, PlanningContext context) =>
-        job.Definition.Target.Wait ?? context.NoNodeGrace;
+        job.Definition.Target.Wait ?? context.DefaultNodeWaitTimeout;
 
     /// <summary>Assigns a node to an unplaced attempt. The first placement of a multi-node execution adds an attempt
     /// per node. Returns false if no node is eligible.</summary>

@@ -24,7 +24,7 @@ public static class Placement
             return [ChooseSingleNode(job, eligible, execution)];
         return target.Place == PlacementPolicy.LeastRunning
             ? ChooseLeastBusyNodes(job, eligible, execution, wanted)
-            : Targeting.TakeWrapping(eligible, GetNextRoundRobinIndex(job.LastNode, eligible), wanted);
+            : Targeting.TakeWithWraparound(eligible, GetNextRoundRobinIndex(job.LastNode, eligible), wanted);
     }
 
     public static NodeInfo? ChooseUnusedNode(
@@ -82,7 +82,11 @@ public static class Placement
     )
     {
         var start = (int)(Targeting.ComputeExecutionHash(execution) % (ulong)nodes.Count);
-        var drawn = Targeting.TakeWrapping(nodes, start, Math.Min(nodes.Count, Math.Max(MinSampledNodes, 2 * wanted)));
+        var drawn = Targeting.TakeWithWraparound(
+            nodes,
+            start,
+            Math.Min(nodes.Count, Math.Max(MinSampledNodes, 2 * wanted))
+        );
         var byLoad = drawn.OrderBy(n => GetLoad(job, n)).ThenBy(n => StableHash.Compute($"{execution} {n.Name}"));
         return [.. byLoad.Take(wanted)];
     }

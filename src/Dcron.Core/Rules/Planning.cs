@@ -5,7 +5,7 @@ namespace Dcron.Core.Rules;
 
 /// <summary>Turns due times into executions, or into skips with a reason. The job's cursor is the time through which
 /// this has been done. It moves when <see cref="JobState"/> applies the resulting events. <see cref="SteadyJob"/> plans
-/// frequent jobs and moves its own copy of the cursor, and <see cref="SavedJobs"/> sets the cursor of a restored
+/// frequent jobs and moves its own copy of the cursor, and <see cref="JobBackupRules"/> sets the cursor of a restored
 /// job.</summary>
 public static class Planning
 {
@@ -71,7 +71,7 @@ public static class Planning
             return null;
         if (job is { Deleted: true, Open.IsEmpty: true })
             return job.ParentOutbox.Undelivered.IsEmpty ? job.StartedThrough : null;
-        var again = context.Now + NodeRetryInterval;
+        var again = context.Now + PlacementRetryInterval;
         var waits =
             Joins.HasReadyJoin(job) || Backfills.IsWaitingForNode(job, context)
                 ? again
@@ -91,7 +91,7 @@ public static class Planning
     // jitter may delay.
     private static DateTimeOffset? GetPlacementRetryTime(JobState job, PlanningContext context, DateTimeOffset again)
     {
-        if (!job.HasAttempt(AttemptPhase.Unplaced))
+        if (!job.HasAttemptInPhase(AttemptPhase.Unplaced))
             return null;
         if (!context.Slots.HasConcurrencyLimit(job.Definition))
             return again;
@@ -112,7 +112,7 @@ public static class Planning
             return false;
         if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown)
             return SkipDueTime(decision, due, cooldown, unintended: false);
-        if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap)
+        if (due <= decision.Now && OverlapRules.GetOverlapSkipReason(job) is { } overlap)
             return SkipDueTime(decision, due, overlap);
 
         var id = ExecutionId.Scheduled(job.Name, due);
@@ -197,7 +197,7 @@ public static class Planning
     /// exclusions.</param>
     internal static void SkipDueTimesThrough(Decision decision, DateTimeOffset through, string reason, bool unintended)
     {
-        while (decision.Job.NextUnsettled is { } next && next <= through)
+        while (decision.Job.NextDueIgnoringPause is { } next && next <= through)
         {
             // A skip covers every due time in its range, so the range must not include one that has an execution.
             var job = decision.Job;
@@ -225,12 +225,12 @@ public static class Planning
         };
         if (context.GetDependents(job.Name) is not { IsEmpty: false } dependents)
             return skipped;
-        var latest = DueTimes.LatestBetween(job.Definition, after, through, MaxPropagatedSkips);
+        var latest = DueTimes.LatestBetween(job.Definition, after, through, MaxSkipsSentToDependents);
         return skipped with { Dependents = dependents, NotifiedDueTimes = [.. latest] };
     }
 
     /// <summary>The maximum number of due times per skip that are reported to dependent jobs.</summary>
-    public const int MaxPropagatedSkips = 20;
+    public const int MaxSkipsSentToDependents = 20;
 
     internal static JobEvent.ExecutionPlanned CreatePlannedEvent(
         JobState job,
@@ -264,10 +264,10 @@ public static class Planning
             return startAt;
         // If the start time has already passed, after an outage or a wait, count the node's offset from now. Otherwise
         // all nodes would start together.
-        return Instants.Later(startAt, JobState.TruncateToSecond(now)) + job.Definition.GetNodeOffset(node.Name);
+        return Instants.Later(startAt, JobState.TruncateToSecond(now)) + job.Definition.GetNodeStartDelay(node.Name);
     }
 
     internal static DateTimeOffset SecondBefore(DateTimeOffset due) => due.AddSeconds(-1);
 
-    private static readonly TimeSpan NodeRetryInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PlacementRetryInterval = TimeSpan.FromSeconds(1);
 }

@@ -37,7 +37,7 @@ public static class Rollbacks
             decision.Emit(skipped);
         }
 
-        if (!decision.Job.HasAttempt(AttemptPhase.Unplaced))
+        if (!decision.Job.HasAttemptInPhase(AttemptPhase.Unplaced))
             return;
         var attempts = decision.Job.Open.SelectMany(open => open.Attempts);
         foreach (var attempt in attempts.Where(attempt => attempt.Phase == AttemptPhase.Unplaced))
@@ -54,13 +54,13 @@ public static class Rollbacks
         if (attempt.StartAt > rollback.Through || attempt.PlannedAt > rollback.At)
             return false;
         var lost = new AttemptResult(Outcome.Lost, null, MayHaveRunReason, null, decision.Now);
-        Results.FinishAttempt(decision, attempt.Id, lost);
+        AttemptResultRules.FinishAttempt(decision, attempt.Id, lost);
         return true;
     }
 
     private static StoreRollback? FindApplicableRollback(Decision decision)
     {
-        if (decision.Context.Rollback is not { } rollback || decision.State is not { Deleted: false } job)
+        if (decision.Context.LatestStoreRollback is not { } rollback || decision.State is not { Deleted: false } job)
             return null;
         return job.CreatedAt <= rollback.At && job.Definition.OnLost != OnLost.Rerun ? rollback : null;
     }

@@ -52,7 +52,7 @@ public static class RunawayGuard
         // Evaluate the schedule only above the minimum limit, and stop once it has enough due times to allow the count.
         var factor = context.RunawayLimits.ScheduleRateMultiplier;
         var enough = (count + factor - 1) / factor;
-        var from = job.Rate.Since - MisfirePolicy.Threshold;
+        var from = job.Rate.Since - MisfirePolicy.MisfireThreshold;
         var through = context.PlanningHorizon;
         limit = Math.Max(limit, factor * DueTimes.Between(job.Definition, from, through).Take(enough).Count());
         return count > limit;

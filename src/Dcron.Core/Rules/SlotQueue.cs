@@ -40,7 +40,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
             if (job.UsedSlots == 0 && job.WaitingRequests.IsEmpty)
                 continue;
             slotsByJob[job.Job] = job;
-            AdjustCounts(job, 1);
+            AdjustUsageCounts(job, 1);
             foreach (var request in job.WaitingRequests)
                 waitingEntries.Add(new QueueEntry(job.Priority, request, job.LimitNames));
         }
@@ -86,7 +86,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
         return given.ToImmutable();
     }
 
-    public ImmutableArray<LimitView> Limits =>
+    public ImmutableArray<LimitView> LimitViews =>
         [.. allLimits.Select(l => new LimitView(l.Name, l.Max, usedSlotsByLimit[l.Name], waitingCountByLimit[l.Name]))];
 
     /// <summary>The waiting requests in queue order, each with the limits that block it.</summary>
@@ -172,12 +172,12 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
     {
         if (!slotsByJob.Remove(job, out var known))
             return;
-        AdjustCounts(known, -1);
+        AdjustUsageCounts(known, -1);
         foreach (var request in known.WaitingRequests)
             waitingEntries.Remove(new QueueEntry(known.Priority, request, known.LimitNames));
     }
 
-    private void AdjustCounts(JobSlots job, int sign)
+    private void AdjustUsageCounts(JobSlots job, int sign)
     {
         foreach (var limit in job.LimitNames)
         {

@@ -64,7 +64,7 @@ public sealed class SlotState(SlotLimits limits)
     }
 
     private static bool IsUnplaced(JobState? job, AttemptId id) =>
-        job?.Find(id.Execution)?.Attempts.Any(a => a.Id == id && a.Phase == AttemptPhase.Unplaced) == true;
+        job?.FindOpenExecution(id.Execution)?.Attempts.Any(a => a.Id == id && a.Phase == AttemptPhase.Unplaced) == true;
 
     private JobSlots ComputeUsage(JobId id, JobState? job, PlanningContext context)
     {

@@ -101,7 +101,7 @@ public sealed class SteadyJob
     /// <summary>Plans <see cref="NextDue"/>. Null if it is beyond the horizon or needs the full rules.</summary>
     public JobEvent.ExecutionPlanned? TryPlanNextExecution(PlanningContext context)
     {
-        if (NextDue is not { } due || due > context.PlanningHorizon || due <= context.Rollback?.Through)
+        if (NextDue is not { } due || due > context.PlanningHorizon || due <= context.LatestStoreRollback?.Through)
             return null;
         var minLimit = context.RunawayLimits.MinLimitPerMinute;
         if (minLimit > 0 && executionRate.Count > minLimit)

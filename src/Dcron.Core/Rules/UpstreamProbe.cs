@@ -15,7 +15,7 @@ public sealed record UpstreamProbe
         Dependent = dependent;
         Parent = parent;
         Due = due;
-        Suffix = suffix;
+        ExecutionSuffix = suffix;
         JobsToCheck = [(parent, false)];
         VisitedJobs = [parent];
     }
@@ -26,7 +26,7 @@ public sealed record UpstreamProbe
 
     public DateTimeOffset Due { get; }
 
-    public string Suffix { get; }
+    public string ExecutionSuffix { get; }
 
     private ImmutableStack<(JobId Job, bool ParentsAsked)> JobsToCheck { get; init; }
 
@@ -61,18 +61,18 @@ public sealed record UpstreamProbe
 
     // Whether the job has an open execution or an undelivered result for the due time.
     private bool HasPendingResult(JobState job) =>
-        job.Open.Any(open => open.Due == Due && (open.InPlaceOf ?? open.Id.Suffix ?? "") == Suffix)
-        || job.ParentOutbox.Undelivered.Any(end => end.Due == Due && end.Suffix == Suffix);
+        job.Open.Any(open => open.Due == Due && (open.InPlaceOf ?? open.Id.Suffix ?? "") == ExecutionSuffix)
+        || job.ParentOutbox.Undelivered.Any(end => end.Due == Due && end.Suffix == ExecutionSuffix);
 
     private bool MayStillStart(JobState job, PlanningContext context)
     {
         if (job.Deleted || context.QuarantineReason is not null)
             return false;
         if (!job.Parents.IsEmpty)
-            return job.DependentInbox.FindJoin(Due, Suffix) is { Settled: false } join
+            return job.DependentInbox.FindJoin(Due, ExecutionSuffix) is { Settled: false } join
                 && (job.Pause is null || WouldCatchUpAfterPause(job, join.ReadyAt, context));
-        if (Suffix.Length > 0)
-            return job.Backfill is { } backfill && backfill.Id == Suffix && backfill.Left.Contains(Due);
+        if (ExecutionSuffix.Length > 0)
+            return job.Backfill is { } backfill && backfill.Id == ExecutionSuffix && backfill.Left.Contains(Due);
         if (Due > context.Now)
             return true;
         return Due > job.Cursor
@@ -91,7 +91,7 @@ public sealed record UpstreamProbe
             return new Cause($"there is no job '{name}'");
         if (context.QuarantineReason is not null)
             return new Cause($"'{name}' is quarantined");
-        if (Suffix.Length > 0)
+        if (ExecutionSuffix.Length > 0)
             return new Cause($"'{name}' has no part in this run");
         if (job.Parents.IsEmpty && !IsScheduledAtDueTime(job))
             return new Cause($"'{name}' is not due then") { Expected = true };

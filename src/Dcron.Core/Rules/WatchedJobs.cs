@@ -10,7 +10,7 @@ namespace Dcron.Core.Rules;
 public static class WatchedJobs
 {
     /// <summary>Copies only the fields that a node may declare. Null unless it is a valid line of the node.</summary>
-    public static JobDefinition? SanitizeDeclaration(JobDefinition job, string node) =>
+    public static JobDefinition? SanitizeDeclaredJob(JobDefinition job, string node) =>
         job is not { Crontab.Nodes: [var holder], Work: ShellWork work, Schedule: not AfterSchedule }
         || holder != node
         || !WatchedNames.HasValidNameSuffix(job)

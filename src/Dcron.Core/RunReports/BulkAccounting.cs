@@ -25,14 +25,14 @@ public sealed class BulkAccounting(
     private readonly List<long> succeededDueTimes = [],
         dueTimesWithoutSuccess = [];
 
-    public ScheduledJob GetScheduledJob(JobView job) =>
+    public JobDueTimes GetJobDueTimes(JobView job) =>
         dueTimeCache.GetDueTimes(job.Definition) is { } all
             ? new(job, all, GetDueTimesAfter(all, job.CreatedAt).Length)
             : new(job, null, EstimatedRecordCount: 1_000);
 
     /// <summary>Counts a job without reading its history, if its recent outcomes include a success for every due
     /// time.</summary>
-    public bool TryCountFromRecentOutcomes(ScheduledJob asked)
+    public bool TryCountFromRecentOutcomes(JobDueTimes asked)
     {
         var (job, all, records) = asked;
         if (records > JobState.MaxLastOutcomes || all is null)
@@ -60,11 +60,11 @@ public sealed class BulkAccounting(
     }
 
     /// <returns>False if nothing was counted, and the job must be read individually.</returns>
-    public bool TryCountFromSummary(ScheduledJob asked, JobSummary summary)
+    public bool TryCountFromSummary(JobDueTimes asked, JobSummary summary)
     {
         var job = asked.View;
         var others = summary.OtherRecords;
-        if (summary.IsOmitted || job.QuarantineReason is not null || asked.DueTimes is not { } all)
+        if (summary.RequiresSeparateRead || job.QuarantineReason is not null || asked.DueTimes is not { } all)
             return false;
         succeededDueTimes.Clear();
         foreach (var series in summary.SuccessfulDueTimes)
@@ -147,7 +147,7 @@ public sealed class BulkAccounting(
                 if (recorded.Id != id || ExecutionViews.GetDecidingAttempt(recorded).Result.Outcome != last.Outcome)
                     return false;
             }
-            else if (now - last.At < ExecutionFacts.RecordingGracePeriod)
+            else if (now - last.At < ExecutionMerger.RecordingGracePeriod)
             {
                 // If all recent outcomes are unrecorded, older ones may be unrecorded too.
                 if (!IsScheduledRunSuccess(last) || ++added == JobState.MaxLastOutcomes)
@@ -178,7 +178,7 @@ public sealed class BulkAccounting(
     // have more attempts.
     private bool MayHistoryBeIncomplete(JobView job, RecordedRange others)
     {
-        if (others.TrimmedThrough > now - (2 * ExecutionFacts.RecordingGracePeriod) && !HasAllRecentOutcomes(job))
+        if (others.TrimmedThrough > now - (2 * ExecutionMerger.RecordingGracePeriod) && !HasAllRecentOutcomes(job))
             return true;
         foreach (var execution in others.Executions)
         foreach (var attempt in execution.Attempts)
@@ -193,7 +193,7 @@ public sealed class BulkAccounting(
     private bool HasAllRecentOutcomes(JobView job) =>
         areViewsCurrent
         && job.LastOutcomes is [.., var oldest]
-        && now - oldest.At > ExecutionFacts.RecordingGracePeriod;
+        && now - oldest.At > ExecutionMerger.RecordingGracePeriod;
 
     private void CollectDueTimesWithoutSuccess(ReadOnlySpan<long> scheduled)
     {
@@ -244,4 +244,4 @@ public sealed class BulkAccounting(
 /// <param name="DueTimes">Due times of the current schedule in the window, in Unix seconds, or null if unknown. The
 /// array is shared with other jobs.</param>
 /// <param name="EstimatedRecordCount">Estimated number of history records in the window, before trimming.</param>
-public readonly record struct ScheduledJob(JobView View, long[]? DueTimes, int EstimatedRecordCount);
+public readonly record struct JobDueTimes(JobView View, long[]? DueTimes, int EstimatedRecordCount);

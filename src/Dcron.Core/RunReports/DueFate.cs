@@ -48,15 +48,15 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 
     /// <summary>Whether this due time can be rerun. Due times blocked by an upstream job cannot, because they would run
     /// without their dependencies. Nor can those with an unknown outcome, because they may have run.</summary>
-    public bool CanRunAgain => IsFailure && !IsBlockedByUpstream && !IsLocal;
+    public bool CanRunAgain => IsFailure && !IsBlockedByUpstream && !IsPerNodeLine;
 
     /// <summary>Whether the due time can be marked as succeeded, which requires that it failed or that its skip is
     /// final.</summary>
-    public bool CanBeMarked =>
-        !IsLocal && (IsFailure || Fate == Fate.LeftOut) && Entry.Outcome != DueTimeOutcome.Pending;
+    public bool CanBeMarkedSucceeded =>
+        !IsPerNodeLine && (IsFailure || Fate == Fate.LeftOut) && Entry.Outcome != DueTimeOutcome.Pending;
 
     /// <summary>Whether the job is a per-node crontab line. Only the line's own node can run such a due time.</summary>
-    public bool IsLocal { get; init; }
+    public bool IsPerNodeLine { get; init; }
 
     /// <summary>The upstream job that the reason names, in the format of <see cref="Cause.Text"/>.</summary>
     public JobId? BlockingJob => IsBlockedByUpstream ? StoredReason.FindUpstreamJob(Entry.Reason) : null;
@@ -134,12 +134,12 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             DueTimeOutcome.Skipped => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason)
                 ? Fate.LeftOut
                 : Fate.NeverRan,
-            DueTimeOutcome.Pending when job.Definition.IsLocal && now - entry.Due > Unreported.ReportGracePeriod =>
-                Fate.Unknown,
+            DueTimeOutcome.Pending
+                when job.Definition.IsLocal && now - entry.Due > UnreportedDueTimes.ReportGracePeriod => Fate.Unknown,
             DueTimeOutcome.Open or DueTimeOutcome.Pending => Fate.Open,
-            DueTimeOutcome.Unknown when entry.Due > now - ExecutionFacts.RecordingGracePeriod => Fate.Open,
+            DueTimeOutcome.Unknown when entry.Due > now - ExecutionMerger.RecordingGracePeriod => Fate.Open,
             _ => Fate.Unknown,
         };
-        return new DueFate(job.Definition.Name, fate, entry) { IsLocal = job.Definition.IsLocal };
+        return new DueFate(job.Definition.Name, fate, entry) { IsPerNodeLine = job.Definition.IsLocal };
     }
 }

@@ -19,7 +19,7 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
         {
             (false, AlertKind.TooLong) => $"{RunReportFormatter.FormatJobNames(Jobs)} took too long",
             (false, AlertKind.Late) => $"{RunReportFormatter.FormatJobNames(Jobs)} started late",
-            _ => AlertWords.FormatHeadline(
+            _ => AlertFormatter.FormatHeadline(
                 new Alert(Kind, "", default, ""),
                 RunReportFormatter.FormatJobNames(Jobs),
                 isPlural: Jobs.Length > 1
@@ -46,12 +46,12 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             .ToLookup(alert => alert.Subject);
         List<Alert> firing = [],
             resolved = [];
-        foreach (var job in jobs.Where(job => !JobFindings.IsStoppedOnPurpose(job)))
+        foreach (var job in jobs.Where(job => !JobFindings.IsIntentionallyStopped(job)))
         {
             var name = job.Definition.Name;
             var open = job
                 .Alerts.Where(alert => alert.At < window.To)
-                .Select(a => new Alert(AlertWords.ParseKind(a.Kind), name.Value, a.At, a.Cause))
+                .Select(a => new Alert(AlertFormatter.ParseKind(a.Kind), name.Value, a.At, a.Cause))
                 .ToList();
 
             // A failed job has usually missed its deadline too, which is not a separate problem.
@@ -71,7 +71,7 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
 
     private static IEnumerable<ReportedAlert> GroupByKindAndCause(List<Alert> alerts, bool isFiring) =>
         from ofKind in alerts.GroupBy(alert => alert.Kind).OrderBy(ofKind => ofKind.Key)
-        from same in AlertWords.GroupByReason(ofKind)
+        from same in AlertFormatter.GroupByReason(ofKind)
         let jobs = same.Select(alert => JobId.Parse(alert.Subject))
         select new ReportedAlert(ofKind.Key, [.. jobs], same[0].Cause, isFiring);
 }

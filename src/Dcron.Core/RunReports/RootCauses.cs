@@ -25,7 +25,7 @@ public static class RootCauses
     /// <param name="diagnose">Returns null if only the recorded reason is known.</param>
     public static List<RunReportGroup> GroupByCause(
         IReadOnlyList<DueFate> notable,
-        JobChains chains,
+        VisibleJobGraph chains,
         Func<DueFate, Diagnosis?> diagnose
     )
     {
@@ -88,18 +88,18 @@ public static class RootCauses
             var (text, isShared) = Diagnose(root);
             // The note of a run marked as succeeded is user text, so compare it verbatim.
             if (root.Fate == Fate.Marked)
-                return (RunReportFormatter.State(root), false, text, null);
+                return (RunReportFormatter.FormatState(root), false, text, null);
 
             // Compare these reasons verbatim. The usual grouping key ignores digits, so it would merge reasons about
             // nodes web1 and web2.
-            if (Unreported.IsUnreportedReason(text) || StoredReason.IsUnrecorded(text))
-                return (RunReportFormatter.State(root), false, text, null);
+            if (UnreportedDueTimes.IsUnreportedReason(text) || StoredReason.IsUnrecorded(text))
+                return (RunReportFormatter.FormatState(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))
                 shapes[(root.Job, text)] = shape = OutputLines.ToGroupingKey(
                     text.Replace($"'{root.Job}'", "", StringComparison.Ordinal)
                 );
             var isBeingRerun = root is { Fate: Fate.Open, IsRerun: true };
-            return (RunReportFormatter.State(root), isBeingRerun, shape, isShared ? null : root.Job);
+            return (RunReportFormatter.FormatState(root), isBeingRerun, shape, isShared ? null : root.Job);
         }
     }
 
@@ -116,7 +116,7 @@ public static class RootCauses
     private static RunReportGroup WithBlockedSteps(
         RunReportGroup group,
         Dictionary<(JobId, DateTimeOffset), DueFate> known,
-        JobChains chains
+        VisibleJobGraph chains
     )
     {
         var blocked = new List<DueFate>();
@@ -124,10 +124,10 @@ public static class RootCauses
         var latest = RunReportGroup.SelectLatestPerJob(group.RootFailures);
         foreach (var roots in latest.GroupBy(root => root.Due, root => root.Job))
         {
-            var skipped = JobChains
+            var skipped = VisibleJobGraph
                 .TraverseBreadthFirst(roots, job => chains.GetVisibleDependents(job).Where(IsSkipped))
                 .ToList();
-            var upstream = JobChains.TraverseBreadthFirst(skipped, job =>
+            var upstream = VisibleJobGraph.TraverseBreadthFirst(skipped, job =>
                 IsSkipped(job) ? chains.GetVisibleParents(job) : []
             );
             blocked.AddRange(chains.SortByRunOrder(skipped).Select(job => known[(job, roots.Key)]));
@@ -148,7 +148,7 @@ public static class RootCauses
     private static DueFate FindRootCause(
         DueFate due,
         Dictionary<(JobId, DateTimeOffset), DueFate> known,
-        JobChains chains
+        VisibleJobGraph chains
     )
     {
         if (!due.IsBlockedByUpstream)

@@ -4,7 +4,7 @@ using Dcron.Core.Executions;
 namespace Dcron.Core.RunReports;
 
 /// <summary>One property's value in the last successful run and in the failed run.</summary>
-public sealed record Difference(string PropertyName, string Before, string After);
+public sealed record Difference(string PropertyName, string SuccessfulRunValue, string FailedRunValue);
 
 /// <summary>How a failed run differs from the last successful one.</summary>
 /// <param name="LastSuccessfulRun">Null if no earlier successful run is recorded.</param>
@@ -66,7 +66,7 @@ public sealed record RunComparison(
             new(RevisionPropertyName, good.Revision.ToString(), failed.Revision.ToString()),
         ];
         // Do not report the arguments as unchanged, because the edit may have changed the job's default arguments.
-        if (good.Revision != failed.Revision && all[1].Before == all[1].After)
+        if (good.Revision != failed.Revision && all[1].SuccessfulRunValue == all[1].FailedRunValue)
             all.RemoveAt(1);
         if ((GetDurationSeconds(goodAttempt), GetDurationSeconds(failedAttempt)) is ({ } was, { } took))
         {
@@ -77,8 +77,11 @@ public sealed record RunComparison(
 
         return new RunComparison(
             good.Id,
-            [.. all.Where(one => one.Before != one.After)],
-            [.. all.Where(one => one.Before == one.After).Select(one => one.PropertyName.ToLowerInvariant())],
+            [.. all.Where(one => one.SuccessfulRunValue != one.FailedRunValue)],
+            [
+                .. all.Where(one => one.SuccessfulRunValue == one.FailedRunValue)
+                    .Select(one => one.PropertyName.ToLowerInvariant()),
+            ],
             [.. OutputLines.FindNewLines(lines, OutputLines.SplitAndSanitize(goodAttempt.Output)).Take(MaxOutputLines)]
         );
     }

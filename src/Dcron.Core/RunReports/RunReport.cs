@@ -80,7 +80,7 @@ public sealed record RunReportGroup(
 )
 {
     /// <summary>The maximum number of due times in one rerun request.</summary>
-    public const int MaxReruns = 1000;
+    public const int MaxRerunTargets = 1000;
 
     public DueFate PrimaryFailure => RootFailures[0];
 
@@ -103,10 +103,10 @@ public sealed record RunReportGroup(
     /// other branch of a diamond-shaped workflow.</summary>
     public ImmutableArray<DueFate> OtherBlockingFailures { get; init; } = [];
 
-    public IEnumerable<ExecutionId> Repairs =>
+    public IEnumerable<ExecutionId> AllRerunTargets =>
         RerunTargets.IsEmpty
             ? []
-            : RerunTargets.Concat(OtherBlockingFailures.Select(due => due.RerunTarget)).Take(MaxReruns);
+            : RerunTargets.Concat(OtherBlockingFailures.Select(due => due.RerunTarget)).Take(MaxRerunTargets);
 
     /// <summary>The jobs that did not run because of this group's failures.</summary>
     public IEnumerable<JobId> BlockedJobs => DownstreamDueTimes.Concat(BlockedSteps).Select(due => due.Job).Distinct();
@@ -124,13 +124,13 @@ public sealed record RunReportGroup(
     public RunComparison? LastSuccessComparison { get; init; }
 
     /// <summary>Describes what has happened to the job of <see cref="PrimaryFailure"/> since. May be empty.</summary>
-    public string LaterEventsText { get; init; } = "";
+    public string SinceFailureSummary { get; init; } = "";
 
     internal static IEnumerable<DueFate> SelectLatestPerJob(IEnumerable<DueFate> roots) =>
         roots
             .GroupBy(root => root.Job)
             .SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissedJoins))
-            .Take(MaxReruns);
+            .Take(MaxRerunTargets);
 }
 
 /// <summary>Jobs that are connected by dependencies, for one due time.</summary>
@@ -153,7 +153,7 @@ public sealed record WorkflowStep(JobId Job, int Depth, DueFate? Result)
     /// <summary>The number of upstream jobs that are deleted or outside the reader's label scope.</summary>
     public int HiddenParentCount { get; init; }
 
-    public string State => Result is null ? "not reached" : RunReportFormatter.State(Result);
+    public string DisplayState => Result is null ? "not reached" : RunReportFormatter.FormatState(Result);
 
     /// <summary>The state in the HTTP API, which keeps its released values.</summary>
     public string ApiState =>
@@ -163,6 +163,6 @@ public sealed record WorkflowStep(JobId Job, int Depth, DueFate? Result)
             Fate.NeverRan => "never ran",
             Fate.LeftOut => "left out",
             Fate.Unknown => "not on record",
-            _ => State,
+            _ => DisplayState,
         };
 }

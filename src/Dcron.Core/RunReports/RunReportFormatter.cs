@@ -19,7 +19,7 @@ public static class RunReportFormatter
             _ => "not recorded",
         };
 
-    public static string State(DueFate due) =>
+    public static string FormatState(DueFate due) =>
         (due.Fate, due.Entry.Outcome) switch
         {
             (Fate.Failed, DueTimeOutcome.TimedOut) => "timed out",
@@ -38,12 +38,12 @@ public static class RunReportFormatter
         var verb = root.Fate switch
         {
             Fate.Ran => "succeeded on rerun",
-            Fate.Open => root.IsRerun ? $"{@is} being rerun" : $"{@is} still {State(root)}",
+            Fate.Open => root.IsRerun ? $"{@is} being rerun" : $"{@is} still {FormatState(root)}",
             Fate.NeverRan => "did not run",
             Fate.Unknown => $"{(many ? "have" : "has")} no recorded result",
             _ => root.Entry.Outcome is DueTimeOutcome.Failed or DueTimeOutcome.TimedOut
-                ? State(root)
-                : $"{was} {State(root)}",
+                ? FormatState(root)
+                : $"{was} {FormatState(root)}",
         };
         var runs = group.RootFailures.Length;
         return $"{FormatJobNames(group.Jobs)} {verb}"

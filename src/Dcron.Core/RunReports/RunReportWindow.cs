@@ -22,7 +22,7 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
     public DateTimeOffset LastIncludedSecond => JobState.TruncateToSecond(To.AddTicks(-1));
 
     /// <summary>The range as absolute UTC timestamps, for links.</summary>
-    public string AbsoluteRangeText => $"{Instants.Format(From)} to {Instants.Format(To)}";
+    public string UtcRangeText => $"{Instants.Format(From)} to {Instants.Format(To)}";
 
     public string DisplayRange => $"{FormatTime(From)} to {FormatTime(To)}, {Zone.Id}";
 

@@ -6,8 +6,8 @@ namespace Dcron.Core.RunReports;
 /// range.</summary>
 internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
 {
-    private static readonly TimeOnly EveningStart = new(18, 0);
-    private static readonly TimeOnly MorningEnd = new(9, 0);
+    private static readonly TimeOnly OvernightStart = new(18, 0);
+    private static readonly TimeOnly OvernightEnd = new(9, 0);
     private static readonly string[] RangeSeparators = [" to ", " until ", " till ", " - "];
     private static readonly string[] DurationUnitNames = ["second", "minute", "hour", "day", "week"];
     private static readonly string[] TimeFormats = ["H:mm", "H:mm:ss", "htt", "h:mmtt"];
@@ -56,15 +56,15 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
     private Stretch? ParseSinglePhrase(string text)
     {
         text = RemovePrefix(text, "the ");
-        var monday = PreviousWeekday(DayOfWeek.Monday, today.AddDays(1));
+        var monday = GetPreviousWeekday(DayOfWeek.Monday, today.AddDays(1));
         switch (text)
         {
             case "now":
                 return (now, now);
             case "last night" or "night" or "overnight":
-                return OvernightRange(today.AddDays(-1));
+                return GetOvernightRange(today.AddDays(-1));
             case "tonight":
-                return OvernightRange(now < ToUtc(today, MorningEnd) ? today.AddDays(-1) : today);
+                return GetOvernightRange(now < ToUtc(today, OvernightEnd) ? today.AddDays(-1) : today);
             case "this morning":
                 return (ToUtc(today), ToUtc(today, new TimeOnly(12, 0)));
             case "this week":
@@ -76,8 +76,8 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
             case "last month":
                 return (ToUtc(today.AddDays(1 - today.Day).AddMonths(-1)), ToUtc(today.AddDays(1 - today.Day)));
             case "weekend" or "this weekend" or "last weekend":
-                var friday = PreviousWeekday(DayOfWeek.Friday, today);
-                return (ToUtc(friday, EveningStart), ToUtc(friday.AddDays(3), MorningEnd));
+                var friday = GetPreviousWeekday(DayOfWeek.Friday, today);
+                return (ToUtc(friday, OvernightStart), ToUtc(friday.AddDays(3), OvernightEnd));
         }
 
         if (Instants.TryParseInSafeRange(text.ToUpperInvariant(), out var instant))
@@ -97,7 +97,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         if (blank < 0 || ParseDay(text[..blank]) is not { } day)
             return null;
         if (text[(blank + 1)..] is "night" or "evening")
-            return OvernightRange(day);
+            return GetOvernightRange(day);
         return ParseTimeOfDay(text[(blank + 1)..]) is { } time ? CreateEmptyRangeAt(day, time) : null;
     }
 
@@ -106,7 +106,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         if (text is "today" or "yesterday")
             return today.AddDays(text == "today" ? 0 : -1);
         if (ParseWeekday(RemovePrefix(text, "last ")) is { } weekday)
-            return PreviousWeekday(weekday, today);
+            return GetPreviousWeekday(weekday, today);
         if (ParseDate(text) is { } date)
             return date;
         var thisYear = ParseDate($"{text} {today.Year}");
@@ -153,13 +153,14 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
             : null;
     }
 
-    private static DateOnly PreviousWeekday(DayOfWeek weekday, DateOnly day) =>
+    private static DateOnly GetPreviousWeekday(DayOfWeek weekday, DateOnly day) =>
         day.AddDays(-1 - ((day.DayOfWeek - weekday + 6) % 7));
 
     private static string RemovePrefix(string text, string start) =>
         text.StartsWith(start, StringComparison.Ordinal) ? text[start.Length..] : text;
 
-    private Stretch OvernightRange(DateOnly day) => (ToUtc(day, EveningStart), ToUtc(day.AddDays(1), MorningEnd));
+    private Stretch GetOvernightRange(DateOnly day) =>
+        (ToUtc(day, OvernightStart), ToUtc(day.AddDays(1), OvernightEnd));
 
     private Stretch CreateEmptyRangeAt(DateOnly day, TimeOnly time) => (ToUtc(day, time), ToUtc(day, time));
 

@@ -14,7 +14,7 @@ public sealed partial class AnchoredSchedule : Schedule
     {
         zone = context.Zone;
         Period = period;
-        Start = new DateTimeOffset(start, TimeSpan.Zero);
+        FirstDueTime = new DateTimeOffset(start, TimeSpan.Zero);
         LocalStart = new DateTime(localStart);
     }
 
@@ -22,23 +22,23 @@ public sealed partial class AnchoredSchedule : Schedule
     public TimeSpan Period { get; }
 
     /// <summary>The first due time, in UTC.</summary>
-    public DateTimeOffset Start { get; }
+    public DateTimeOffset FirstDueTime { get; }
 
     /// <summary>The start in the schedule's zone. Later days use this time even if a clock change skipped it.</summary>
     internal DateTime LocalStart { get; }
 
     public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
-        if (after < Start)
-            return Start;
+        if (after < FirstDueTime)
+            return FirstDueTime;
 
         // For a period of whole days, start the search one period early. The zone's offset may have changed by up to a
         // day since the start, so the count of calendar days can be behind the elapsed time.
         var inDays = Period.Ticks % TimeSpan.TicksPerDay == 0;
-        var elapsed = (after - Start).Ticks / Period.Ticks;
+        var elapsed = (after - FirstDueTime).Ticks / Period.Ticks;
         for (var count = inDays ? Math.Max(1, elapsed - 1) : elapsed + 1; ; count++)
         {
-            var ticks = (inDays ? LocalStart.Ticks : Start.UtcTicks) + ((Int128)count * Period.Ticks);
+            var ticks = (inDays ? LocalStart.Ticks : FirstDueTime.UtcTicks) + ((Int128)count * Period.Ticks);
             if (ticks > ZoneClock.MaxSupportedTicks)
                 return null;
             var due = inDays ? zone.ToUtcTicks((long)ticks) : (long)ticks;
@@ -56,7 +56,7 @@ public sealed partial class AnchoredSchedule : Schedule
         List<Problem> problems
     )
     {
-        if (StartRegex().Match(start) is not { Success: true } shape)
+        if (StartTimeRegex().Match(start) is not { Success: true } shape)
             return Refuse("'from' must be followed by a date, optionally with a time in whole seconds and an offset");
 
         var time = shape.Groups["time"].Value;
@@ -74,7 +74,7 @@ public sealed partial class AnchoredSchedule : Schedule
 
         var ticks = at.UtcTicks;
         return offset.Length > 0
-            ? new AnchoredSchedule(text, context, period, ticks, ticks + context.Zone.GetPeriodAt(ticks).Offset)
+            ? new AnchoredSchedule(text, context, period, ticks, ticks + context.Zone.GetPeriodAt(ticks).OffsetTicks)
             : new AnchoredSchedule(text, context, period, context.Zone.ToUtcTicks(ticks), ticks);
 
         Schedule? Refuse(string message)
@@ -89,5 +89,5 @@ public sealed partial class AnchoredSchedule : Schedule
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
         Timeout.Infinite
     )]
-    private static partial Regex StartRegex();
+    private static partial Regex StartTimeRegex();
 }

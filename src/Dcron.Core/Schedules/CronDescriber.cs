@@ -116,7 +116,7 @@ internal static class CronDescriber
             return on;
         var condition = weekdays is null
             ? DescribeWeekdays(weekday, weekdays)[3..]
-            : "a " + ScheduleDescriber.JoinList([.. weekdays.Select(DayName)], "or");
+            : "a " + ScheduleDescriber.JoinList([.. weekdays.Select(GetDayName)], "or");
         return $"{on}, if it is {condition},";
     }
 
@@ -165,15 +165,15 @@ internal static class CronDescriber
             return "on weekdays";
         return days is [0, 6]
             ? "at weekends"
-            : "on " + ScheduleDescriber.JoinList([.. days.OrderBy(d => d == 0).Select(d => DayName(d) + "s")]);
+            : "on " + ScheduleDescriber.JoinList([.. days.OrderBy(d => d == 0).Select(d => GetDayName(d) + "s")]);
     }
 
     private static string? FindSingleDayName(string field) =>
         CronValues.TryExpandField(field, 0, CronValues.SundayAsSeven, out var days) && days is [var day]
-            ? DayName(day)
+            ? GetDayName(day)
             : null;
 
-    private static string DayName(int day) => ((DayOfWeek)day).ToString();
+    private static string GetDayName(int day) => ((DayOfWeek)day).ToString();
 
     private static string FormatTime(int hour, int minute, int second) =>
         second == 0

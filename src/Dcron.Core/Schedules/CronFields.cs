@@ -73,7 +73,7 @@ internal sealed class CronFields
     private static string NormalizeField(string field, int position, JobId job)
     {
         if (HashRanges.ContainsHashRange(field))
-            field = HashRanges.ReplaceWithJobValues(field, position, job) ?? field;
+            field = HashRanges.ExpandForJob(field, position, job) ?? field;
         if (field is "~" or "h")
             return "H";
         if (field.StartsWith("~/", StringComparison.Ordinal) || field.StartsWith("h/", StringComparison.Ordinal))
@@ -104,13 +104,13 @@ internal sealed class CronFields
         }
         catch (CronFormatException refused)
         {
-            return ExtractReason(refused.Message);
+            return ExtractParseErrorReason(refused.Message);
         }
     }
 
     // Extracts the reason from a Cronos message such as "The given cron expression has an invalid format. Minutes:
     // Value must be a number between 0 and 59 (all inclusive)."
-    private static string ExtractReason(string message)
+    private static string ExtractParseErrorReason(string message)
     {
         var start = message.IndexOf(": ", StringComparison.Ordinal);
         var reason = message[(start + 2)..].TrimEnd('.').Replace(" (all inclusive)", "", StringComparison.Ordinal);

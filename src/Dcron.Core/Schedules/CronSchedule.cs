@@ -103,7 +103,7 @@ public sealed class CronSchedule : Schedule
     private long? GetNextUtcTicksInZone(long after)
     {
         var stretch = zone.GetPeriodAt(after);
-        var from = after + stretch.Offset;
+        var from = after + stretch.OffsetTicks;
         var inclusive = false;
         if (!runsTwiceInRepeatedHour && from < stretch.RepeatedLocalTimeEnd)
         {
@@ -113,16 +113,16 @@ public sealed class CronSchedule : Schedule
 
         while (GetNextLocalTicks(from, inclusive) is { } next)
         {
-            if (next < stretch.End + stretch.Offset)
-                return next - stretch.Offset;
-            if (stretch.End >= ZoneClock.MaxSupportedTicks)
+            if (next < stretch.EndUtcTicks + stretch.OffsetTicks)
+                return next - stretch.OffsetTicks;
+            if (stretch.EndUtcTicks >= ZoneClock.MaxSupportedTicks)
                 return null;
 
-            var following = zone.GetPeriodAt(stretch.End);
-            if (next < stretch.End + following.Offset && !SkipsDaylightSavingGap)
-                return stretch.End;
+            var following = zone.GetPeriodAt(stretch.EndUtcTicks);
+            if (next < stretch.EndUtcTicks + following.OffsetTicks && !SkipsDaylightSavingGap)
+                return stretch.EndUtcTicks;
 
-            from = stretch.End + following.Offset;
+            from = stretch.EndUtcTicks + following.OffsetTicks;
             if (!runsTwiceInRepeatedHour && from < following.RepeatedLocalTimeEnd)
                 from = following.RepeatedLocalTimeEnd;
             stretch = following;

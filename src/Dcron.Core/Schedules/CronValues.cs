@@ -43,7 +43,7 @@ internal static class CronValues
             if (step == 0 || !TryParseRange(range, item.Contains('/'), first, last, out var from, out var count))
                 return false;
             for (var i = 0; i < count; i += step)
-                found.Add(first + ((from - first + i) % CycleLength(first, last)));
+                found.Add(first + ((from - first + i) % GetCycleLength(first, last)));
         }
 
         values = [.. found];
@@ -71,12 +71,12 @@ internal static class CronValues
         if (stepped && to < from && from == last && last == SundayAsSeven)
             return false;
         // A descending range wraps around: 22-2 runs from late evening to early morning.
-        count = to >= from ? to - from + 1 : CycleLength(first, last) - (from - to) + 1;
+        count = to >= from ? to - from + 1 : GetCycleLength(first, last) - (from - to) + 1;
         return true;
     }
 
     // The number of distinct values before the field wraps around.
-    private static int CycleLength(int first, int last) => last == SundayAsSeven ? 7 : last - first + 1;
+    private static int GetCycleLength(int first, int last) => last == SundayAsSeven ? 7 : last - first + 1;
 
     public static bool TryParseValue(string text, int last, out int number)
     {

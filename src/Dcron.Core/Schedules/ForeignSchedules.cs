@@ -84,7 +84,7 @@ internal static partial class ForeignSchedules
         AwsRateRegex().Match(rate.ToLowerInvariant()) is { Success: true } shape
             ? new Translation($"{EverySchedule.Keyword} {shape.Groups["count"].Value}{shape.Groups["unit"].Value[0]}")
             {
-                Remark =
+                Explanation =
                     "The start differs: AWS counts from the schedule's creation, and Dcron from 1970 unless you add 'from DATE'",
             }
             : Translation.Unsupported("expected a number of minutes, hours or days, such as rate(5 minutes)");

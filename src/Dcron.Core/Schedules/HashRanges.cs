@@ -8,19 +8,19 @@ internal static partial class HashRanges
 
     /// <summary>Replaces each hash range in the field with the job's values. Null if a range is invalid.</summary>
     /// <param name="position">The field's index, from 0 (second) to 5 (day of week).</param>
-    public static string? ReplaceWithJobValues(string field, int position, JobId job)
+    public static string? ExpandForJob(string field, int position, JobId job)
     {
         // Do not change the hashed string: that would move the due times of stored jobs.
         var hash = StableHash.Compute($"{job}/H{position}");
         var (_, first, last) = CronFields.FieldRanges[position];
         var items = field
             .Split(',')
-            .Select(item => ContainsHashRange(item) ? ReplaceWithJobValues(item, first, last, hash) : item)
+            .Select(item => ContainsHashRange(item) ? ExpandForJob(item, first, last, hash) : item)
             .ToList();
         return items.Contains(null) ? null : string.Join(',', items);
     }
 
-    private static string? ReplaceWithJobValues(string item, int first, int last, ulong hash)
+    private static string? ExpandForJob(string item, int first, int last, ulong hash)
     {
         if (HashRangeRegex().Match(item) is not { Success: true } shape)
             return null;

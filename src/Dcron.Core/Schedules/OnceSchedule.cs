@@ -7,12 +7,12 @@ public sealed class OnceSchedule : Schedule
     internal const string Example = "@at 2026-12-24T18:00:00+01:00";
 
     private OnceSchedule(string text, string? timeZone, DateTimeOffset at)
-        : base(text, timeZone) => At = at;
+        : base(text, timeZone) => DueTime = at;
 
     /// <summary>UTC, whole seconds.</summary>
-    public DateTimeOffset At { get; }
+    public DateTimeOffset DueTime { get; }
 
-    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => At > after ? At : null;
+    public override DateTimeOffset? GetNextDueTime(DateTimeOffset after) => DueTime > after ? DueTime : null;
 
     internal static Schedule? Parse(string text, string? timeZone, string argument, List<Problem> problems)
     {

@@ -12,7 +12,7 @@ public static class ScheduleDescriber
             EverySchedule every => "every " + FormatPeriod(every.Period),
             AnchoredSchedule anchored =>
                 $"every {FormatPeriod(anchored.Period)} from {FormatDateTime(anchored.LocalStart)}",
-            OnceSchedule once => once.At.ToString(
+            OnceSchedule once => once.DueTime.ToString(
                 "'once, on' d MMMM yyyy 'at' HH:mm:ss 'UTC'",
                 CultureInfo.InvariantCulture
             ),

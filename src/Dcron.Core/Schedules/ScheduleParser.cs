@@ -59,7 +59,7 @@ public static class ScheduleParser
             return Refuse(problems, reason);
         return text.Contains(UnionSchedule.Separator)
             ? ParseUnion(text, context, problems)
-            : ParsePart(text, context, problems);
+            : ParseSingleSchedule(text, context, problems);
     }
 
     private static string? WhyInvalidText(string text)
@@ -90,7 +90,7 @@ public static class ScheduleParser
         {
             if (part.Length == 0)
                 Refuse(problems, $"is missing a schedule on one side of '{UnionSchedule.Separator}'", Example);
-            else if (ParsePart(part, context, problems) is { } schedule)
+            else if (ParseSingleSchedule(part, context, problems) is { } schedule)
                 parts.Add(schedule);
         }
 
@@ -99,7 +99,7 @@ public static class ScheduleParser
         return new UnionSchedule(text, context.TimeZone, parts.ToImmutable());
     }
 
-    private static Schedule? ParsePart(string text, Context context, List<Problem> problems)
+    private static Schedule? ParseSingleSchedule(string text, Context context, List<Problem> problems)
     {
         if (!text.StartsWith('@'))
             return ParseCron(text, context, problems);

@@ -69,7 +69,7 @@ internal static partial class SystemdCalendar
         {
             TimeZone = zone,
             YearField = ShortYearRegex().Replace(years, ExpandTwoDigitYear),
-            Remark = isWeekly ? "Dcron's @weekly runs on Sundays" : null,
+            Explanation = isWeekly ? "Dcron's @weekly runs on Sundays" : null,
         };
 
         Match? TakeIfMatches(Regex shape) =>

@@ -9,7 +9,7 @@ namespace Dcron.Core.Schedules;
 public static class TimeZones
 {
     // Loaded lazily, so that the CLI starts fast.
-    private static readonly Lazy<IReadOnlyList<string>> AllIds = new(() =>
+    private static readonly Lazy<IReadOnlyList<string>> LazyIds = new(() =>
     {
         var ids = OperatingSystem.IsWindows() ? BundledZones.Ids : TimeZoneInfo.GetSystemTimeZones().Select(z => z.Id);
         return [.. ids.Where(ZoneNames.IsIana).Order(StringComparer.Ordinal)];
@@ -18,7 +18,7 @@ public static class TimeZones
     private static readonly ConcurrentDictionary<string, TimeZoneInfo> WindowsZonesByIanaId = new();
 
     /// <summary>All available zone IDs, sorted.</summary>
-    public static IReadOnlyList<string> Ids => AllIds.Value;
+    public static IReadOnlyList<string> Ids => LazyIds.Value;
 
     private static IDateTimeZoneProvider BundledZones => DateTimeZoneProviders.Tzdb;
 

@@ -1,7 +1,7 @@
 namespace Dcron.Core.Schedules;
 
 /// <summary>Another scheduler's expression in Dcron's syntax.</summary>
-/// <param name="Text">Not validated yet. Null if Dcron cannot express the schedule, in which case <see cref="Remark"/>
+/// <param name="Text">Not validated yet. Null if Dcron cannot express the schedule, in which case <see cref="Explanation"/>
 /// gives the reason.</param>
 internal sealed record Translation(string? Text)
 {
@@ -11,9 +11,9 @@ internal sealed record Translation(string? Text)
     /// <summary>The year field of the expression, in cron syntax.</summary>
     public string YearField { get; init; } = "*";
 
-    public string? Remark { get; init; }
+    public string? Explanation { get; init; }
 
-    public static Translation Unsupported(string why) => new(Text: null) { Remark = why };
+    public static Translation Unsupported(string why) => new(Text: null) { Explanation = why };
 
     /// <param name="fields">Six, with seconds first.</param>
     public static Translation FromFields(string[] fields)
@@ -29,7 +29,7 @@ internal sealed record Translation(string? Text)
     /// <returns>False if there is no exact equivalent. The advice is then the reason.</returns>
     public bool TrySuggestEquivalent(string? jobZone, JobId job, out string advice)
     {
-        advice = Remark ?? "";
+        advice = Explanation ?? "";
         if (Text is null)
             return false;
         if (!ScheduleParser.TryParse(Text, TimeZone ?? jobZone, job, out var schedule, out var problems))
@@ -56,7 +56,7 @@ internal sealed record Translation(string? Text)
         // advice is for a warning.
         var words = HashRanges.ContainsHashRange(Text) ? "" : $" ({ScheduleDescriber.Describe(schedule).TrimEnd(',')})";
         advice =
-            $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleDescriber.JoinList(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
+            $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleDescriber.JoinList(fields)}" : "")}{(Explanation is null ? "" : $". {Explanation}")}";
         return true;
     }
 

@@ -38,7 +38,7 @@ internal sealed class ZoneClock
     public OffsetPeriod GetPeriodAt(long utcTicks)
     {
         var asked = Volatile.Read(ref lastUsedPeriod);
-        return utcTicks >= asked.Start && utcTicks < asked.End ? asked : FindPeriod(utcTicks);
+        return utcTicks >= asked.StartUtcTicks && utcTicks < asked.EndUtcTicks ? asked : FindPeriod(utcTicks);
     }
 
     // This is a separate method, so that the caller does not allocate this method's closure on every call.
@@ -46,7 +46,7 @@ internal sealed class ZoneClock
     {
         var year = new DateTime(Math.Clamp(utcTicks, 0, MaxSupportedTicks)).Year;
         var stretches = periodsByYear.GetOrAdd(year, ComputePeriods);
-        var found = Array.FindLast(stretches, stretch => stretch.Start <= utcTicks) ?? stretches[0];
+        var found = Array.FindLast(stretches, stretch => stretch.StartUtcTicks <= utcTicks) ?? stretches[0];
         Volatile.Write(ref lastUsedPeriod, found);
         return found;
     }
@@ -57,9 +57,9 @@ internal sealed class ZoneClock
     {
         // Start two days earlier, which exceeds every zone's UTC offset.
         var stretch = GetPeriodAt(Math.Max(localTicks - (2 * TimeSpan.TicksPerDay), 0));
-        while (localTicks >= stretch.End + stretch.Offset && stretch.End < MaxSupportedTicks)
-            stretch = GetPeriodAt(stretch.End);
-        return Math.Max(localTicks - stretch.Offset, stretch.Start);
+        while (localTicks >= stretch.EndUtcTicks + stretch.OffsetTicks && stretch.EndUtcTicks < MaxSupportedTicks)
+            stretch = GetPeriodAt(stretch.EndUtcTicks);
+        return Math.Max(localTicks - stretch.OffsetTicks, stretch.StartUtcTicks);
     }
 
     private static bool TryFind(string id, [NotNullWhen(true)] out ZoneClock? zone)
@@ -98,11 +98,13 @@ internal sealed class ZoneClock
         foreach (var (at, before, after) in changes)
         {
             if (at > start)
-                stretches.Add(new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].End, at, before, repeats));
+                stretches.Add(
+                    new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].EndUtcTicks, at, before, repeats)
+                );
             repeats = after < before ? at + before : 0;
         }
 
-        var lastStart = stretches.Count == 0 ? start : stretches[^1].End;
+        var lastStart = stretches.Count == 0 ? start : stretches[^1].EndUtcTicks;
         stretches.Add(new OffsetPeriod(lastStart, end, OffsetAt(end - 1), repeats));
         return [.. stretches];
     }
@@ -127,5 +129,10 @@ internal sealed class ZoneClock
     /// <summary>A period with a constant offset, also split at each new year. All values are in ticks.</summary>
     /// <param name="RepeatedLocalTimeEnd">The local time until which the clock repeats times from before this period, or 0 if
     /// it repeats none.</param>
-    public sealed record OffsetPeriod(long Start, long End, long Offset, long RepeatedLocalTimeEnd);
+    public sealed record OffsetPeriod(
+        long StartUtcTicks,
+        long EndUtcTicks,
+        long OffsetTicks,
+        long RepeatedLocalTimeEnd
+    );
 }

@@ -11,7 +11,7 @@ namespace Dcron.Core.Trust;
 /// <param name="Roles">The roles that the node is allowed to have.</param>
 public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<string> Roles)
 {
-    private const string Scheme = "dcron://";
+    private const string UriPrefix = "dcron://";
     private const string RolesSeparator = "?roles=";
     private const string SubjectAltNameOid = "2.5.29.17";
 
@@ -67,11 +67,12 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
     public override int GetHashCode() => HashCode.Combine(Cluster, Name);
 
     public override string ToString() =>
-        $"{Scheme}{Cluster}/{Name}{RolesSeparator}{string.Join(',', Roles.Order(StringComparer.Ordinal))}";
+        $"{UriPrefix}{Cluster}/{Name}{RolesSeparator}{string.Join(',', Roles.Order(StringComparer.Ordinal))}";
 
     private static NodeIdentity? Parse(string uri) =>
-        uri.StartsWith(Scheme, StringComparison.Ordinal)
-        && uri[Scheme.Length..].Split(["/", RolesSeparator], StringSplitOptions.None) is [var id, var name, var roles]
+        uri.StartsWith(UriPrefix, StringComparison.Ordinal)
+        && uri[UriPrefix.Length..].Split(["/", RolesSeparator], StringSplitOptions.None)
+            is [var id, var name, var roles]
             ? new NodeIdentity(id, name, [.. roles.Split(',', StringSplitOptions.RemoveEmptyEntries)])
             : null;
 }

@@ -21,10 +21,10 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
     private const int ChecksumLength = 6;
     private const int BodyLength = IdLength + SecretLength + Fingerprints.Length + ChecksumLength;
 
-    private static readonly string NoFingerprint = new('0', Fingerprints.Length);
+    private static readonly string FingerprintPlaceholder = new('0', Fingerprints.Length);
 
     /// <summary>The complete token, including the secret.</summary>
-    public string Text => WithChecksum($"{Prefix}{Kind}_{Id}{Secret}{Fingerprint ?? NoFingerprint}");
+    public string Text => WithChecksum($"{Prefix}{Kind}_{Id}{Secret}{Fingerprint ?? FingerprintPlaceholder}");
 
     /// <summary>Stored instead of the secret. With 190 random bits, a slow hash is unnecessary.</summary>
     public string SecretHash => Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(Secret)));
@@ -56,7 +56,12 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
         {
             var fingerprint = body.Substring(IdLength + SecretLength, Fingerprints.Length);
             var secret = body.Substring(IdLength, SecretLength);
-            token = new Token(kind, body[..IdLength], secret, fingerprint == NoFingerprint ? null : fingerprint);
+            token = new Token(
+                kind,
+                body[..IdLength],
+                secret,
+                fingerprint == FingerprintPlaceholder ? null : fingerprint
+            );
         }
 
         return token is not null;

@@ -15,7 +15,7 @@ internal static partial class BodyPatterns
 
     public static Regex Compile(string pattern)
     {
-        var sets = TokenRegex().Matches(pattern).Select(token => token.Groups["set"].Value).Distinct();
+        var sets = PatternTokenRegex().Matches(pattern).Select(token => token.Groups["set"].Value).Distinct();
         if (sets.Sum(set => set.Length) <= MaxCharacterSetsLength)
             return new Regex(pattern, NonBacktrackingOptions, MatchTimeout);
         var backtracking = new Regex(pattern, RegexOptions.CultureInvariant, MatchTimeout);
@@ -29,7 +29,8 @@ internal static partial class BodyPatterns
     {
         try
         {
-            var simplified = TokenRegex().Replace(pattern, token => token.Groups["set"].Success ? "a" : token.Value);
+            var simplified = PatternTokenRegex()
+                .Replace(pattern, token => token.Groups["set"].Success ? "a" : token.Value);
             _ = new Regex(simplified, NonBacktrackingOptions, MatchTimeout);
         }
         catch (ArgumentException)
@@ -46,5 +47,5 @@ internal static partial class BodyPatterns
         RegexOptions.ExplicitCapture | RegexOptions.Singleline | RegexOptions.CultureInvariant,
         Timeout.Infinite
     )]
-    private static partial Regex TokenRegex();
+    private static partial Regex PatternTokenRegex();
 }

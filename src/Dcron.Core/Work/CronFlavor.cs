@@ -5,7 +5,7 @@ namespace Dcron.Core.Work;
 /// </summary>
 /// <param name="Name">As in <c>dcron.crontabs.flavor</c>.</param>
 /// <param name="DistributionIds">The <c>os-release</c> IDs of the distributions that ship this cron.</param>
-public sealed record CronFlavor(string Name, string Title, ImmutableArray<string> DistributionIds)
+public sealed record CronFlavor(string Name, string DisplayName, ImmutableArray<string> DistributionIds)
 {
     public static readonly CronFlavor Debian = new("debian", "Debian's cron", ["debian"]);
 
@@ -26,7 +26,7 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
         PamServices = ["crond", "cronie"],
         SpoolDirectory = "/var/spool/cron",
         RebootMarkerFile = "run/cron.reboot",
-        ReadsAnyFileName = true,
+        AllowsAnyCronDFileName = true,
         IgnoresWholeFileOnSyntaxError = false,
         AllowsAllUsersByDefault = false,
         HidesSpoolHeader = false,
@@ -35,7 +35,7 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     public static readonly CronFlavor Suse = Cronie with
     {
         Name = "suse",
-        Title = "SUSE's cronie",
+        DisplayName = "SUSE's cronie",
         DistributionIds = ["suse"],
         SpoolDirectory = "/var/spool/cron/tabs",
         LockFile = "run/cron.pid",
@@ -73,7 +73,7 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
 
     /// <summary>Whether the daemon reads all files in <c>/etc/cron.d</c> except hidden files and editor or RPM
     /// backups.</summary>
-    public bool ReadsAnyFileName { get; private init; }
+    public bool AllowsAnyCronDFileName { get; private init; }
 
     public bool IgnoresWholeFileOnSyntaxError { get; private init; } = true;
 

@@ -73,7 +73,7 @@ public sealed record ShellWork : WorkSpec
     public ImmutableArray<int> SuccessExitCodes { get; init; } = [];
 
     /// <summary>Exit codes of failures that a retry cannot fix.</summary>
-    [JobField(Secrecy.Public, OnEdit.Keep, SupportsFastPath = true, MinStorageFormat = 3)]
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true, MinStorageFormat = 3)]
     public ImmutableArray<int> NoRetryExitCodes { get; init; } = [];
 
     public bool Equals(ShellWork? other) => JobFields.All.AreEqual(this, other);

@@ -10,7 +10,7 @@ internal static partial class YamlScalar
     private const string StringTag = "tag:yaml.org,2002:str";
 
     /// <exception cref="YamlException">The scalar cannot be represented in JSON.</exception>
-    public static void Write(Utf8JsonWriter json, ScalarEvent scalar, YamlPlace place)
+    public static void Write(Utf8JsonWriter json, ScalarEvent scalar, YamlNodeContext place)
     {
         var text = scalar.Value;
         var tag = scalar.Tag.IsEmpty ? "" : scalar.Tag.Value;
@@ -25,10 +25,10 @@ internal static partial class YamlScalar
     }
 
     // A command receives an input's default as text, so a version such as 1.10 must not become 1.1.
-    private static bool ShouldKeepAsString(string text, YamlPlace place) =>
-        place == YamlPlace.TextInputDefault
+    private static bool ShouldKeepAsString(string text, YamlNodeContext place) =>
+        place == YamlNodeContext.TextInputDefault
             ? !IsNull(text)
-            : place == YamlPlace.NumberInputDefault && DecimalRegex().IsMatch(text);
+            : place == YamlNodeContext.NumberInputDefault && DecimalRegex().IsMatch(text);
 
     private static bool IsNull(string text) => text is "" or "~" or "null" or "Null" or "NULL";
 

@@ -31,7 +31,7 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
             anchors.Clear();
             var buffer = new ArrayBufferWriter<byte>(4096);
             using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
-                WriteNodeOrAlias(json, source.Next(), source, 0, YamlPlace.Other);
+                WriteNodeOrAlias(json, source.Next(), source, 0, YamlNodeContext.Other);
             documents.Add(JsonElement.Parse(buffer.WrittenSpan));
         }
 
@@ -55,7 +55,13 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
         }
     }
 
-    private void WriteNodeOrAlias(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlPlace place)
+    private void WriteNodeOrAlias(
+        Utf8JsonWriter json,
+        ParsingEvent begin,
+        Source source,
+        int depth,
+        YamlNodeContext place
+    )
     {
         if (begin is AnchorAlias alias)
         {
@@ -80,7 +86,7 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
         }
     }
 
-    private void WriteNode(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlPlace place)
+    private void WriteNode(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlNodeContext place)
     {
         if (depth > MaxDepth)
             throw CreateError(begin, "the nesting is too deep");
@@ -94,25 +100,25 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
                 break;
             case SequenceStart:
                 json.WriteStartArray();
-                var ofItems = place == YamlPlace.InputList ? YamlPlace.InputItem : YamlPlace.Other;
+                var ofItems = place == YamlNodeContext.InputList ? YamlNodeContext.InputItem : YamlNodeContext.Other;
                 for (var next = source.Next(); next is not SequenceEnd; next = source.Next())
                     WriteNodeOrAlias(json, next, source, depth + 1, ofItems);
                 json.WriteEndArray();
                 break;
-            case MappingStart when place == YamlPlace.InputItem:
+            case MappingStart when place == YamlNodeContext.InputItem:
                 var events = ReadNodeEvents(begin, source);
                 var members = source with { Next = CreateEventReader(events, from: 1) };
                 WriteMapping(json, members, depth, ClassifyInputDefault(events));
                 break;
             case MappingStart:
-                WriteMapping(json, source, depth, YamlPlace.Other);
+                WriteMapping(json, source, depth, YamlNodeContext.Other);
                 break;
             default:
                 throw CreateError(begin, "this value cannot be represented in JSON");
         }
     }
 
-    private void WriteMapping(Utf8JsonWriter json, Source source, int depth, YamlPlace ofDefault)
+    private void WriteMapping(Utf8JsonWriter json, Source source, int depth, YamlNodeContext ofDefault)
     {
         var names = new HashSet<string>();
         json.WriteStartObject();
@@ -126,9 +132,9 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
             json.WritePropertyName(name.Value);
             var place = name.Value switch
             {
-                "inputs" => YamlPlace.InputList,
+                "inputs" => YamlNodeContext.InputList,
                 "default" => ofDefault,
-                _ => YamlPlace.Other,
+                _ => YamlNodeContext.Other,
             };
             WriteNodeOrAlias(json, source.Next(), source, depth + 1, place);
         }
@@ -137,7 +143,7 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
     }
 
     // An input's kind may follow its default, so look ahead.
-    private YamlPlace ClassifyInputDefault(List<ParsingEvent> input)
+    private YamlNodeContext ClassifyInputDefault(List<ParsingEvent> input)
     {
         var members = new Source(CreateEventReader(input, from: 1), IsAliasExpansion: false);
         for (var key = members.Next(); key is ScalarEvent name; key = members.Next())
@@ -148,13 +154,13 @@ internal sealed class YamlToJson(IParser parser, int maxAliasBytes)
             var kind = (value is AnchorAlias alias ? anchors.GetValueOrDefault(alias.Value)?[0] : value) as ScalarEvent;
             return kind?.Value switch
             {
-                "number" => YamlPlace.NumberInputDefault,
-                "boolean" => YamlPlace.Other,
-                _ => YamlPlace.TextInputDefault,
+                "number" => YamlNodeContext.NumberInputDefault,
+                "boolean" => YamlNodeContext.Other,
+                _ => YamlNodeContext.TextInputDefault,
             };
         }
 
-        return YamlPlace.TextInputDefault;
+        return YamlNodeContext.TextInputDefault;
     }
 
     private void CountAliasBytes(ParsingEvent token, Source source)

@@ -28,11 +28,15 @@ internal sealed class ExternalCertificates(string folder, ExternalCertificates.S
         }
     }
 
-    protected override NodeCredentials PrepareCredentials(ClusterTrust told) => Trust.Current with { Cluster = told };
+    protected override NodeCredentials PrepareCredentials(ClusterTrust update) =>
+        Trust.Current with
+        {
+            Cluster = update,
+        };
 
     private static ClusterTrust LoadClusterTrust(string folder)
     {
-        if (!File.Exists(Path.Combine(folder, ClusterFileName)))
+        if (!File.Exists(Path.Combine(folder, ClusterTrustFileName)))
             return new ClusterTrust(ClusterId, 0, "", []);
         if (ReadClusterTrust(folder) is { Id: ClusterId } known)
             return known;

@@ -6,7 +6,7 @@ namespace Dcron.Node.Certificates;
 /// <param name="folder">The <c>trust</c> subdirectory of the data directory.</param>
 internal abstract class TrustFiles(string folder, NodeCredentials initialCredentials, TimeProvider clock)
 {
-    protected const string ClusterFileName = "cluster.json";
+    protected const string ClusterTrustFileName = "cluster.json";
 
     public NodeTrust Trust { get; } = new(initialCredentials, clock);
 
@@ -55,10 +55,10 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
     public abstract Task<bool> RefreshAsync(CancellationToken cancel);
 
     /// <summary>Writes any other files that the update requires, and returns the updated credentials.</summary>
-    protected abstract NodeCredentials PrepareCredentials(ClusterTrust told);
+    protected abstract NodeCredentials PrepareCredentials(ClusterTrust update);
 
     protected static ClusterTrust ReadClusterTrust(string folder) =>
-        TrustException.ReadFile(Path.Combine(folder, ClusterFileName), text =>
+        TrustException.ReadFile(Path.Combine(folder, ClusterTrustFileName), text =>
             JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.JsonOptions)
             ?? throw new JsonException("The file is empty.")
         );
@@ -67,6 +67,6 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
     {
         PrivateFile.CreateFolder(folder);
         var json = JsonSerializer.Serialize(cluster, JoinProtocol.JsonOptions);
-        PrivateFile.Write(Path.Combine(folder, ClusterFileName), json);
+        PrivateFile.Write(Path.Combine(folder, ClusterTrustFileName), json);
     }
 }

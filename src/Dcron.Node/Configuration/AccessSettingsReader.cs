@@ -5,10 +5,10 @@ namespace Dcron.Node.Configuration;
 
 internal static class AccessSettingsReader
 {
-    private static readonly Expected ExpectedDomains = new("domain names", "[\"example.org\"]", text =>
+    private static readonly ValueConstraint ExpectedDomains = new("domain names", "[\"example.org\"]", text =>
         Uri.CheckHostName(text) == UriHostNameType.Dns
     );
-    private static readonly Expected ExpectedNetworks = new(
+    private static readonly ValueConstraint ExpectedNetworks = new(
         "IP addresses or networks",
         "[\"10.0.0.5\", \"10.1.0.0/16\"]",
         text => NetworkText.Parse(text) is not null

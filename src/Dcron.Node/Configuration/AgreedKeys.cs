@@ -24,7 +24,7 @@ internal static class AgreedKeys
 
     // All nodes must agree on the duration of the execution lease, because the scheduler relies on the value that the
     // executors use.
-    private static readonly string[] SharedDurationKeys = ["dcron.executor.warrant"];
+    private static readonly string[] SchedulerAndExecutorDurationKeys = ["dcron.executor.warrant"];
 
     /// <summary>Values are normalized, so that equal values have equal text.</summary>
     public static ImmutableSortedDictionary<string, string> CollectAdvertisedSettings(
@@ -46,7 +46,7 @@ internal static class AgreedKeys
         }
 
         if (schedules || roles.Contains(NodeRoles.Executor))
-            foreach (var key in SharedDurationKeys)
+            foreach (var key in SchedulerAndExecutorDurationKeys)
                 advertised[key] = DurationText.Format(keys.ReadDuration(key));
         return advertised.ToImmutable();
     }

@@ -21,11 +21,13 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
 
     private static readonly TimeSpan OneWeek = TimeSpan.FromDays(7);
 
-    private static readonly Expected ExpectedRepeatInterval = new("a duration from 1m to 7d, or off", "4h", text =>
-        text is "" or "off" || Expected.Between(TimeSpan.FromMinutes(1), OneWeek).Accepts(text)
+    private static readonly ValueConstraint ExpectedRepeatInterval = new(
+        "a duration from 1m to 7d, or off",
+        "4h",
+        text => text is "" or "off" || ValueConstraint.Between(TimeSpan.FromMinutes(1), OneWeek).Accepts(text)
     );
 
-    private static readonly Expected ExpectedMaxSize = new(
+    private static readonly ValueConstraint ExpectedMaxSize = new(
         $"a size of at least {MinMessageLimitBytes} bytes, or 0 for no limit",
         "20kB",
         text => ParseSize(text) is 0 or >= MinMessageLimitBytes
@@ -34,32 +36,37 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
     // A single channel of these types can be configured directly under dcron.alerts.TYPE.
     internal static readonly string[] ShorthandChannelTypes = ["webhook", "slack", "teams", "email"];
 
-    private static readonly Expected ExpectedChannelType = Expected.OneOf([.. ShorthandChannelTypes, "http"]);
-    private static readonly Expected ExpectedIncidentKinds = Expected.OneOf([
-        .. AlertWords.IncidentKinds.Select(AlertWords.ToName),
+    private static readonly ValueConstraint ExpectedChannelType = ValueConstraint.OneOf([
+        .. ShorthandChannelTypes,
+        "http",
     ]);
-    private static readonly Expected ExpectedLabel = new("name=value, in quotes", "\"team=billing\"", text =>
+    private static readonly ValueConstraint ExpectedIncidentKinds = ValueConstraint.OneOf([
+        .. AlertFormatter.IncidentKinds.Select(AlertFormatter.ToName),
+    ]);
+    private static readonly ValueConstraint ExpectedLabel = new("name=value, in quotes", "\"team=billing\"", text =>
         JobLabel.TryParse(text, out _)
     );
-    private static readonly Expected ExpectedTimeZone = new("an IANA time zone", "Europe/Berlin", text =>
+    private static readonly ValueConstraint ExpectedTimeZone = new("an IANA time zone", "Europe/Berlin", text =>
         TimeZones.Ids.Contains(text) || text == "UTC"
     );
-    private static readonly Expected ExpectedEmailAddresses = new("email addresses", "[\"ops@example.org\"]", text =>
-        MailSender.ParseMailbox(text) is not null
+    private static readonly ValueConstraint ExpectedEmailAddresses = new(
+        "email addresses",
+        "[\"ops@example.org\"]",
+        text => MailSender.ParseMailbox(text) is not null
     );
-    private static readonly Expected ExpectedRecipients = new(
+    private static readonly ValueConstraint ExpectedRecipients = new(
         "email addresses, or the word owner",
         "[\"ops@example.org\", owner]",
         text => text == AlertChannel.OwnerRecipientKeyword || ExpectedEmailAddresses.Accepts(text)
     );
 
-    private static readonly Expected ExpectedJobPatterns = new(
+    private static readonly ValueConstraint ExpectedJobPatterns = new(
         "job names, with * as a wildcard",
         "[\"payroll-*\"]",
         text => JobId.TryParse(text.Replace('*', 'x'), out _)
     );
 
-    private static readonly Expected ExpectedHeloName = new(
+    private static readonly ValueConstraint ExpectedHeloName = new(
         "a host name or an IP address",
         "cron-1.example.org",
         text => text.Length == 0 || (Ascii.IsValid(text) && Uri.CheckHostName(text) != UriHostNameType.Unknown)
@@ -157,18 +164,18 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             {
                 EmailRecipients = type == "email" ? ReadRecipients(keys, ExpectedRecipients) : [],
                 JobNamePatterns = keys.ReadValidatedList("jobs", ExpectedJobPatterns),
-                Labels = ReadLabels(keys, "labels"),
+                RequiredLabels = ReadLabels(keys, "labels"),
                 ExcludedLabels = ReadLabels(keys, "except-labels"),
-                Owners = keys.ReadList("owners"),
-                Kinds =
+                OwnerFilter = keys.ReadList("owners"),
+                KindFilter =
                 [
-                    .. AlertWords.IncidentKinds.IntersectBy(
+                    .. AlertFormatter.IncidentKinds.IntersectBy(
                         keys.ReadValidatedList("kinds", ExpectedIncidentKinds),
-                        AlertWords.ToName
+                        AlertFormatter.ToName
                     ),
                 ],
                 QuietHours = quiet,
-                GroupsAlerts = keys.ReadValidated("group", Expected.OnOff, groups) is "on" or "true",
+                GroupsAlerts = keys.ReadValidated("group", ValueConstraint.OnOff, groups) is "on" or "true",
                 ReminderInterval = ReadRepeatInterval(keys, defaultRepeatInterval),
             }
         );
@@ -194,7 +201,9 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             ),
             SigningSecret = keys.ReadString("secret"),
             Method = isCustom
-                ? HttpMethod.Parse(keys.ReadValidated("method", Expected.OneOf("POST", "PUT", "PATCH", "GET"), "POST"))
+                ? HttpMethod.Parse(
+                    keys.ReadValidated("method", ValueConstraint.OneOf("POST", "PUT", "PATCH", "GET"), "POST")
+                )
                 : HttpMethod.Post,
             BodyTemplate = isCustom
                 ? keys.ParseOrReport("body", () =>
@@ -202,7 +211,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
                 )
                 : null,
             MaxBodyBytes = ParseSize(keys.ReadValidated("max-size", ExpectedMaxSize, $"{defaultMaxSize}")) ?? 0,
-            ReturnsErrorCodes = type == "slack",
+            HasErrorCodeInBody = type == "slack",
         };
     }
 
@@ -229,8 +238,8 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             {
                 DigestSchedule = schedule,
                 EmailRecipients = ReadRecipients(keys, ExpectedEmailAddresses),
-                Labels = labels,
-                Owners = keys.ReadList("owner"),
+                RequiredLabels = labels,
+                OwnerFilter = keys.ReadList("owner"),
             }
         );
         keys.RejectUnknownKeys();
@@ -253,7 +262,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         return keys.ReadValidated("timezone", ExpectedTimeZone, defaultZone);
     }
 
-    private static ImmutableArray<string> ReadRecipients(SettingsReader keys, Expected expected)
+    private static ImmutableArray<string> ReadRecipients(SettingsReader keys, ValueConstraint expected)
     {
         if (keys.ReadList("to").IsEmpty)
             keys.ReportInvalid("to", expected.Description, expected.Example);
@@ -287,7 +296,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
             keys.ReportInvalid("from", "the sender's address", "\"Dcron <dcron@example.org>\"");
         if (keys.ReadString("user").Length == 0 && keys.ReadString("password").Length > 0)
             keys.ReportInvalid("user", "the user name for the configured password", "dcron");
-        var mode = keys.ReadValidated("security", Expected.OneOf("starttls", "tls", "none"), "starttls");
+        var mode = keys.ReadValidated("security", ValueConstraint.OneOf("starttls", "tls", "none"), "starttls");
         var (security, port) = mode switch
         {
             "tls" => (SecureSocketOptions.SslOnConnect, 465),

@@ -43,9 +43,8 @@ internal static class ConfigLayers
     public static string ResolveDataDir(IEnumerable<Setting> given) =>
         Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
         {
-            { Text: { Length: > 0 } path } when Expected.FilePath.Accepts(path) => Path.TrimEndingDirectorySeparator(
-                HoconFile.ExpandToAbsolutePath(path)
-            ),
+            { Text: { Length: > 0 } path } when ValueConstraint.FilePath.Accepts(path) =>
+                Path.TrimEndingDirectorySeparator(HoconFile.ExpandToAbsolutePath(path)),
             var wrong => throw new ConfigException([wrong.CreateInvalidValueProblem("a directory")]),
         };
 

@@ -62,7 +62,7 @@ internal static class ConfigReload
         {
             throw new ConfigException(
                 TrustSettings.ClusterIdKey,
-                $"has changed, so these settings belong to another cluster. Check that {NodeFile.GetPath(running.DataDir)} is intact, or restart the node"
+                $"has changed, so these settings belong to another cluster. Check that {NodeConfigFile.GetPath(running.DataDir)} is intact, or restart the node"
             );
         }
 

@@ -25,7 +25,7 @@ internal static class ConnectionRules
         );
 
     /// <summary>Why the node must be a cluster member, as a clause, or null if it can be linked.</summary>
-    public static string? GetReasonLinkIsNotAllowed(Settings settings)
+    public static string? WhyCannotLink(Settings settings)
     {
         var keys = new SettingsReader(settings);
         var own =
@@ -42,7 +42,7 @@ internal static class ConnectionRules
 
     public static void Validate(SettingsReader keys)
     {
-        if (keys.ReadString(ConnectionSettingKey) != "link" || GetReasonLinkIsNotAllowed(keys.Settings) is not { } why)
+        if (keys.ReadString(ConnectionSettingKey) != "link" || WhyCannotLink(keys.Settings) is not { } why)
             return;
         var message = $"is set to link, but this node must be a cluster member: {why}";
         keys.ReportProblem(ConnectionSettingKey, message, "auto");

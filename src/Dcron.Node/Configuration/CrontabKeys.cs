@@ -5,7 +5,7 @@ namespace Dcron.Node.Configuration;
 /// <summary>Reads the section <c>dcron.crontabs</c>.</summary>
 internal static class CrontabKeys
 {
-    public const string FileKey = Section + ".file";
+    public const string StandaloneCrontabKey = Section + ".file";
     public const string FlavorKey = Section + ".flavor";
 
     private const string Section = "dcron.crontabs";
@@ -15,12 +15,12 @@ internal static class CrontabKeys
     public static CrontabSettings Read(SettingsReader keys, ImmutableArray<string> roles, List<string> warnings)
     {
         var flavor = keys.ReadString(FlavorKey).Length == 0 ? null : ReadFlavor(keys);
-        var systemPaths = keys.ReadValidatedList(SystemCrontabsKey, Expected.FilePath);
+        var systemPaths = keys.ReadValidatedList(SystemCrontabsKey, ValueConstraint.FilePath);
         var read = new CrontabSettings
         {
             SystemPaths = [.. systemPaths.Select(FullPath).OfType<string>().Distinct()],
             SpoolDirectory = PathAt(SpoolDirectoryKey),
-            StandaloneCrontabPath = PathAt(FileKey),
+            StandaloneCrontabPath = PathAt(StandaloneCrontabKey),
             // The default is Debian's flavor, and the detected flavor is only suggested. Applying it automatically
             // would run files that an existing node has always ignored.
             Flavor = flavor ?? CronFlavor.Debian,
@@ -44,7 +44,7 @@ internal static class CrontabKeys
             );
         if (read.StandaloneCrontabPath is { } file && !File.Exists(file))
             keys.ReportProblem(
-                FileKey,
+                StandaloneCrontabKey,
                 $"{file} {(Directory.Exists(file) ? "is a directory" : "does not exist")}: expected a crontab file"
             );
         if (read.SpoolDirectory is { } spool && (File.Exists(spool) || read.SystemPaths.Contains(spool)))
@@ -58,7 +58,7 @@ internal static class CrontabKeys
             warnings.Add($"{path} ({Section}) does not exist. It is read as soon as it is created");
         return read;
 
-        string? PathAt(string key) => FullPath(keys.ReadValidated(key, Expected.FilePath, ""));
+        string? PathAt(string key) => FullPath(keys.ReadValidated(key, ValueConstraint.FilePath, ""));
 
         static string? FullPath(string path) =>
             path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.ExpandToAbsolutePath(path));
@@ -70,13 +70,16 @@ internal static class CrontabKeys
     {
         if (OperatingSystem.IsWindows() || given.Exists(setting => setting.Path == ConfigLayers.DataDirKey))
             return given;
-        if (given.FindLast(setting => setting.Path == FileKey)?.Text is not { Length: > 0 } file || !File.Exists(file))
+        if (
+            given.FindLast(setting => setting.Path == StandaloneCrontabKey)?.Text is not { Length: > 0 } file
+            || !File.Exists(file)
+        )
             return given;
 
         const int writeAndSearch = 2 | 1; // W_OK | X_OK
         var usual = ConfigLayers.ResolveDataDir(given);
         var isWritable = LibC.access(Path.Exists(usual) ? usual : Path.GetDirectoryName(usual)!, writeAndSearch) == 0;
-        if (isWritable || File.Exists(NodeFile.GetPath(usual)))
+        if (isWritable || File.Exists(NodeConfigFile.GetPath(usual)))
             return given;
 
         // The name is fixed, so that a restarted node finds its state. A container with a read-only root still has
@@ -91,7 +94,7 @@ internal static class CrontabKeys
 
     private static CronFlavor ReadFlavor(SettingsReader keys)
     {
-        var expected = Expected.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]);
+        var expected = ValueConstraint.OneOf(["auto", .. CronFlavor.All.Select(flavor => flavor.Name)]);
         var name = keys.ReadValidated(FlavorKey, expected, CronFlavor.Debian.Name);
         return CronFlavor.All.FirstOrDefault(flavor => flavor.Name == name) ?? SystemCron.Detect().Flavor;
     }
@@ -103,7 +106,7 @@ internal static class CrontabKeys
         {
             PrivateFile.CreateFolder(folder);
             return FileStatus.ForPath(folder, followLinks: false) is { IsDirectory: true } status
-                && status.Owner == LibC.geteuid()
+                && status.OwnerUid == LibC.geteuid()
                 && (status.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) == UnixFileMode.None;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -27,13 +27,13 @@ internal static class ExecutorKeys
         "urls",
     ];
 
-    private static readonly Expected ExpectedLabel = new("a label as name=value", "\"team=db\"", text =>
+    private static readonly ValueConstraint ExpectedLabel = new("a label as name=value", "\"team=db\"", text =>
         JobLabel.TryParse(text, out _)
     );
 
-    private static readonly Dictionary<string, Expected> ListEntryRulesByKey = new()
+    private static readonly Dictionary<string, ValueConstraint> ListEntryRulesByKey = new()
     {
-        [AllowKeyPrefix + "kinds"] = Expected.OneOf([
+        [AllowKeyPrefix + "kinds"] = ValueConstraint.OneOf([
             ShellWork.KindName,
             HttpWork.KindName,
             NoopWork.KindName,
@@ -65,7 +65,7 @@ internal static class ExecutorKeys
         ),
     };
 
-    private static readonly Dictionary<string, Expected> ValueRulesByKey = new()
+    private static readonly Dictionary<string, ValueConstraint> ValueRulesByKey = new()
     {
         [LimitsKeyPrefix + "memory"] = new("0B, or at least 4MiB", "512MiB", text =>
             Quantity.ParseByteSize(text) is 0 or >= 4 << 20
@@ -73,8 +73,8 @@ internal static class ExecutorKeys
         ["dcron.executor.return-grace"] = new("at least 5s", "60s", text =>
             Quantity.ParseDuration(text) >= TimeSpan.FromSeconds(5)
         ),
-        [LimitsKeyPrefix + "cpu-percent"] = Expected.Between(0, 1_000_000),
-        [LimitsKeyPrefix + "processes"] = Expected.Between(0, 1_000_000),
+        [LimitsKeyPrefix + "cpu-percent"] = ValueConstraint.Between(0, 1_000_000),
+        [LimitsKeyPrefix + "processes"] = ValueConstraint.Between(0, 1_000_000),
         [LimitsKeyPrefix + "cgroup"] = new("auto, off or an absolute path", "auto", text =>
             text is "auto" or "off" || text.StartsWith('/')
         ),
@@ -128,7 +128,7 @@ internal static class ExecutorKeys
             : [];
     }
 
-    private static IEnumerable<Problem> ValidateListEntries(Setting setting, Expected expected)
+    private static IEnumerable<Problem> ValidateListEntries(Setting setting, ValueConstraint expected)
     {
         var hasOnlyDenials = setting.List is [_, ..] all && all.All(entry => entry.StartsWith('!'));
         if (hasOnlyDenials)

@@ -105,7 +105,7 @@ internal sealed class FallbackConfig
         HostIdentity? host = null
     ) =>
         NullIfInvalid(() =>
-            new FallbackConfig(error, files, NodeConfig.ReadOverlays(options, environment)).Build(host)
+            new FallbackConfig(error, files, NodeConfig.ReadEnvironmentAndOptions(options, environment)).Build(host)
         );
 
     private NodeConfig? Build(HostIdentity? host)
@@ -119,7 +119,7 @@ internal sealed class FallbackConfig
                 ? known
                 : savedSettingsFile?.NodeName;
         var config = ReadWithSectionFallback(name, host);
-        if (config is not { Crontabs.WatchesAnyCrontab: true } || !Directory.Exists(config.CrontabFolder))
+        if (config is not { Crontabs.WatchesAnyCrontab: true } || !Directory.Exists(config.CrontabStateFolder))
             return null;
 
         // If the error may affect security settings, the operator may have intended more protection than the last valid
@@ -142,7 +142,7 @@ internal sealed class FallbackConfig
             Access = new AccessSettings(
                 config.Access.IsAuthenticationRequired || TrustSettings.IsCertificateConfigured(all) || isInDoubt
             ),
-            AllowInsecure = false,
+            AllowInsecureAddresses = false,
             TrustFiles = trust,
             HttpsCertificateFiles = https,
             LacksCertificate = needsTls && trust is null && https is null,
@@ -198,7 +198,7 @@ internal sealed class FallbackConfig
 
         // If another trust file is damaged, the node's certificate is still enough for HTTPS.
         var folder = TrustFiles.GetTrustDirectory(ConfigLayers.ResolveDataDir(all.All));
-        var own = Path.Combine(folder, TrustFolder.NodeCertificateFile);
+        var own = Path.Combine(folder, BuiltInCaTrustFiles.NodeCertificateFile);
         try
         {
             var files = new CertificateFiles(own, own);

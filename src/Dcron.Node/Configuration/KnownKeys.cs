@@ -9,41 +9,41 @@ namespace Dcron.Node.Configuration;
 internal sealed class KnownKeys
 {
     // Constraints that the default value does not imply. Plain booleans, durations, integers and lists need no entry.
-    private static readonly Dictionary<string, Expected> Constraints = new()
+    private static readonly Dictionary<string, ValueConstraint> Constraints = new()
     {
-        ["dcron.http.port"] = Expected.Port,
-        ["dcron.http.requests-per-client"] = Expected.Between(1, 1_000_000),
-        ["dcron.auth.limited.max-priority"] = Expected.Between(0, Restrictions.HighestPossiblePriority),
-        ["dcron.data-dir"] = Expected.FilePath with { Example = "/var/lib/dcron" },
-        ["dcron.auth.mode"] = Expected.OneOf("auto", "required", "anonymous"),
-        ["dcron.log.level"] = Expected.OneOf("debug", "info", "warning", "error"),
-        ["dcron.node.connection"] = Expected.OneOf("auto", "link", "member"),
-        ["dcron.log.format"] = Expected.OneOf("auto", "text", "json"),
-        ["dcron.executor.orphans"] = Expected.OneOf("kill", "wait", "adopt"),
-        ["dcron.audit.mode"] = Expected.OneOf("auto", "on", "off"),
-        ["dcron.alerts.repeat"] = Expected.AnyString, // A duration or off; AlertSettingsReader checks it.
-        ["dcron.history.store"] = Expected.OneOf("auto", "sql", "etcd"),
-        ["dcron.history.etcd.max-size"] = Expected.ByteSize with { Example = "256MiB" },
-        ["dcron.history.sql.max-size"] = Expected.ByteSize with { Example = "10GiB" },
-        ["dcron.store.etcd.client-port"] = Expected.Between(1, 65535),
-        ["dcron.store.etcd.peer-port"] = Expected.Between(1, 65535),
-        ["dcron.store.etcd.snapshots"] = Expected.Between(0, 1000),
-        ["dcron.scheduler.partitions"] = Expected.Between(1, 1024),
-        ["dcron.limits.cluster"] = Expected.Between(0, 1_000_000),
-        ["dcron.history.pack-above"] = Expected.Between(0, 1_000_000),
-        ["dcron.executor.max-running"] = AlsoAcceptAuto(Expected.Between(1, 1_000_000)),
-        ["dcron.executor.reserved-slots"] = AlsoAcceptAuto(Expected.Between(0, 1_000_000)),
-        ["dcron.scheduler.runaway.factor"] = Expected.Between(1, 1000),
-        ["dcron.scheduler.runaway.floor"] = Expected.Between(0, 1_000_000),
-        ["dcron.telemetry.endpoint"] = TelemetrySettings.ExpectedEndpoint,
-        ["dcron.telemetry.protocol"] = TelemetrySettings.ExpectedProtocol,
-        ["dcron.telemetry.sample-ratio"] = TelemetrySettings.ExpectedSampleRatio,
-        [TelemetrySettings.HeadersKey] = TelemetrySettings.ExpectedHeaders,
-        [NodePorts.ProbePortKey] = Expected.Between(0, 65535),
+        ["dcron.http.port"] = ValueConstraint.Port,
+        ["dcron.http.requests-per-client"] = ValueConstraint.Between(1, 1_000_000),
+        ["dcron.auth.limited.max-priority"] = ValueConstraint.Between(0, Restrictions.HighestPossiblePriority),
+        ["dcron.data-dir"] = ValueConstraint.FilePath with { Example = "/var/lib/dcron" },
+        ["dcron.auth.mode"] = ValueConstraint.OneOf("auto", "required", "anonymous"),
+        ["dcron.log.level"] = ValueConstraint.OneOf("debug", "info", "warning", "error"),
+        ["dcron.node.connection"] = ValueConstraint.OneOf("auto", "link", "member"),
+        ["dcron.log.format"] = ValueConstraint.OneOf("auto", "text", "json"),
+        ["dcron.executor.orphans"] = ValueConstraint.OneOf("kill", "wait", "adopt"),
+        ["dcron.audit.mode"] = ValueConstraint.OneOf("auto", "on", "off"),
+        ["dcron.alerts.repeat"] = ValueConstraint.AnyString, // A duration or off; AlertSettingsReader checks it.
+        ["dcron.history.store"] = ValueConstraint.OneOf("auto", "sql", "etcd"),
+        ["dcron.history.etcd.max-size"] = ValueConstraint.ByteSize with { Example = "256MiB" },
+        ["dcron.history.sql.max-size"] = ValueConstraint.ByteSize with { Example = "10GiB" },
+        ["dcron.store.etcd.client-port"] = ValueConstraint.Between(1, 65535),
+        ["dcron.store.etcd.peer-port"] = ValueConstraint.Between(1, 65535),
+        ["dcron.store.etcd.snapshots"] = ValueConstraint.Between(0, 1000),
+        ["dcron.scheduler.partitions"] = ValueConstraint.Between(1, 1024),
+        ["dcron.limits.cluster"] = ValueConstraint.Between(0, 1_000_000),
+        ["dcron.history.pack-above"] = ValueConstraint.Between(0, 1_000_000),
+        ["dcron.executor.max-running"] = AlsoAcceptAuto(ValueConstraint.Between(1, 1_000_000)),
+        ["dcron.executor.reserved-slots"] = AlsoAcceptAuto(ValueConstraint.Between(0, 1_000_000)),
+        ["dcron.scheduler.runaway.factor"] = ValueConstraint.Between(1, 1000),
+        ["dcron.scheduler.runaway.floor"] = ValueConstraint.Between(0, 1_000_000),
+        ["dcron.telemetry.endpoint"] = TelemetrySettings.EndpointConstraint,
+        ["dcron.telemetry.protocol"] = TelemetrySettings.ProtocolConstraint,
+        ["dcron.telemetry.sample-ratio"] = TelemetrySettings.SampleRatioConstraint,
+        [TelemetrySettings.HeadersKey] = TelemetrySettings.HeadersConstraint,
+        [NodePorts.ProbePortKey] = ValueConstraint.Between(0, 65535),
         [NodePorts.ProbeHostKey] = new("an IP address", "0.0.0.0", text => IPAddress.TryParse(text, out _)),
-        ["akka.remote.dot-netty.tcp.port"] = Expected.Port,
-        ["akka.cluster.roles"] = Expected.List,
-        ["akka.cluster.seed-nodes"] = Expected.List,
+        ["akka.remote.dot-netty.tcp.port"] = ValueConstraint.Port,
+        ["akka.cluster.roles"] = ValueConstraint.List,
+        ["akka.cluster.seed-nodes"] = ValueConstraint.List,
     };
 
     private readonly Settings referenceSettings;
@@ -63,9 +63,13 @@ internal sealed class KnownKeys
     public bool IsKnown(string path) =>
         referenceSettings.Find(path) is { IsEmptySection: false } || IsInFreeFormSection(path);
 
-    public Expected? FindConstraint(string path) =>
+    public ValueConstraint? FindConstraint(string path) =>
         Constraints.GetValueOrDefault(path)
-        ?? (referenceSettings.Find(path) is { IsEmptySection: false } known ? Expected.InferFromDefault(known) : null);
+        ?? (
+            referenceSettings.Find(path) is { IsEmptySection: false } known
+                ? ValueConstraint.InferFromDefault(known)
+                : null
+        );
 
     public Problem? FindProblem(Setting setting)
     {
@@ -73,7 +77,7 @@ internal sealed class KnownKeys
             return CreateUnknownKeyProblem(setting);
         if (setting.IsEmptySection || FindConstraint(setting.Path) is not { } expected)
             return null;
-        var wantsList = expected == Expected.List;
+        var wantsList = expected == ValueConstraint.List;
         if (wantsList == setting.List is not null && (setting.List is not null || expected.Accepts(setting.Text ?? "")))
             return null;
         return setting.CreateInvalidValueProblem(expected.Description, expected.Example);
@@ -95,7 +99,7 @@ internal sealed class KnownKeys
                 .Any(omitted => known.Where((_, i) => i != omitted).SequenceEqual(typed));
     }
 
-    private static Expected AlsoAcceptAuto(Expected value) =>
+    private static ValueConstraint AlsoAcceptAuto(ValueConstraint value) =>
         value with
         {
             Description = $"{value.Description}, or auto",

@@ -42,7 +42,7 @@ internal sealed record LastValidSettings(string NodeName, string Fingerprint, Im
     /// <summary>Saves the settings, or deletes the file if the node no longer watches crontabs.</summary>
     /// <exception cref="IOException"/>
     /// <exception cref="UnauthorizedAccessException"/>
-    public static void SaveOrDelete(NodeConfig config)
+    public static void SyncToDisk(NodeConfig config)
     {
         if (config.SourceFiles is not { } files)
             return;
@@ -73,7 +73,7 @@ internal sealed record LastValidSettings(string NodeName, string Fingerprint, Im
     {
         var text = files
             .Select(Path.GetFullPath)
-            .Append(NodeFile.GetPath(dataDir))
+            .Append(NodeConfigFile.GetPath(dataDir))
             .SelectMany(path => ReadFingerprintedLines(path).Prepend(path));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', text))));
     }

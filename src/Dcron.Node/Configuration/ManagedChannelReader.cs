@@ -85,13 +85,19 @@ internal sealed class ManagedChannelReader(Settings nodeSettings, SmtpSettings? 
         const string conflict = "has two values of one label, which no job can match; add a channel for each value";
         const string invalidJson =
             "does not give valid JSON; put text values in double quotes, or set another Content-Type header";
-        foreach (var (field, labels) in new[] { ("labels", channel.Labels), ("exceptLabels", channel.ExcludedLabels) })
+        foreach (
+            var (field, labels) in new[]
+            {
+                ("labels", channel.RequiredLabels),
+                ("exceptLabels", channel.ExcludedLabels),
+            }
+        )
         {
             if (labels.Any(label => label.Value.Split(',').Skip(1).Any(rest => rest.Contains('='))))
                 yield return new Problem(field, commas);
         }
 
-        if (channel.Labels.Distinct().CountBy(label => label.Name).Any(same => same.Value > 1))
+        if (channel.RequiredLabels.Distinct().CountBy(label => label.Name).Any(same => same.Value > 1))
             yield return new Problem("labels", conflict);
         if (target is not null && TemplatePayload.ProducesInvalidJson(target))
             yield return new Problem("body", invalidJson);

@@ -12,27 +12,27 @@ internal static class ManagedEtcdReader
     public static ManagedEtcdSettings? Read(SettingsReader keys, string dataDir)
     {
         var settings = keys.Settings;
-        if (!keys.IsOn(RunKey))
+        if (!keys.IsOn(EnabledKey))
             return null;
         foreach (var key in (string[])["endpoints", "username", "tls.ca-file", "tls.certificate-file"])
         {
-            if (settings.Find($"{EtcdStore.Section}.{key}") is not { } own)
+            if (settings.Find($"{EtcdStoreOptions.Section}.{key}") is not { } own)
                 continue;
-            var message = $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two";
+            var message = $"applies to an external etcd ({own.Origin}), but {EnabledKey} is on: remove one of the two";
             keys.ReportProblem(own.Path, message);
         }
 
         var provider = keys.ReadString("akka.persistence.journal.sql.provider-name");
-        if (provider.StartsWith(SqlStore.PostgreSqlProviderPrefix, StringComparison.Ordinal))
-            keys.ReportProblem(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two");
+        if (provider.StartsWith(SqlStoreOptions.PostgreSqlProviderPrefix, StringComparison.Ordinal))
+            keys.ReportProblem(EnabledKey, "is on, but the journal is in PostgreSQL: remove one of the two");
         if (keys.ReadString(ClientPortKey) == keys.ReadString(PeerPortKey))
             keys.ReportProblem(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380");
 
         settings.Set("akka.persistence.journal.plugin", "akka.persistence.journal.etcd", DerivedOrigin);
         settings.Set("akka.persistence.snapshot-store.plugin", "akka.persistence.snapshot-store.etcd", DerivedOrigin);
         SetDefault("akka.persistence.journal.etcd.replay-filter.mode", "repair-by-discard-old");
-        SetDefault($"{EtcdStore.Section}.key-prefix", "dcron/");
-        SetDefault($"{EtcdStore.Section}.quota", "4GiB");
+        SetDefault($"{EtcdStoreOptions.Section}.key-prefix", "dcron/");
+        SetDefault($"{EtcdStoreOptions.Section}.quota", "4GiB");
 
         return new ManagedEtcdSettings(
             new StoreFolder(dataDir),

@@ -13,10 +13,10 @@ namespace Dcron.Node.Configuration;
 /// <see cref="Hocon"/>.</summary>
 internal sealed record NodeConfig
 {
-    private static readonly Lazy<KnownKeys> DcronKeys = new(() =>
+    private static readonly Lazy<KnownKeys> KnownDcronKeys = new(() =>
         KnownKeys.ForDcron(ConfigLayers.LoadReferenceDefaults())
     );
-    private static readonly Lazy<KnownKeys> AkkaKeys = new(KnownKeys.ForAkka);
+    private static readonly Lazy<KnownKeys> KnownAkkaKeys = new(KnownKeys.ForAkka);
 
     /// <summary>Unique in the cluster. Advertised as the cluster role <c>name:NAME</c>.</summary>
     public required string Name { get; init; }
@@ -43,7 +43,7 @@ internal sealed record NodeConfig
     public SeedFinder? SeedFinder { get; init; }
 
     /// <inheritdoc cref="DcronSettings.ShimCommandLine"/>
-    public ImmutableArray<string> ShimProgram { get; init; } = [];
+    public ImmutableArray<string> ShimCommandLine { get; init; } = [];
 
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeProfile.ReloadProblem"/>
     public string? ReloadProblem { get; init; }
@@ -58,17 +58,17 @@ internal sealed record NodeConfig
     public ConfigFiles? SourceFiles { get; init; }
 
     /// <summary>Null if the node's name is configured or comes from its certificate.</summary>
-    public required HostIdentity? NameSourceHost { get; init; }
+    public required HostIdentity? HostUsedForName { get; init; }
 
-    public string CrontabFolder => Path.GetFullPath(Path.Combine(DataDir, $"{Name}.crontabs"));
+    public string CrontabStateFolder => Path.GetFullPath(Path.Combine(DataDir, $"{Name}.crontabs"));
 
     public DcronSettings ActorSettings =>
         DcronSettings.FromConfig(Hocon) with
         {
             HasNotifier = Webhooks.IsAnyConfigured && HasRole(NodeRoles.Scheduler),
             UsesMembershipTable = UsesMembershipTable,
-            ShimCommandLine = ShimProgram,
-            FirstStartCrontabLoaded = FirstStartCrontab is null ? Task.CompletedTask : FirstStartLoaded.Task,
+            ShimCommandLine = ShimCommandLine,
+            FirstStartCrontabLoaded = FirstStartCrontabPath is null ? Task.CompletedTask : FirstStartCrontabLoaded.Task,
             IsOnlyScheduler = HasRole(NodeRoles.Scheduler) && JournalSqlStore is { IsSqlite: true },
         };
 
@@ -100,7 +100,7 @@ internal sealed record NodeConfig
     public required AlertSettings Alerts { get; init; }
 
     /// <summary>Whether non-loopback addresses are allowed, for binding and as the host of HTTP requests.</summary>
-    public required bool AllowInsecure { get; init; }
+    public required bool AllowInsecureAddresses { get; init; }
 
     /// <summary>The node's certificate and trusted CAs. Null in a cluster without certificates.</summary>
     public NodeTrust? Trust => TrustFiles?.Trust;
@@ -120,19 +120,19 @@ internal sealed record NodeConfig
     public required int RemotingPort { get; init; }
 
     /// <summary>Null if the journal and snapshots are in etcd.</summary>
-    public required SqlStore? JournalSqlStore { get; init; }
+    public required SqlStoreOptions? JournalSqlStore { get; init; }
 
     /// <summary>Null if the history is in etcd.</summary>
-    public required SqlStore? HistorySqlStore { get; init; }
+    public required SqlStoreOptions? HistorySqlStore { get; init; }
 
     /// <summary>Null if etcd is not used.</summary>
-    public required EtcdStore? Etcd { get; init; }
+    public required EtcdStoreOptions? Etcd { get; init; }
 
     /// <summary>An absolute path, or null if none is configured.</summary>
-    public required string? FirstStartCrontab { get; init; }
+    public required string? FirstStartCrontabPath { get; init; }
 
     /// <inheritdoc cref="DcronSettings.FirstStartCrontabLoaded"/>
-    public TaskCompletionSource FirstStartLoaded { get; } = new();
+    public TaskCompletionSource FirstStartCrontabLoaded { get; } = new();
 
     public required CrontabSettings Crontabs { get; init; }
 
@@ -164,8 +164,8 @@ internal sealed record NodeConfig
         {
             IsScheduler = HasRole(NodeRoles.Scheduler),
             HasMembershipTable = UsesMembershipTable,
-            Journal = JournalSqlStore,
-            History = HistorySqlStore,
+            SqlJournal = JournalSqlStore,
+            SqlHistory = HistorySqlStore,
             Etcd = Etcd,
             Trust = Trust,
         };
@@ -183,8 +183,8 @@ internal sealed record NodeConfig
     public NodeConfig WithStorage(StorageOptions storage) =>
         this with
         {
-            JournalSqlStore = storage.Journal,
-            HistorySqlStore = storage.History,
+            JournalSqlStore = storage.SqlJournal,
+            HistorySqlStore = storage.SqlHistory,
             Hocon = storage.Hocon,
         };
 
@@ -204,7 +204,7 @@ internal sealed record NodeConfig
     )
     {
         var warnings = new List<string>();
-        var overlays = ReadOverlays(options, environment);
+        var overlays = ReadEnvironmentAndOptions(options, environment);
         var given = UserSettings.Load(files, overlays, warnings);
         var config = FromSettings(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
         var telemetryKeys = new SettingsReader(config.RawSettings).ForSection("dcron.telemetry");
@@ -240,12 +240,12 @@ internal sealed record NodeConfig
     }
 
     /// <summary>The settings from the environment, followed by those from <c>--set</c>.</summary>
-    public static List<Setting> ReadOverlays(IEnumerable<string> options, IDictionary environment)
+    public static List<Setting> ReadEnvironmentAndOptions(IEnumerable<string> options, IDictionary environment)
     {
-        return [.. Overlays.FromEnvironment(environment, Expects), .. Overlays.FromOptions(options, Expects)];
+        return [.. Overlays.FromEnvironment(environment, Expects), .. Overlays.FromSetOptions(options, Expects)];
 
-        static Expected? Expects(string path) =>
-            DcronKeys.Value.FindConstraint(path) ?? AkkaKeys.Value.FindConstraint(path);
+        static ValueConstraint? Expects(string path) =>
+            KnownDcronKeys.Value.FindConstraint(path) ?? KnownAkkaKeys.Value.FindConstraint(path);
     }
 
     /// <param name="given">The settings that override the defaults.</param>
@@ -254,7 +254,12 @@ internal sealed record NodeConfig
     public static NodeConfig FromSettings(IEnumerable<Setting> given, bool isDraft, HostIdentity? host = null)
     {
         var settings = new Settings(ConfigLayers.Defaults.Concat(given));
-        var reader = new NodeConfigReader(settings, DcronKeys.Value, AkkaKeys.Value, host ?? HostIdentity.Current);
+        var reader = new NodeConfigReader(
+            settings,
+            KnownDcronKeys.Value,
+            KnownAkkaKeys.Value,
+            host ?? HostIdentity.Current
+        );
         return reader.Read(secured: isDraft || TrustSettings.IsCertificateConfigured(settings));
     }
 }

@@ -24,22 +24,22 @@ internal sealed partial class NodeConfigReader(
 
     private const int MaxReportedProblems = 500,
         MaxDurationDays = 36_500,
-        MaxTimerDays = 24;
+        MaxTimeoutDays = 24;
 
-    private static readonly Expected ExpectedRole = Expected.OneOf([.. NodeRoles.All]) with
+    private static readonly ValueConstraint ExpectedRole = ValueConstraint.OneOf([.. NodeRoles.All]) with
     {
         Description =
             "scheduler, executor or api (set the node's name and tags with dcron.node.name and dcron.node.tags)",
         Example = "[executor]",
     };
 
-    private static readonly Expected ExpectedSeedAddress = new(
+    private static readonly ValueConstraint ExpectedSeedAddress = new(
         "addresses of the form akka.tcp://dcron@HOST:PORT",
         "[\"akka.tcp://dcron@10.0.0.1:4053\"]",
         text => SeedAddressRegex().IsMatch(text)
     );
 
-    private static readonly Expected ExpectedWebOrigin = new(
+    private static readonly ValueConstraint ExpectedWebOrigin = new(
         "web origins (http or https, a host and an optional port)",
         "[\"https://dkron-ui.example.org\"]",
         text => text == "*" || IsWebOrigin(text)
@@ -107,7 +107,7 @@ internal sealed partial class NodeConfigReader(
         return new NodeConfig
         {
             Name = name,
-            NameSourceHost = namedAfter,
+            HostUsedForName = namedAfter,
             Tags = tags,
             Roles = roles,
             IsStandalone = seeds.IsEmpty && IsSingleNodeEnabled && !findsSeeds,
@@ -126,13 +126,13 @@ internal sealed partial class NodeConfigReader(
             RawSettings = given,
             Webhooks = webhooks,
             Alerts = alerts,
-            AllowInsecure = AllowInsecure,
+            AllowInsecureAddresses = AllowInsecureAddresses,
             RemotingHost = RootReader.ReadString(RemotingHostKey),
             RemotingPort = remotingPort,
             JournalSqlStore = journal,
             HistorySqlStore = history,
             Etcd = etcd,
-            FirstStartCrontab = crontab,
+            FirstStartCrontabPath = crontab,
             Crontabs = crontabs,
             LogLevel = RootReader.ReadString("dcron.log.level"),
             LogFormat = RootReader.ReadString("dcron.log.format"),
@@ -178,9 +178,12 @@ internal sealed partial class NodeConfigReader(
     private void CapDurations()
     {
         var all = settings.GetDescendants("dcron");
-        foreach (var setting in all.Where(one => knownDcronKeys.FindConstraint(one.Path) == Expected.Duration).ToList())
+        foreach (
+            var setting in all.Where(one => knownDcronKeys.FindConstraint(one.Path) == ValueConstraint.Duration)
+                .ToList()
+        )
         {
-            var days = setting.Path.EndsWith("timeout", StringComparison.Ordinal) ? MaxTimerDays : MaxDurationDays;
+            var days = setting.Path.EndsWith("timeout", StringComparison.Ordinal) ? MaxTimeoutDays : MaxDurationDays;
             if (Quantity.ParseDuration(setting.FormatValue()) > TimeSpan.FromDays(days))
                 settings.Set(setting with { Text = $"{days}d" });
         }
@@ -249,7 +252,7 @@ internal sealed partial class NodeConfigReader(
             if (!JobLabel.TryParse(label, out _))
                 RootReader.ReportInvalid(setting.Path, "a label as name=value, in quotes", example);
             else
-                RootReader.ReadValidated(setting.Path, Expected.Between(1, 1_000_000), "");
+                RootReader.ReadValidated(setting.Path, ValueConstraint.Between(1, 1_000_000), "");
         }
     }
 
@@ -341,11 +344,11 @@ internal sealed partial class NodeConfigReader(
         return url is null || payload is null ? null : new DkronWebhook(url, payload, headers);
     }
 
-    private bool AllowInsecure => RootReader.IsOn("dcron.security.allow-insecure");
+    private bool AllowInsecureAddresses => RootReader.IsOn("dcron.security.allow-insecure");
 
     private void RejectInsecureBindAddresses(IPEndPoint http, bool httpIsGuarded)
     {
-        if (AllowInsecure)
+        if (AllowInsecureAddresses)
             return;
         const string remedy =
             "so the node may listen only on loopback. Issue it a certificate with 'dcrond init' or 'dcrond join', "

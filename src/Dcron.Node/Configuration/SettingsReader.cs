@@ -66,7 +66,7 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
     public ImmutableArray<string> ReadList(string key) =>
         Find(key)?.List ?? (Find(key)?.Text is { Length: > 0 } text ? [text] : []);
 
-    public string ReadValidated(string key, Expected expected, string otherwise)
+    public string ReadValidated(string key, ValueConstraint expected, string otherwise)
     {
         if (ReadString(key, otherwise) is var text && expected.Accepts(text))
             return text;
@@ -74,7 +74,7 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
         return otherwise;
     }
 
-    public ImmutableArray<string> ReadValidatedList(string key, Expected expected)
+    public ImmutableArray<string> ReadValidatedList(string key, ValueConstraint expected)
     {
         var list = ReadList(key);
         var wrong = list.Index()
@@ -89,19 +89,22 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
     }
 
     public int ReadInt(string key, int min = int.MinValue, int max = int.MaxValue, int otherwise = 0) =>
-        int.Parse(ReadValidated(key, Expected.Between(min, max), $"{otherwise}"), CultureInfo.InvariantCulture);
+        int.Parse(ReadValidated(key, ValueConstraint.Between(min, max), $"{otherwise}"), CultureInfo.InvariantCulture);
 
     public TimeSpan ReadDuration(string key) =>
-        Quantity.ParseDuration(ReadValidated(key, Expected.Duration, "0")) ?? TimeSpan.Zero;
+        Quantity.ParseDuration(ReadValidated(key, ValueConstraint.Duration, "0")) ?? TimeSpan.Zero;
 
     public TimeSpan ReadDuration(string key, TimeSpan min, TimeSpan max) =>
-        Quantity.ParseDuration(ReadValidated(key, Expected.Between(min, max), "")) ?? min;
+        Quantity.ParseDuration(ReadValidated(key, ValueConstraint.Between(min, max), "")) ?? min;
 
-    public long ReadByteSize(string key) => Quantity.ParseByteSize(ReadValidated(key, Expected.ByteSize, "0B")) ?? 0;
+    public long ReadByteSize(string key) =>
+        Quantity.ParseByteSize(ReadValidated(key, ValueConstraint.ByteSize, "0B")) ?? 0;
 
     /// <summary>An absolute path, or null if the key is empty or invalid.</summary>
     public string? ReadFilePath(string key) =>
-        ReadValidated(key, Expected.FilePath, "") is { Length: > 0 } path ? HoconFile.ExpandToAbsolutePath(path) : null;
+        ReadValidated(key, ValueConstraint.FilePath, "") is { Length: > 0 } path
+            ? HoconFile.ExpandToAbsolutePath(path)
+            : null;
 
     public Uri? ReadUrl(string key)
     {
@@ -125,7 +128,7 @@ internal sealed class SettingsReader(Settings settings, List<Problem> problems, 
         }
     }
 
-    public void ReportInvalid(string key, Expected expected) =>
+    public void ReportInvalid(string key, ValueConstraint expected) =>
         ReportInvalid(key, expected.Description, expected.Example);
 
     /// <summary>Reports an invalid or missing value, unless the key has a problem already.</summary>

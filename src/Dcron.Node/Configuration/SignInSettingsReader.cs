@@ -9,16 +9,18 @@ namespace Dcron.Node.Configuration;
 internal sealed class SignInSettingsReader(SettingsReader reader)
 {
     private const string OidcKeyPrefix = "dcron.auth.oidc.";
-    private const string MachinesKeyPrefix = OidcKeyPrefix + "machines.";
+    private const string MachineSignInKeyPrefix = OidcKeyPrefix + "machines.";
     private const string CertificatesKeyPrefix = "dcron.auth.certificates.";
     private const string IssuerKey = OidcKeyPrefix + "issuer";
     private const string ClientIdKey = OidcKeyPrefix + "client-id";
-    private const string AudienceKey = MachinesKeyPrefix + "audience";
-    private const string AuthorityKey = CertificatesKeyPrefix + "authority";
+    private const string AudienceKey = MachineSignInKeyPrefix + "audience";
+    private const string ClientCaKey = CertificatesKeyPrefix + "authority";
     private const string IssuerExample = "https://login.example.org/realms/main";
 
-    private static readonly Expected ExpectedSerialNumbers = new("hexadecimal serial numbers", "[\"5F:3A:09\"]", text =>
-        ClientCertificateSettings.NormalizeSerial(text).All(char.IsAsciiHexDigit)
+    private static readonly ValueConstraint ExpectedSerialNumbers = new(
+        "hexadecimal serial numbers",
+        "[\"5F:3A:09\"]",
+        text => ClientCertificateSettings.NormalizeSerial(text).All(char.IsAsciiHexDigit)
     );
 
     /// <param name="https">Whether this node serves HTTPS itself.</param>
@@ -29,10 +31,10 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
         const string needsHttps = "requires HTTPS on this node; run 'dcrond init', or set dcron.http.tls.certificate";
         // Report these keys if authentication is disabled, because an operator who sets them expects the node to
         // require it.
-        foreach (var key in new[] { IssuerKey, AuthorityKey }.Where(key => !authRequired && reader.IsSet(key)))
+        foreach (var key in new[] { IssuerKey, ClientCaKey }.Where(key => !authRequired && reader.IsSet(key)))
             reader.ReportProblem(key, needsAuthentication);
-        if (reader.IsSet(AuthorityKey) && !https)
-            reader.ReportProblem(AuthorityKey, needsHttps);
+        if (reader.IsSet(ClientCaKey) && !https)
+            reader.ReportProblem(ClientCaKey, needsHttps);
         return new SignInSettings(ReadIssuer(), ReadUserSignIn(), ReadMachineSignIn(), ReadClientCertificates());
     }
 
@@ -78,20 +80,20 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
 
     private JwtSettings? ReadMachineSignIn()
     {
-        if (ReadRoles(MachinesKeyPrefix + "roles", AudienceKey) is not { } roles)
+        if (ReadRoles(MachineSignInKeyPrefix + "roles", AudienceKey) is not { } roles)
             return null;
         const string sameAsClient =
             $"must differ from {ClientIdKey}; otherwise a user's ID token would be accepted as a machine token";
         var audience = reader.ReadString(AudienceKey);
         if (audience == reader.ReadString(ClientIdKey))
             reader.ReportProblem(AudienceKey, sameAsClient, "dcron-api");
-        var maxLifetime = reader.ReadDuration(MachinesKeyPrefix + "max-lifetime");
-        return new JwtSettings(audience, maxLifetime, reader.ReadString(MachinesKeyPrefix + "role-claim"), roles);
+        var maxLifetime = reader.ReadDuration(MachineSignInKeyPrefix + "max-lifetime");
+        return new JwtSettings(audience, maxLifetime, reader.ReadString(MachineSignInKeyPrefix + "role-claim"), roles);
     }
 
     private ClientCertificateSettings? ReadClientCertificates()
     {
-        if (ReadRoles(CertificatesKeyPrefix + "roles", AuthorityKey) is not { } roles)
+        if (ReadRoles(CertificatesKeyPrefix + "roles", ClientCaKey) is not { } roles)
             return null;
         const string example = "\"OU=ops\" = operator";
         foreach (var grant in roles.Grants.Where(grant => grant.Group.Split('=', 2) is not ["CN" or "OU" or "O", _]))
@@ -100,7 +102,7 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
             .ReadValidatedList(CertificatesKeyPrefix + "revoked", ExpectedSerialNumbers)
             .Select(ClientCertificateSettings.NormalizeSerial)
             .ToImmutableHashSet();
-        var authorities = reader.ReadFilePath(AuthorityKey) is { } path ? LoadAuthorities(path) : [];
+        var authorities = reader.ReadFilePath(ClientCaKey) is { } path ? LoadAuthorities(path) : [];
         return new ClientCertificateSettings(authorities, revoked, roles);
     }
 
@@ -110,13 +112,13 @@ internal sealed class SignInSettingsReader(SettingsReader reader)
         {
             var all = Pem.ReadCertificates(File.ReadAllText(path));
             if (!all.Any(CertificateChains.IsRoot))
-                reader.ReportProblem(AuthorityKey, $"{path} contains no PEM root certificate; include the full chain");
+                reader.ReportProblem(ClientCaKey, $"{path} contains no PEM root certificate; include the full chain");
             return all;
         }
         catch (Exception e)
             when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            reader.ReportProblem(AuthorityKey, $"{path} cannot be read: {e.Message}");
+            reader.ReportProblem(ClientCaKey, $"{path} cannot be read: {e.Message}");
             return [];
         }
     }

@@ -14,11 +14,11 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
     private const string SqlMaxSizeKey = $"{HistorySection}.sql.max-size";
     private const long MinHistoryBytes = 1024 * 1024,
         MaxHistoryBytes = 1_000_000L << 30;
-    private const string CompactionKey = $"{EtcdStore.Section}.compaction.interval";
+    private const string EtcdCompactionIntervalKey = $"{EtcdStoreOptions.Section}.compaction.interval";
 
-    private const string HistoryFile = "history.db";
+    private const string HistoryFileName = "history.db";
 
-    private static readonly Expected ExpectedSqlMaxSize = new(
+    private static readonly ValueConstraint ExpectedSqlMaxSize = new(
         $"1MiB to {MaxHistoryBytes >> 30}GiB, or 0B for no limit",
         "10GiB",
         text => Quantity.ParseByteSize(text) is 0 or (>= MinHistoryBytes and <= MaxHistoryBytes)
@@ -39,7 +39,7 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
         || (reader.ReadString($"{HistorySection}.store") is "auto" && IsJournalInEtcd);
 
     /// <summary>Returns null if the journal is in etcd.</summary>
-    public SqlStore? ReadJournal()
+    public SqlStoreOptions? ReadJournal()
     {
         if (opensStores)
             managedEtcd = ManagedEtcdReader.Read(reader, dataDir);
@@ -55,15 +55,15 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
 
     // SQLite allows one writer per file, so history has its own file and never blocks the journal.
     /// <summary>Returns null if the history is in etcd.</summary>
-    public SqlStore? ReadHistory()
+    public SqlStoreOptions? ReadHistory()
     {
         if (IsHistoryInEtcd)
             return null;
         var given = reader.ReadString($"{HistorySection}.connection-string");
         var journalProvider = reader.ReadString($"{JournalSection}.provider-name");
-        var store = ResolveSqlStore(HistorySection, HistoryFile, journalProvider, "provider");
+        var store = ResolveSqlStore(HistorySection, HistoryFileName, journalProvider, "provider");
         const string unused =
-            $"has no effect: SQLite history is always stored in {HistoryFile} in dcron.data-dir. Leave it empty";
+            $"has no effect: SQLite history is always stored in {HistoryFileName} in dcron.data-dir. Leave it empty";
         if (store.IsSqlite && given.Length > 0)
             reader.ReportProblem($"{HistorySection}.connection-string", unused);
         var maxSize = reader.ReadValidated(SqlMaxSizeKey, ExpectedSqlMaxSize, "0B");
@@ -71,34 +71,37 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
     }
 
     /// <summary>Returns null if no store is in etcd.</summary>
-    public EtcdStore? ReadEtcd()
+    public EtcdStoreOptions? ReadEtcd()
     {
         if (!IsJournalInEtcd && !IsHistoryInEtcd)
             return null;
 
         // Enable compaction with the same default as etcd.conf, because that file may not be loaded if only the history
         // is in etcd. Without compaction, etcd keeps all trimmed data.
-        if (reader.Settings.Find(CompactionKey) is null)
-            reader.Settings.Set(CompactionKey, "5m", "derived");
+        if (reader.Settings.Find(EtcdCompactionIntervalKey) is null)
+            reader.Settings.Set(EtcdCompactionIntervalKey, "5m", "derived");
         try
         {
             var maxBytes = reader.ReadByteSize(EtcdMaxSizeKey);
             if (maxBytes < MinHistoryBytes)
                 reader.ReportInvalid(EtcdMaxSizeKey, "at least 1MiB", "256MiB");
-            var client = EtcdStore.ReadSettings(ConfigurationFactory.ParseString(reader.Settings.ToHocon()));
+            var client = EtcdStoreOptions.ReadSettings(ConfigurationFactory.ParseString(reader.Settings.ToHocon()));
             client = managedEtcd?.ConfigureClient(client) ?? client;
-            return new EtcdStore(client, IsJournalInEtcd, IsHistoryInEtcd, maxBytes) { ManagedSettings = managedEtcd };
+            return new EtcdStoreOptions(client, IsJournalInEtcd, IsHistoryInEtcd, maxBytes)
+            {
+                ManagedSettings = managedEtcd,
+            };
         }
         catch (ConfigurationException e)
         {
-            reader.ReportProblem(EtcdStore.Section, e.Message);
+            reader.ReportProblem(EtcdStoreOptions.Section, e.Message);
             return null;
         }
     }
 
     private static string GetEtcdPluginId(string kind) => $"akka.persistence.{kind}.etcd";
 
-    private SqlStore ResolveSqlStore(
+    private SqlStoreOptions ResolveSqlStore(
         string section,
         string file,
         string defaultProvider,
@@ -107,7 +110,7 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
     {
         var key = $"{section}.{providerKey}";
         var provider = reader.ReadString(key, defaultProvider);
-        var store = new SqlStore(provider, "");
+        var store = new SqlStoreOptions(provider, "");
         if (!store.IsSqlite && !store.IsPostgreSql)
         {
             // Report only the key that sets the provider, not the keys that inherit it.

@@ -4,9 +4,9 @@ using Dcron.Node.Hocon;
 namespace Dcron.Node.Configuration;
 
 /// <summary>The export destination of one signal (traces, metrics or logs).</summary>
-/// <param name="Variables">Variables for the OpenTelemetry library, with signal-specific values overriding the general
+/// <param name="OtelVariables">Variables for the OpenTelemetry library, with signal-specific values overriding the general
 /// ones.</param>
-internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, ImmutableDictionary<string, string?> Variables);
+internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, ImmutableDictionary<string, string?> OtelVariables);
 
 /// <summary>OTLP export settings. <c>dcron.telemetry</c> overrides the standard OTEL_ variables. A null signal is not
 /// exported.</summary>
@@ -16,7 +16,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
 
     private const string OtlpVariablePrefix = "OTEL_EXPORTER_OTLP_";
 
-    public static readonly Expected ExpectedEndpoint = new(
+    public static readonly ValueConstraint EndpointConstraint = new(
         "an http or https URL without credentials",
         "http://localhost:4318",
         text =>
@@ -26,18 +26,18 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             )
     );
 
-    public static readonly Expected ExpectedProtocol = new("http/protobuf or grpc", "grpc", text =>
+    public static readonly ValueConstraint ProtocolConstraint = new("http/protobuf or grpc", "grpc", text =>
         text is "" or "http/protobuf" or "grpc"
     );
 
-    public static readonly Expected ExpectedHeaders = new(
+    public static readonly ValueConstraint HeadersConstraint = new(
         "comma-separated name=value pairs",
         "\"authorization=Bearer abc\"",
         text =>
             text is "" || (text.Split(',').All(header => header.Trim().IndexOf('=') > 0) && !text.Any(char.IsControl))
     );
 
-    public static readonly Expected ExpectedSampleRatio = new("a number from 0 to 1", "0.1", text =>
+    public static readonly ValueConstraint SampleRatioConstraint = new("a number from 0 to 1", "0.1", text =>
         text is ""
         || (
             double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var ratio)
@@ -80,9 +80,9 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             if (!keys.IsOn(signal) || exporters?.Contains("otlp") == false || Option("ENDPOINT") is not { } endpoint)
                 return null;
             if (
-                !Validate("ENDPOINT", ExpectedEndpoint)
-                || !Validate("PROTOCOL", ExpectedProtocol)
-                || !Validate("HEADERS", ExpectedHeaders)
+                !Validate("ENDPOINT", EndpointConstraint)
+                || !Validate("PROTOCOL", ProtocolConstraint)
+                || !Validate("HEADERS", HeadersConstraint)
             )
                 return null;
 
@@ -113,7 +113,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
                 ReadSettingOrNull("endpoint") is { } set
                 && variables.GetValueOrDefault(VariableOf("ENDPOINT"), set) != set;
 
-            bool Validate(string option, Expected expected)
+            bool Validate(string option, ValueConstraint expected)
             {
                 if (expected.Accepts(Option(option) ?? ""))
                     return true;
@@ -135,7 +135,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
                     "traceidratio" => GetNormalizedVariable("OTEL_TRACES_SAMPLER_ARG") ?? "1",
                     _ => "",
                 };
-            if (text is not "" && ExpectedSampleRatio.Accepts(text))
+            if (text is not "" && SampleRatioConstraint.Accepts(text))
                 return double.Parse(text, CultureInfo.InvariantCulture);
             warnings.Add(
                 "Tracing all executions: OTEL_TRACES_SAMPLER must be always_on, always_off, or traceidratio with an argument from 0 to 1"

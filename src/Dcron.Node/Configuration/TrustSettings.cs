@@ -16,7 +16,7 @@ internal sealed class TrustSettings(SettingsReader reader)
     private const string AuthoritiesKey = "dcron.trust.authorities";
     private const string NodeRolesByNameKey = "dcron.trust.nodes";
 
-    private static readonly Expected ExpectedHost = new(
+    private static readonly ValueConstraint HostConstraint = new(
         "the host name or IP address of a single machine",
         "host1",
         NodeAddress.IsValidHost
@@ -49,7 +49,7 @@ internal sealed class TrustSettings(SettingsReader reader)
         try
         {
             TrustFiles? files = issued
-                ? new TrustFolder(folder, ReadHosts(), lifetime, TimeProvider.System)
+                ? new BuiltInCaTrustFiles(folder, ReadCertificateHosts(), lifetime, TimeProvider.System)
                 : OpenExternalCertificates(folder, own!);
             if (files is not null)
                 ReconcileWithCertificate(files.Trust.Identity, files.Trust.Current.Cluster);
@@ -153,12 +153,12 @@ internal sealed class TrustSettings(SettingsReader reader)
             : prefix + host;
     }
 
-    private ImmutableArray<string> ReadHosts()
+    private ImmutableArray<string> ReadCertificateHosts()
     {
         var host = NodeAddress.GetAdvertisedHost(reader.Settings);
-        if (!ExpectedHost.Accepts(host))
-            reader.ReportInvalid(NodeAddress.PublicHostnameKey, ExpectedHost);
-        return [.. reader.ReadValidatedList(AddressesKey, ExpectedHost).Prepend(host).Distinct()];
+        if (!HostConstraint.Accepts(host))
+            reader.ReportInvalid(NodeAddress.PublicHostnameKey, HostConstraint);
+        return [.. reader.ReadValidatedList(AddressesKey, HostConstraint).Prepend(host).Distinct()];
     }
 
     private CertificateFiles? ReadCertificateFiles(string section)

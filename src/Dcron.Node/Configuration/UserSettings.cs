@@ -12,14 +12,14 @@ internal static class UserSettings
     {
         var named = ConfigLayers.Load(files);
         var dataDir = ConfigLayers.ResolveDataDir(named.Concat(overlays));
-        if (named.Exists(NodeFile.IndicatesGeneratedFile) || NodeFile.Read(dataDir, named) is not { } written)
+        if (named.Exists(NodeConfigFile.IsClusterIdSetting) || NodeConfigFile.Read(dataDir, named) is not { } written)
             return [.. files.Count > 0 ? named : HoconFile.Load("single.conf"), .. overlays];
 
         var own = new Settings(written.Where(setting => setting.Path != ConfigLayers.DataDirKey));
         warnings.AddRange(
             from setting in ConfigLayers.GetNonDefaultSettings(new Settings(named))
             where own.Find(setting.Path) is { } over && over.FormatValue() != setting.FormatValue()
-            select $"{setting.Path} ({setting.Origin}) has no effect: {NodeFile.GetPath(dataDir)} overrides it"
+            select $"{setting.Path} ({setting.Origin}) has no effect: {NodeConfigFile.GetPath(dataDir)} overrides it"
         );
         return [.. named, .. own.All, .. overlays];
     }

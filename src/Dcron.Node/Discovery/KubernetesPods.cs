@@ -9,9 +9,9 @@ namespace Dcron.Node.Discovery;
 /// without discovery never load it.</summary>
 internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discovery, Lookup lookup) : IAsyncDisposable
 {
-    public const string SelectorKey = $"{Section}.selector";
+    public const string SelectorKey = $"{ConfigSection}.selector";
 
-    private const string Section = "dcron.cluster.kubernetes";
+    private const string ConfigSection = "dcron.cluster.kubernetes";
 
     // The discovery library gets its own idle actor system. It cannot use the node's actor system, whose type depends
     // on the discovery result.
@@ -60,7 +60,7 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
             throw CreateConfigurationError($"the Kubernetes API connection cannot be set up: {e.Message}");
         }
 
-        string Text(string key) => settings.GetString($"{Section}.{key}") ?? "";
+        string Text(string key) => settings.GetString($"{ConfigSection}.{key}") ?? "";
 
         string FileOf(string name) => HoconPath.QuoteText(Path.Combine(account, name));
     }

@@ -14,7 +14,7 @@ internal abstract record ValuePart
 
     public sealed record List(ImmutableArray<ImmutableArray<ValuePart>> Entries) : ValuePart;
 
-    /// <param name="Section">The section into which the containing file is included. The path is looked up there
+    /// <param name="IncludeSection">The section into which the containing file is included. The path is looked up there
     /// first.</param>
-    public sealed record Substitution(string Path, string Section, bool IsOptional) : ValuePart;
+    public sealed record Substitution(string Path, string IncludeSection, bool IsOptional) : ValuePart;
 }

@@ -96,7 +96,7 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     private List<Setting> ResolveSubstitution(int index, ValuePart.Substitution substitution)
     {
         var own = CreateEmptySetting(index);
-        string[] targets = [HoconPath.Join(substitution.Section, substitution.Path), substitution.Path];
+        string[] targets = [HoconPath.Join(substitution.IncludeSection, substitution.Path), substitution.Path];
         foreach (var target in targets.Distinct())
         {
             if (ResolveValuesAtPath(target, index) is { Count: > 0 } found)

@@ -9,7 +9,7 @@ internal static class Overlays
 {
     /// <summary><c>DCRON__HTTP__PORT=8081</c> sets <c>dcron.http.port</c>. The name is lowercased, two underscores
     /// become a dot, and one becomes a dash.</summary>
-    public static IEnumerable<Setting> FromEnvironment(IDictionary variables, Func<string, Expected?> expects)
+    public static IEnumerable<Setting> FromEnvironment(IDictionary variables, Func<string, ValueConstraint?> expects)
     {
         var names = variables.Keys.Cast<string>().Where(IsSettingVariable).Order(StringComparer.Ordinal);
         return names.Select(Parse).ToList();
@@ -19,10 +19,12 @@ internal static class Overlays
     }
 
     /// <exception cref="ConfigException">An argument is not of the form <c>path=value</c>.</exception>
-    public static IEnumerable<Setting> FromOptions(IEnumerable<string> arguments, Func<string, Expected?> expects) =>
-        arguments.Select((argument, index) => ParseOption(argument, index + 1, expects)).ToList();
+    public static IEnumerable<Setting> FromSetOptions(
+        IEnumerable<string> arguments,
+        Func<string, ValueConstraint?> expects
+    ) => arguments.Select((argument, index) => ParseOption(argument, index + 1, expects)).ToList();
 
-    private static Setting ParseOption(string argument, int number, Func<string, Expected?> expects)
+    private static Setting ParseOption(string argument, int number, Func<string, ValueConstraint?> expects)
     {
         var equals = IndexOfSeparator(argument);
         if (equals <= 0)
@@ -54,12 +56,12 @@ internal static class Overlays
     private static string ToSettingPath(string name) =>
         name.ToLowerInvariant().Split("__").Select(s => s.Replace('_', '-')).Aggregate("", HoconPath.Append);
 
-    private static Setting ParseSetting(string path, string text, string origin, Func<string, Expected?> expects)
+    private static Setting ParseSetting(string path, string text, string origin, Func<string, ValueConstraint?> expects)
     {
         if (HoconPath.IsTooLong(path))
             throw new ConfigException(origin, HoconPath.TooLongMessage);
         var shown = HoconPath.TruncateForErrorMessage(path);
-        if (text.StartsWith('{') && expects(path) != Expected.AnyString)
+        if (text.StartsWith('{') && expects(path) != ValueConstraint.AnyString)
         {
             var message =
                 $"a section cannot be set as a whole ({origin}); set its keys individually, or put it in a file";
@@ -74,7 +76,7 @@ internal static class Overlays
 
         if (text.StartsWith('[') && text.EndsWith(']'))
             return new Setting(path, null, SplitList(text[1..^1]), origin);
-        if (expects(path) != Expected.List)
+        if (expects(path) != ValueConstraint.List)
             return new Setting(path, text, null, origin);
         return new Setting(path, null, SplitList(text), origin);
     }

@@ -51,13 +51,13 @@ internal static class AlertHosting
         return services
             .AddSingleton(settings)
             .AddSingleton<HttpSender>()
-            .AddSingleton<OAuthTokens>()
+            .AddSingleton<OAuthTokenProvider>()
             .AddSingleton(s => new ChannelFiles(
                 config.DataDir,
                 () => Path.Combine(config.DataDir, settings.Value.EncryptionKeyDirectory),
                 s.GetRequiredService<ILogger<ChannelFiles>>()
             ))
-            .AddSingleton<ChannelCopy>()
+            .AddSingleton<ChannelReplica>()
             .AddSingleton<ChannelDirectory>()
             .AddSingleton(s => CreateAlerting(s, config, s.GetRequiredService<ChannelDirectory>()))
             .AddSingleton(_ => outages.Value)
@@ -69,20 +69,24 @@ internal static class AlertHosting
         this AkkaConfigurationBuilder akka,
         IServiceProvider services
     ) =>
-        services.GetService<ChannelCopy>() is { } copy
+        services.GetService<ChannelReplica>() is { } copy
             ? akka.WithActors(
                 (system, _) => system.ActorOf(Props.Create(() => new ChannelSubscriber(copy)), ChannelSubscriber.Name)
             )
             : akka;
 
-    private static Alerting CreateAlerting(IServiceProvider services, NodeConfig config, ChannelDirectory channels) =>
+    private static AlertDependencies CreateAlerting(
+        IServiceProvider services,
+        NodeConfig config,
+        ChannelDirectory channels
+    ) =>
         new(
-            channels.Policies,
+            channels.EffectivePolicy,
             () => CreateSender(services, config, channels.EffectiveSettings),
-            () => GetUnguardedClient(services)
+            () => GetClientWithoutAccessChecks(services)
         );
 
-    private static IDcronClient GetUnguardedClient(IServiceProvider services) =>
+    private static IDcronClient GetClientWithoutAccessChecks(IServiceProvider services) =>
         services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
 
     private static AlertSender CreateSender(IServiceProvider services, NodeConfig config, AlertSettings settings)
@@ -90,14 +94,14 @@ internal static class AlertHosting
         var site = config.PublicUrl ?? GetOwnBaseUrl(config);
         var clock = TimeProvider.System;
         var http = services.GetRequiredService<HttpSender>();
-        var tokens = services.GetRequiredService<OAuthTokens>();
+        var tokens = services.GetRequiredService<OAuthTokenProvider>();
         return new AlertSender(settings, http, tokens, clock, services.GetRequiredService<ILogger<AlertSender>>())
         {
             ClusterName = services.GetRequiredService<DcronSettings>().ClusterName,
             PublicUrl = site,
             DigestGenerator = (question, cancel) =>
                 RunReportDigest.CreateAsync(
-                    GetUnguardedClient(services),
+                    GetClientWithoutAccessChecks(services),
                     services.GetService<IAudit>() is { IsEnabled: true } audit ? audit : null,
                     services.GetRequiredService<IAlertClient>(),
                     question,

@@ -39,7 +39,7 @@ internal static class AuditHosting
     {
         var system = services.GetRequiredService<ActorSystem>();
         var settings = services.GetRequiredService<DcronSettings>();
-        var link = new AuditLink(new ClusterPeers(system).GetAuditActors, settings.ClientTimeout / 2);
+        var link = new AuditClient(new ClusterPeers(system).GetAuditActors, settings.ClientTimeout / 2);
         var audit = new AuditLog(link, settings.NodeName, TimeProvider.System, system.Log);
         AddShutdownTask(system, CoordinatedShutdown.PhaseBeforeClusterShutdown, () =>
             audit.CloseAsync(FinalFlushTimeout)

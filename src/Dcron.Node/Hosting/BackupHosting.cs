@@ -9,7 +9,7 @@ internal static class BackupHosting
         services.AddSingleton<IBackups>(s => new ClusterBackups(
             s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
             s.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey),
-            s.GetRequiredService<ChannelCopy>(),
+            s.GetRequiredService<ChannelReplica>(),
             s.GetRequiredService<DcronSettings>().ClientTimeout,
             TimeProvider.System
         ));

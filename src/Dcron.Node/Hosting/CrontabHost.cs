@@ -30,7 +30,7 @@ internal sealed class CrontabHost : IAsyncDisposable
     /// <summary>Returns null if the node watches no crontabs.</summary>
     public static async Task<CrontabHost?> StartAsync(NodeConfig config, Reloader reloader, ILogger log)
     {
-        var folder = config.CrontabFolder;
+        var folder = config.CrontabStateFolder;
         if (!config.Crontabs.WatchesAnyCrontab)
         {
             if (CrontabHosting.ReleaseLocalShims(config.ActorSettings, folder))

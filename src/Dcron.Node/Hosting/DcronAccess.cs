@@ -18,10 +18,10 @@ internal static class DcronAccess
         Func<string?> fingerprint
     )
     {
-        services.AddSingleton(config.Access).AddSingleton<TokenCopy>().AddSingleton(new TokenFactory(fingerprint));
+        services.AddSingleton(config.Access).AddSingleton<TokenReplica>().AddSingleton(new TokenFactory(fingerprint));
         services.AddSingleton<ITokenClient>(s => new TokenClient(
             s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
-            s.GetRequiredService<TokenCopy>(),
+            s.GetRequiredService<TokenReplica>(),
             s.GetRequiredService<DcronSettings>().ClientTimeout
         ));
         if (!config.HasRole(NodeRoles.Scheduler))
@@ -42,7 +42,7 @@ internal static class DcronAccess
         var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);
         var isGuarded = config is { Crontabs.WatchesAnyCrontab: true, Access.IsAuthenticationRequired: true };
         if (isGuarded && config.ActorSettings.IsOnlyScheduler && config.HasRole(NodeRoles.Api))
-            tokens.SaveOnChange(services.GetRequiredService<TokenCopy>());
+            tokens.SaveOnChange(services.GetRequiredService<TokenReplica>());
         else
             tokens.Save(TokenState.Empty);
     }
@@ -50,7 +50,7 @@ internal static class DcronAccess
     /// <summary>Starts the token subscriber on an API node.</summary>
     public static void SubscribeToTokens(ActorSystem system, IReadOnlyActorRegistry registry, IServiceProvider services)
     {
-        var copy = services.GetRequiredService<TokenCopy>();
+        var copy = services.GetRequiredService<TokenReplica>();
         var authRequired = services.GetRequiredService<AccessSettings>().IsAuthenticationRequired;
         var scheduler = registry.Get<SchedulerProxy>();
         var props = Props.Create(() => new TokenSubscriber(copy, scheduler, authRequired, TimeProvider.System));

@@ -13,7 +13,7 @@ internal static class HttpsNames
         if (!config.ServesHttps)
             return settings;
         if (config.Access.IsAuthenticationRequired)
-            return settings with { AllowInsecure = true };
+            return settings with { AllowAnyHost = true };
         return settings with
         {
             Certificate = config.HttpsCertificateFiles?.Read().WithKey ?? config.Trust!.Certificate,

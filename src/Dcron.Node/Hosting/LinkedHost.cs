@@ -15,28 +15,32 @@ namespace Dcron.Node.Hosting;
 internal static class LinkedHost
 {
     /// <summary>In <c>auto</c> mode, this asks the cluster and waits without a timeout.</summary>
-    public static async Task<bool> ShouldLinkAsync(NodeConfig config, ILogger log, CancellationToken stop)
+    public static async Task<bool> ShouldRunAsLinkedExecutorAsync(
+        NodeConfig config,
+        ILogger log,
+        CancellationToken stop
+    )
     {
         var mode = config.Hocon.GetString(ConnectionRules.ConnectionSettingKey);
         if (mode == "member" || config is { Seeds.IsEmpty: true, DiscoversSeeds: false })
             return false;
-        if (ConnectionRules.GetReasonLinkIsNotAllowed(config.RawSettings) is not null)
+        if (ConnectionRules.WhyCannotLink(config.RawSettings) is not null)
             return false;
         // A join timeout means that the operator wants the node to give up after a failed join. Only a member does
         // that, so do not link in auto mode.
         var joinTimeout = config.RawSettings.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes");
         if (mode == "auto" && joinTimeout is { Text: not "off" })
             return false;
-        var seeds = CreateClusterContact(config).FindSeeds();
+        var seeds = CreateClusterContact(config).RefreshSeeds();
         log.Information("Connecting to the cluster through {Seeds:l}", string.Join(", ", seeds));
         if (mode == "link")
             return true;
         var why = await LinkHosting.FindLinkRefusalReasonAsync(
             CreateClusterContact(config),
-            trouble =>
+            cause =>
                 log.Warning(
                     "Waiting for the cluster. {Trouble:l}. {Advice:l}",
-                    trouble.TrimEnd('.'),
+                    cause.TrimEnd('.'),
                     LinkDefaults.AddressChangeAdvice
                 ),
             TimeProvider.System,

@@ -39,7 +39,7 @@ internal static class NodeHost
     public static readonly TimeSpan ShutdownMargin = TimeSpan.FromSeconds(60);
 
     // Disables Akka's automatic join, which would use the seeds or bootstrap a cluster if this node is the first seed.
-    private static readonly Config DisableAutoJoin = "akka.cluster.seed-nodes = []";
+    private static readonly Config NoAutoJoinConfig = "akka.cluster.seed-nodes = []";
 
     public static IHost Build(
         NodeConfig config,
@@ -57,7 +57,7 @@ internal static class NodeHost
     }
 
     public static ApiSettings CreateApiSettings(NodeConfig config) =>
-        new ApiSettings(config.HttpEndpoint.Address.ToString(), config.AllowInsecure)
+        new ApiSettings(config.HttpEndpoint.Address.ToString(), config.AllowInsecureAddresses)
         {
             PublicUrl = config.PublicUrl,
             PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
@@ -161,9 +161,9 @@ internal static class NodeHost
             .AddDcronAudit(config)
             .AddDcronAlerts(config, outages)
             .AddDcronTrust(config)
-            .AddSingleton<FirstStart>()
+            .AddSingleton<FirstStartCrontabImporter>()
             .AddSingleton<Readiness>()
-            .AddHostedService<ReadyNotice>();
+            .AddHostedService<ReadinessNotifier>();
         if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler))
             builder.Services.AddSingleton(services => new StoreHealth(() =>
                 EtcdStatus.FromHealth(
@@ -183,12 +183,12 @@ internal static class NodeHost
     ) =>
         akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
             .AddHocon(
-                config.UsesMembershipTable || config.DiscoversSeeds ? DisableAutoJoin : Config.Empty,
+                config.UsesMembershipTable || config.DiscoversSeeds ? NoAutoJoinConfig : Config.Empty,
                 HoconAddMode.Prepend
             )
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
             .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
+            .AddSetup(new EtcdPersistenceSetup().With(EtcdStoreOptions.Section, config.Etcd?.Settings.Client ?? new()))
             .WithNodeLog(log, services)
             .WithConfigReloads(config, services)
             .WithChannelSubscriber(services)
@@ -252,7 +252,10 @@ internal static class NodeHost
                 .WithChangeLog()
                 .WithExecutorRegistry(settings)
                 .WithTrust(config.Trust)
-                .WithAlerts(services.GetRequiredService<Alerting>(), services.GetRequiredService<ChannelCopy>())
+                .WithAlerts(
+                    services.GetRequiredService<AlertDependencies>(),
+                    services.GetRequiredService<ChannelReplica>()
+                )
                 .WithRetention()
                 .WithHealthMonitoring()
                 .WithTokens()

@@ -39,9 +39,9 @@ internal static class ReloadHosting
         var changed = ConfigReload.GetChangedKeys(before, next);
         // Apply the runner policy first, so that it already covers jobs that match the new tags.
         if (ConfigReload.ReloadableExecutorSections.Any(HasChanged))
-            actors.Runners.Set(RunnerSettings.Read(next.Hocon));
+            actors.RunnerOptions.Set(RunnerSettings.Read(next.Hocon));
         if (HasChanged(ConfigReload.LimitsSection))
-            actors.Limits.Set(DcronSettings.FromConfig(next.Hocon).ConcurrencyLimits);
+            actors.ConcurrencyLimits.Set(DcronSettings.FromConfig(next.Hocon).ConcurrencyLimits);
         var agreed = ConfigReload.GetAgreedSettings(next);
         var published = actors.Profile.Value;
         var problems = Exposure.FindSecurityProblems(next, Environment.IsPrivilegedProcess).ToList();

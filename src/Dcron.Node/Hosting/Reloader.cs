@@ -8,17 +8,17 @@ namespace Dcron.Node.Hosting;
 
 /// <summary>Reloads the configuration of a process. It outlives the hosts, because a rejoin builds a new one.</summary>
 /// <param name="loadConfig">Reads the same sources again.</param>
-internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, LogLevels logLevels, ILogger log)
+internal sealed class Reloader(NodeConfig configAtStart, Func<NodeConfig> loadConfig, LogLevels logLevels, ILogger log)
 {
     private readonly Lock gate = new();
-    private NodeConfig startupConfig = started;
+    private NodeConfig startupConfig = configAtStart;
     private TaskCompletionSource nextReload = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeConfig? lastReloadedConfig;
     private Reloadable<NodeConfig>? hostConfig;
     private string? reloadProblem;
 
     /// <summary>The current configuration, for components that live as long as the process.</summary>
-    public Reloadable<NodeConfig> ProcessConfig { get; } = new(started);
+    public Reloadable<NodeConfig> ProcessConfig { get; } = new(configAtStart);
 
     /// <summary>Completes after the next reload, whatever its result.</summary>
     public Task NextReload => Volatile.Read(ref nextReload).Task;
@@ -73,8 +73,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
     {
         try
         {
-            LastValidSettings.SaveOrDelete(config);
-            config.NameSourceHost?.SaveHostName(config.DataDir);
+            LastValidSettings.SyncToDisk(config);
+            config.HostUsedForName?.SaveHostName(config.DataDir);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -109,7 +109,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
                 "Restart refused, because the node would not start again. Invalid configuration: {Problems:l}",
                 causes
             );
-            PublishProblem($"A restart was refused. Fix these errors, then restart or reload: {causes}");
+            PublishReloadProblem($"A restart was refused. Fix these errors, then restart or reload: {causes}");
             return false;
         }
     }
@@ -131,13 +131,15 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
                 "Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}",
                 causes
             );
-            PublishProblem($"The reload failed, and a restart may fail too. Fix these errors and reload: {causes}");
+            PublishReloadProblem(
+                $"The reload failed, and a restart may fail too. Fix these errors and reload: {causes}"
+            );
         }
         catch (Exception e)
         {
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
             var cause = Redaction.RedactText(e.Message);
-            PublishProblem($"The reload failed. Restart the node to apply its configuration. Cause: {cause}");
+            PublishReloadProblem($"The reload failed. Restart the node to apply its configuration. Cause: {cause}");
         }
 
         Interlocked.Exchange(ref nextReload, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
@@ -152,7 +154,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
             : NodeProblems.TruncateAndSanitize($"Restart the node to apply {string.Join(", ", pending)}.");
 
     // Put the remedy first, because long text is truncated. Any viewer can read this text in the node list.
-    private void PublishProblem(string failure)
+    private void PublishReloadProblem(string failure)
     {
         try
         {
@@ -185,7 +187,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> loadConfig, 
         ProcessConfig.Set(next);
         lastReloadedConfig = next;
         reloadProblem = needsRestart;
-        if (read.Crontabs.WatchesAnyCrontab && read.CrontabFolder == before.CrontabFolder)
+        if (read.Crontabs.WatchesAnyCrontab && read.CrontabStateFolder == before.CrontabStateFolder)
             SaveLastValidSettings(read);
 
         // Use the more verbose of the old and new log levels while logging the result.

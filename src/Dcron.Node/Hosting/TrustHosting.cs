@@ -19,7 +19,7 @@ internal static class TrustHosting
 
     public static WebApplication UseJoinEndpoints(this WebApplication app, NodeConfig config)
     {
-        if (config.TrustFiles is not TrustFolder { CanSign: true } folder)
+        if (config.TrustFiles is not BuiltInCaTrustFiles { CanSign: true } folder)
             return app;
         // Lazy, because the actors that the service uses have not started yet.
         var service = new Lazy<JoinService>(() => ActivatorUtilities.CreateInstance<JoinService>(app.Services, folder));

@@ -36,7 +36,7 @@ internal static class NodeLog
             return log.WriteTo.Console(new SystemdJournalFormatter()).CreateLogger();
         if (UsesTextFormat(config.LogFormat))
             return log.WriteTo.Console(outputTemplate: TextTemplate).CreateLogger();
-        return log.WriteTo.Console(new JsonLines()).CreateLogger();
+        return log.WriteTo.Console(new JsonLinesFormatter()).CreateLogger();
     }
 
     public static LoggerConfiguration CreateBaseConfiguration(NodeConfig config, LogRing ring, LogLevels levels) =>
@@ -61,7 +61,7 @@ internal static class NodeLog
     {
         PrivateFile.CreateFolder(config.DataDir);
         ITextFormatter format =
-            config.LogFormat == "json" ? new JsonLines() : new MessageTemplateTextFormatter(TextTemplate);
+            config.LogFormat == "json" ? new JsonLinesFormatter() : new MessageTemplateTextFormatter(TextTemplate);
         return log
             .WriteTo.File(
                 format,

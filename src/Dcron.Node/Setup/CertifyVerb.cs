@@ -49,7 +49,7 @@ internal static class CertifyVerb
                 when (e is StartException or TrustException or IOException or UnauthorizedAccessException)
             {
                 console.Error.WriteLine($"dcrond certify: {e.Message}");
-                return (int)((e as StartException)?.Code ?? NodeExitCode.StoreUnavailable);
+                return (int)((e as StartException)?.ExitCode ?? NodeExitCode.StoreUnavailable);
             }
         });
         return command;
@@ -63,7 +63,7 @@ internal static class CertifyVerb
         // Never replace an existing CA: running nodes would reject a new CA's certificates.
         var isNew = !File.Exists(authorityFile) && !File.Exists(rootFile);
         var authority = isNew
-            ? CertificateAuthority.Create(TrustFolder.AuthorityName, now)
+            ? CertificateAuthority.Create(BuiltInCaTrustFiles.AuthorityName, now)
             : TrustException.ReadFile(authorityFile, CertificateAuthority.FromPem);
         var issued = nodes
             .Select(node => (Node: node, File: Path.Combine(folder, GetFileName(node))))

@@ -47,7 +47,7 @@ internal static class InitVerb
     private static void CreateCluster(SetupArguments call, NodeDraft draft, NodeConfig config, string? grant)
     {
         var now = call.Clock.GetUtcNow();
-        var authority = CertificateAuthority.Create(TrustFolder.AuthorityName, now);
+        var authority = CertificateAuthority.Create(BuiltInCaTrustFiles.AuthorityName, now);
         using var key = CertificateAuthority.NewKey();
         var clusterId = "c" + RandomNumberGenerator.GetHexString(12, lowercase: true);
         var identity = new NodeIdentity(clusterId, config.Name, config.Roles);
@@ -133,7 +133,7 @@ internal static class InitVerb
             : draft.HasSetting("dcron.postgresql.connection-string") ? "postgresql"
             : null;
         if (store == "etcd" && !ownEtcd)
-            draft.Set(ManagedEtcdKeys.RunKey, "on");
+            draft.Set(ManagedEtcdKeys.EnabledKey, "on");
         else if (store is "etcd" or "postgresql")
             draft.Merge([
                 .. HoconFile

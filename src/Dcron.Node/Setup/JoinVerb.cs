@@ -8,7 +8,7 @@ namespace Dcron.Node.Setup;
 /// invitation is consumed.</summary>
 internal static class JoinVerb
 {
-    private const string KeyFile = "join.key";
+    private const string KeyFileName = "join.key";
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
@@ -36,7 +36,7 @@ internal static class JoinVerb
             shown => CertificateChains.ValidateByFingerprint(shown, fingerprint, roles, now: null),
             RequestTimeout
         );
-        var keyFile = Path.Combine(draft.DataDir, KeyFile);
+        var keyFile = Path.Combine(draft.DataDir, KeyFileName);
         using var key = File.Exists(keyFile)
             ? TrustException.ReadFile(keyFile, Pem.ReadPrivateKey)
             : CertificateAuthority.NewKey();
@@ -81,7 +81,7 @@ internal static class JoinVerb
             draft.Set("dcron.cluster.alone", "off");
         var runsEtcd = offer.RunsEtcd && isScheduler;
         if (runsEtcd)
-            draft.Set(ManagedEtcdKeys.RunKey, "on");
+            draft.Set(ManagedEtcdKeys.EnabledKey, "on");
         var config = draft.BuildConfig();
         NodePorts.EnsureBindable(config);
         // Check that etcd can run here. The check cannot use the store grant, which is secret and arrives only with the
@@ -103,7 +103,7 @@ internal static class JoinVerb
         {
             return await ask();
         }
-        catch (StartException e) when (e.Code == NodeExitCode.Refused)
+        catch (StartException e) when (e.ExitCode == NodeExitCode.Refused)
         {
             if (!hadKey)
                 File.Delete(file);
@@ -114,7 +114,7 @@ internal static class JoinVerb
         catch (StartException e)
         {
             const string remedy = "Run the same command again: the invitation remains valid for this data directory.";
-            throw new StartException(e.Code, $"{e.Message} {remedy}", e);
+            throw new StartException(e.ExitCode, $"{e.Message} {remedy}", e);
         }
     }
 
@@ -166,7 +166,7 @@ internal static class JoinVerb
     {
         var name = CertificateChains.GetSubjectName(there.Certificate);
         if (there.GetRevocationTime(there.Certificate) is { } at)
-            throw new StartException(NodeExitCode.Refused, TrustFolder.FormatRevokedMessage(name, at) + ".");
+            throw new StartException(NodeExitCode.Refused, BuiltInCaTrustFiles.FormatRevokedMessage(name, at) + ".");
         if (CertificateChains.ValidateByFingerprint(there.Certificate, fingerprint, [], now: null) is not null)
         {
             throw new StartException(

@@ -26,11 +26,11 @@ internal sealed class NodeDraft
 {
     private const string SetupOrigin = "setup";
     private const string AllowInsecureKey = "dcron.security.allow-insecure";
-    private const string OrphansKey = "dcron.executor.orphans";
+    private const string OrphanPolicyKey = "dcron.executor.orphans";
 
     // Setup gives a new node non-default values for these keys unless they are set. So a value from a file is kept even
     // if it equals the default.
-    private static readonly string[] KeysOverriddenForNewNodes = [OrphansKey, InheritedVariables.SettingKey];
+    private static readonly string[] KeysOverriddenForNewNodes = [OrphanPolicyKey, InheritedVariables.SettingKey];
 
     private readonly SetupArguments setupArguments;
     private readonly Settings settings = new();
@@ -41,7 +41,7 @@ internal sealed class NodeDraft
     {
         setupArguments = call;
         var ofFiles = new Settings(ConfigLayers.Load(call.ConfigFilePaths));
-        overlays = NodeConfig.ReadOverlays(call.SettingOverrides, call.Environment);
+        overlays = NodeConfig.ReadEnvironmentAndOptions(call.SettingOverrides, call.Environment);
         var changed = ConfigLayers.GetNonDefaultSettings(ofFiles).Where(setting => setting.Path != AllowInsecureKey);
         Merge(changed.Concat(ofFiles.All.Where(setting => KeysOverriddenForNewNodes.Contains(setting.Path))));
         DataDir = ConfigLayers.ResolveDataDir(settings.All);
@@ -60,7 +60,7 @@ internal sealed class NodeDraft
     public string StartCommand =>
         DataDir == ServiceUnit.DataDir
             ? "systemctl start dcrond"
-            : $"dcrond --config {QuoteIfNeeded(NodeFile.GetPath(DataDir))}";
+            : $"dcrond --config {QuoteIfNeeded(NodeConfigFile.GetPath(DataDir))}";
 
     public static string QuoteIfNeeded(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
 
@@ -80,14 +80,14 @@ internal sealed class NodeDraft
 
     public NodeCredentials? FindExistingCredentials()
     {
-        if (NodeFile.ExistsIn(DataDir))
-            return TrustFolder.Read(TrustFiles.GetTrustDirectory(DataDir));
+        if (NodeConfigFile.ExistsIn(DataDir))
+            return BuiltInCaTrustFiles.Read(TrustFiles.GetTrustDirectory(DataDir));
         if (TrustSettings.IsCertificateConfigured(settings))
             throw new StartException(
                 NodeExitCode.ConfigurationError,
                 "These settings belong to a node that already has a certificate (dcron.trust). Start it without running init or join."
             );
-        var file = NodeFile.GetPath(DataDir);
+        var file = NodeConfigFile.GetPath(DataDir);
         return !File.Exists(file) || setupArguments.ConfigFilePaths.Select(Path.GetFullPath).Contains(file)
             ? null
             : throw new StartException(
@@ -167,15 +167,15 @@ internal sealed class NodeDraft
     public string? Commit(NodeConfig config, IssuedCertificate issued, ECDsa key, string? storeGrant)
     {
         var folder = TrustFiles.GetTrustDirectory(DataDir);
-        var file = NodeFile.GetPath(DataDir);
+        var file = NodeConfigFile.GetPath(DataDir);
         var aside = $".before-{setupArguments.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
-        if (!HasSetting(InheritedVariables.SettingKey) && !HasRunBefore())
+        if (!HasSetting(InheritedVariables.SettingKey) && !HasNodeRunBefore())
             Set(InheritedVariables.SettingKey, InheritedVariables.MinimalPatterns);
-        var needsFlavor = !HasSetting(CrontabKeys.FlavorKey) && !HasRunBefore();
+        var needsFlavor = !HasSetting(CrontabKeys.FlavorKey) && !HasNodeRunBefore();
         if (needsFlavor && SystemCron.Detect().Flavor is var cron && cron != CronFlavor.Debian)
             Set(CrontabKeys.FlavorKey, cron.Name);
-        if (!HasSetting(OrphansKey) && config.HasRole(NodeRoles.Executor) && !OperatingSystem.IsWindows())
-            Set(OrphansKey, "adopt");
+        if (!HasSetting(OrphanPolicyKey) && config.HasRole(NodeRoles.Executor) && !OperatingSystem.IsWindows())
+            Set(OrphanPolicyKey, "adopt");
         PrivateFile.CreateFolder(DataDir);
         if (Directory.Exists(folder))
         {
@@ -187,7 +187,7 @@ internal sealed class NodeDraft
 
         if (File.Exists(file))
             File.Copy(file, file + aside);
-        TrustFolder.Write(folder, issued, key);
+        BuiltInCaTrustFiles.Write(folder, issued, key);
         var storeMessage = storeGrant is null ? null : StoreSetup.SaveGrant(config.Storage, storeGrant);
         WriteSettings(config, issued.Cluster.Id);
         return storeMessage;
@@ -200,12 +200,12 @@ internal sealed class NodeDraft
         Set(TrustSettings.NodeNameKey, config.Name);
         Set(TrustSettings.RolesKey, config.Roles);
         Set(TrustSettings.ClusterIdKey, clusterId);
-        NodeFile.Write(DataDir, settings);
+        NodeConfigFile.Write(DataDir, settings);
     }
 
     // A node that has run before keeps the old defaults, because its jobs may rely on inherited variables. It is
     // recognized by its journal, or by the .starts file that every executor writes.
-    private bool HasRunBefore() =>
+    private bool HasNodeRunBefore() =>
         Directory.Exists(DataDir)
         && (Directory.EnumerateFiles(DataDir, "*.starts").Any() || File.Exists(Path.Combine(DataDir, "journal.db")));
 

@@ -18,9 +18,9 @@ internal static class NodeFileRestore
     {
         var draft = new NodeDraft(call);
         var trust = TrustFiles.GetTrustDirectory(draft.DataDir);
-        var file = NodeFile.GetPath(draft.DataDir);
+        var file = NodeConfigFile.GetPath(draft.DataDir);
         var hasFile = File.Exists(file);
-        if (call.Addresses.Length == 0 && (hasFile || draft.HasSetting(ManagedEtcdKeys.RunKey)))
+        if (call.Addresses.Length == 0 && (hasFile || draft.HasSetting(ManagedEtcdKeys.EnabledKey)))
             return;
         if (!Directory.Exists(trust))
         {
@@ -31,7 +31,7 @@ internal static class NodeFileRestore
             );
         }
 
-        var own = TrustFolder.Read(trust);
+        var own = BuiltInCaTrustFiles.Read(trust);
         var node = own.Cluster.FindByKey(NodeKeys.ExportPublicKey(own.Certificate));
         if (node is not { RevokedAt: null } || !node.Roles.Contains(NodeRoles.Scheduler))
             throw new StartException(
@@ -76,7 +76,7 @@ internal static class NodeFileRestore
         const string origin = "the node's certificate";
         yield return new Setting(TrustSettings.NodeNameKey, node.Name, null, origin);
         yield return new Setting(TrustSettings.RolesKey, null, node.Roles, origin);
-        yield return new Setting(ManagedEtcdKeys.RunKey, "on", null, origin);
+        yield return new Setting(ManagedEtcdKeys.EnabledKey, "on", null, origin);
         var remoting = NodeAddress.Parse(node.Remoting)!;
         yield return new Setting($"{NodeAddress.RemotingSection}.port", $"{remoting.Port}", null, origin);
         if (NodeAddress.Parse(node.Https) is { } https)

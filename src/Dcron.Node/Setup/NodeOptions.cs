@@ -33,7 +33,7 @@ internal sealed class NodeOptions
 
     public string[] GetConfigFiles(ParseResult parsed) => parsed.GetValue(ConfigOption) ?? [];
 
-    public string[] GetSettings(ParseResult parsed) =>
+    public string[] GetSettingOverrides(ParseResult parsed) =>
         [
             .. parsed.GetValue(SetOption) ?? [],
             .. ToSetArguments(ConfigLayers.DataDirKey, parsed.GetValue(DataDirOption)),

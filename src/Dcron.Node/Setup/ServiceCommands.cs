@@ -17,7 +17,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     {
         Description = "Service name, for running several nodes on one Windows machine",
         HelpName = "NAME",
-        DefaultValueFactory = _ => Supervision.DefaultServiceName,
+        DefaultValueFactory = _ => WindowsServiceHooks.DefaultServiceName,
     };
 
     private readonly Option<bool> replaceCronOption = new("--replace-cron")
@@ -76,7 +76,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
                 {
                     var errors = parsed.InvocationConfiguration.Error;
                     await errors.WriteLineAsync($"dcrond service {verb}: {known.Message}");
-                    return (int)known.Code;
+                    return (int)known.ExitCode;
                 }
             }
         );
@@ -92,7 +92,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             );
         if (!Environment.IsPrivilegedProcess)
             throw new StartException(NodeExitCode.Refused, "Only root can change services. Run the command with sudo.");
-        var isRenamed = parsed.GetValue(serviceNameOption) != Supervision.DefaultServiceName;
+        var isRenamed = parsed.GetValue(serviceNameOption) != WindowsServiceHooks.DefaultServiceName;
         if (isRenamed || parsed.GetValue(options.DataDirOption) is not (null or ServiceUnit.DataDir))
             throw UsageError(
                 $"On Linux, the service is always named dcrond, and its data is in {ServiceUnit.DataDir}."
@@ -106,7 +106,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             verb == "install"
                 ? await service.PlanInstallAsync(AppContext.BaseDirectory, replacesCron, PlanNodeSetup(parsed, machine))
                 : service.PlanUninstall();
-        await plan.ShowAsync(output);
+        await plan.PrintAsync(output);
         var mustConfirm = !parsed.GetValue(skipConfirmationOption);
         if (mustConfirm && (Console.IsInputRedirected || Terminal.AskYesNo("Continue? (y/n) ") != true))
             throw UsageError("Nothing was changed. To make these changes without a question, add --yes.");
@@ -119,17 +119,17 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     {
         const string dataDir = ServiceUnit.DataDir,
             shared = "/etc/dcron/node.conf";
-        if (NodeFile.ExistsIn(dataDir))
+        if (NodeConfigFile.ExistsIn(dataDir))
         {
             if (options.GetConfigFiles(parsed) is [] && parsed.GetValue(options.SetOption) is null or [])
                 return null;
-            var remedy = $"Put the settings into {NodeFile.GetPath(dataDir)}.";
+            var remedy = $"Put the settings into {NodeConfigFile.GetPath(dataDir)}.";
             throw UsageError($"A node is already set up, so --config and --set would have no effect. {remedy}");
         }
 
         string[] files = [.. File.Exists(shared) ? [shared] : Array.Empty<string>(), .. options.GetConfigFiles(parsed)];
         var dataDirSetting = NodeOptions.ToSetArguments(ConfigLayers.DataDirKey, dataDir);
-        string[] settings = [.. options.GetSettings(parsed), .. dataDirSetting];
+        string[] settings = [.. options.GetSettingOverrides(parsed), .. dataDirSetting];
         var output = parsed.InvocationConfiguration.Output;
         var call = new SetupArguments(files, settings, ["127.0.0.1"], machine.RootUserEnvironment, output, clock)
         {
@@ -152,7 +152,12 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         using var service = new ServiceControl(name, clock);
         return verb switch
         {
-            "install" => await InstallAsync(service, name, options.GetConfigFiles(parsed), options.GetSettings(parsed)),
+            "install" => await InstallAsync(
+                service,
+                name,
+                options.GetConfigFiles(parsed),
+                options.GetSettingOverrides(parsed)
+            ),
             "start" => await service.StartAsync(cancel),
             "stop" => await service.StopAsync(cancel),
             "uninstall" => await service.UninstallAsync(cancel),
@@ -171,7 +176,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         // A service gets the machine's environment variables, not this terminal's.
         var environment = Environment.GetEnvironmentVariables(EnvironmentVariableTarget.Machine);
         var config = NodeConfig.Load(files, settings, environment);
-        if (files is [] && !NodeFile.ExistsIn(config.DataDir))
+        if (files is [] && !NodeConfigFile.ExistsIn(config.DataDir))
         {
             throw new StartException(
                 NodeExitCode.ConfigurationError,
@@ -185,12 +190,12 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             .. files.SelectMany(file => new[] { "--config", file }),
             .. settings.SelectMany(setting => new[] { "--set", setting }),
         ];
-        await service.InstallAsync([NodeService.FolderOption, Environment.CurrentDirectory, .. arguments]);
+        await service.InstallAsync([NodeService.WorkingDirectoryOption, Environment.CurrentDirectory, .. arguments]);
         return $"""
             The service {serviceName} is installed. It runs as SYSTEM, starts at boot and restarts after a failure.
               Log:           {NodeLog.GetLogDirectory(config)}
               Start it now:  dcrond service start{(
-                serviceName == Supervision.DefaultServiceName ? "" : $" --service-name {serviceName}"
+                serviceName == WindowsServiceHooks.DefaultServiceName ? "" : $" --service-name {serviceName}"
             )}
             """;
     }

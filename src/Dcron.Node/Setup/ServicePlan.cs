@@ -17,7 +17,7 @@ internal sealed record ServicePlan(
     string SuccessMessage
 )
 {
-    public async Task ShowAsync(TextWriter output)
+    public async Task PrintAsync(TextWriter output)
     {
         await output.WriteLineAsync("This will:");
         foreach (var (index, change) in Changes.Index())

@@ -78,7 +78,7 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
             async (parsed, cancel) =>
             {
                 var name = NodeOptions.ToSetArguments(TrustSettings.NodeNameKey, parsed.GetValue(nodeNameOption));
-                string[] settings = [.. options.GetSettings(parsed), .. name];
+                string[] settings = [.. options.GetSettingOverrides(parsed), .. name];
                 var console = parsed.InvocationConfiguration;
                 try
                 {
@@ -91,7 +91,7 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
                 catch (Exception e) when (ToStartException(e) is { } known)
                 {
                     await console.Error.WriteLineAsync($"dcrond {command.Name}: {known.Message}");
-                    return (int)known.Code;
+                    return (int)known.ExitCode;
                 }
             }
         );

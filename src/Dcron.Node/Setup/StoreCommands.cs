@@ -15,7 +15,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         HelpName = "FILE",
     };
     private readonly Option<bool> skipConfirmationOption = new("--yes") { Description = "Do not ask for confirmation" };
-    private readonly Option<bool> pausedOption = new("--paused")
+    private readonly Option<bool> pauseJobsOption = new("--paused")
     {
         Description = "Pause all jobs before any of them runs",
     };
@@ -47,12 +47,12 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 {
                     snapshotOption,
                     addressOption,
-                    pausedOption,
+                    pauseJobsOption,
                     catchUpOption,
                     skipConfirmationOption,
                 },
                 (config, parsed, cancel) =>
-                    new Recovery(config.Storage, GetOutputWriter(parsed), clock)
+                    new QuorumRecovery(config.Storage, GetOutputWriter(parsed), clock)
                     {
                         Options = GetRestoreOptions(parsed),
                     }.RunAsync(parsed.GetValue(snapshotOption), question => Confirm(parsed, question), cancel),
@@ -61,7 +61,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
             WithAction(
                 new("mark-restored", "Record that this stopped node's store was restored with the database's own tools")
                 {
-                    pausedOption,
+                    pauseJobsOption,
                     catchUpOption,
                 },
                 MarkRestoredAsync
@@ -78,7 +78,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 {
                     skipConfirmationOption,
                 },
-                (config, parsed, _) => ReplaceAuthorityAsync(ManagedEtcdSettings.From(config.Storage).Folder, parsed)
+                (config, parsed, _) => ReplaceCaAsync(ManagedEtcdSettings.From(config.Storage).Folder, parsed)
             ),
         };
 
@@ -98,7 +98,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 {
                     if (prepare is not null)
                         await prepare(parsed, cancel);
-                    var settings = options.GetSettings(parsed);
+                    var settings = options.GetSettingOverrides(parsed);
                     var config = NodeConfig.Load(options.GetConfigFiles(parsed), settings, environment);
                     await act(config, parsed, cancel);
                     return (int)NodeExitCode.Ok;
@@ -106,7 +106,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 catch (Exception e) when (ToStartException(e) is { } failure)
                 {
                     parsed.InvocationConfiguration.Error.WriteLine($"dcrond: {failure.Message}");
-                    return (int)failure.Code;
+                    return (int)failure.ExitCode;
                 }
             }
         );
@@ -138,7 +138,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
     private static TextWriter GetOutputWriter(ParseResult parsed) => parsed.InvocationConfiguration.Output;
 
     private RestoreOptions GetRestoreOptions(ParseResult parsed) =>
-        new(parsed.GetValue(catchUpOption), parsed.GetValue(pausedOption));
+        new(parsed.GetValue(catchUpOption), parsed.GetValue(pauseJobsOption));
 
     private Task RestoreNodeFileAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -146,7 +146,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         if (parsed.GetValue(snapshotOption) is null && addresses is [])
             return Task.CompletedTask;
         var files = options.GetConfigFiles(parsed);
-        var settings = options.GetSettings(parsed);
+        var settings = options.GetSettingOverrides(parsed);
         var call = new SetupArguments(files, settings, addresses, environment, GetOutputWriter(parsed), clock);
         return NodeFileRestore.RunAsync(call, cancel);
     }
@@ -196,11 +196,11 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         output.WriteLine($"Latest local snapshot: {snapshot}");
         if (members is not null)
             return;
-        var report = StoreReport.NoQuorum(settings.KnownEtcdMembers.LastSavedMembership);
+        var report = StoreReport.ForLostQuorum(settings.KnownEtcdMembers.LastSavedMembership);
         throw new StartException(NodeExitCode.StoreUnavailable, report.WithWarning(admin.CertificateError).Text);
     }
 
-    private async Task ReplaceAuthorityAsync(StoreFolder folder, ParseResult parsed)
+    private async Task ReplaceCaAsync(StoreFolder folder, ParseResult parsed)
     {
         using var held = folder.AcquireLock();
         if (!Confirm(parsed, "The other scheduler nodes will reject this one until they also have the new CA."))

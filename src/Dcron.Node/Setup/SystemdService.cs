@@ -53,7 +53,7 @@ internal sealed class SystemdService(SystemdMachine machine)
             AddChange($"Create {cron.SpoolDirectory}", () => PrivateFile.CreateFolder(spool));
 
         var work = unit.ReplacesCron
-            ? $", which runs /etc/crontab, /etc/cron.d and {cron.SpoolDirectory} as {cron.Flavor.Title} does"
+            ? $", which runs /etc/crontab, /etc/cron.d and {cron.SpoolDirectory} as {cron.Flavor.DisplayName} does"
             : "";
         changes.Add(new($"Enable and {(installed is null ? "start" : "restart")} {UnitName}{work}", StartAsync));
         // Stop cron last, so that it keeps running if the node fails to start. Until cron stops, its lock keeps the
@@ -113,7 +113,7 @@ internal sealed class SystemdService(SystemdMachine machine)
                 foreach (var path in links.Append(UnitFile))
                     File.Delete(machine.ResolvePath(path));
                 await RunSystemctlAsync(cancel, ["daemon-reload"]);
-                DeletePrograms();
+                DeleteInstalledVersions();
             }),
         ];
         var caveat = unit.ReplacesCron
@@ -231,7 +231,7 @@ internal sealed class SystemdService(SystemdMachine machine)
         File.CreateSymbolicLink(path, target);
     }
 
-    private void DeletePrograms()
+    private void DeleteInstalledVersions()
     {
         var programs = new DirectoryInfo(machine.ResolvePath(InstallDirectory));
         if (!programs.Exists)

@@ -23,10 +23,10 @@ internal sealed record CrontabArguments
               -h       show this help
             """;
 
-    /// <summary>The letter of <c>-e</c>, <c>-l</c> or <c>-r</c>, or null to install <see cref="File"/>.</summary>
-    public char? Operation { get; private init; }
+    /// <summary>The letter of <c>-e</c>, <c>-l</c> or <c>-r</c>, or null to install <see cref="InputFile"/>.</summary>
+    public char? OperationLetter { get; private init; }
 
-    public string File { get; private init; } = "-";
+    public string InputFile { get; private init; } = "-";
 
     public string? User { get; private init; }
 
@@ -49,9 +49,9 @@ internal sealed record CrontabArguments
         }
 
         files.AddRange(rest);
-        return (parsed.Operation, files) switch
+        return (parsed.OperationLetter, files) switch
         {
-            (null, [var file, ..]) => parsed with { File = file },
+            (null, [var file, ..]) => parsed with { InputFile = file },
             (null, _) when args.Length > 0 => throw CreateUsageError("file name must be specified for replace"),
             (_, [_, ..]) => throw CreateUsageError("no arguments permitted after this option"),
             ('h', _) => throw new CrontabException(Usage),
@@ -70,7 +70,10 @@ internal sealed record CrontabArguments
             {
                 'i' => parsed with { AsksBeforeRemoving = true },
                 'n' => parsed with { IsDryRun = true },
-                'e' or 'l' or 'r' or 'h' when parsed.Operation is null => parsed with { Operation = letters[i] },
+                'e' or 'l' or 'r' or 'h' when parsed.OperationLetter is null => parsed with
+                {
+                    OperationLetter = letters[i],
+                },
                 'e' or 'l' or 'r' or 'h' => throw CreateUsageError("only one operation permitted"),
                 'u' => throw CreateUsageError("unrecognized option", "crontab: option requires an argument -- 'u'\n"),
                 var other => throw CreateUsageError("unrecognized option", $"crontab: invalid option -- '{other}'\n"),

@@ -35,7 +35,7 @@ internal static class CrontabContent
     /// <summary>Returns null if the file does not exist.</summary>
     public static byte[]? Read(string path)
     {
-        using var file = CommandCalls.OpenUnlocked(path);
+        using var file = CrontabLibC.OpenUnlocked(path);
         return file is null ? null : Read((int)file.DangerousGetHandle());
     }
 
@@ -44,7 +44,7 @@ internal static class CrontabContent
     {
         using var content = new MemoryStream();
         var buffer = new byte[16 * 1024];
-        while (content.Length <= MaxFileBytes && CommandCalls.Read(handle, buffer) is > 0 and var count)
+        while (content.Length <= MaxFileBytes && CrontabLibC.Read(handle, buffer) is > 0 and var count)
             content.Write(buffer, 0, count);
         return content.ToArray();
     }
@@ -61,11 +61,11 @@ internal static class CrontabContent
         {
             return error.Message.StartsWith("missing newline", StringComparison.Ordinal)
                 ? "new crontab file is missing newline before EOF, can't install."
-                : $"\"{source}\":{error.Line}: {error.Message}\nerrors in crontab file, can't install.";
+                : $"\"{source}\":{error.LineNumber}: {error.Message}\nerrors in crontab file, can't install.";
         }
 
         foreach (var note in notes)
-            warn?.Invoke($"\"{source}\":{note.Line}: warning: {note.Message}");
+            warn?.Invoke($"\"{source}\":{note.LineNumber}: warning: {note.Message}");
         return null;
     }
 }

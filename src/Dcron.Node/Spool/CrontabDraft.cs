@@ -31,7 +31,7 @@ internal sealed class CrontabDraft
             ?? DefaultEditors.FirstOrDefault(File.Exists)
             ?? "vi";
         var escapedPath = Path.Replace("'", @"'\''", StringComparison.Ordinal);
-        var status = CommandCalls.RunInForeground($"cd /tmp; {editor} '{escapedPath}'");
+        var status = CrontabLibC.RunInForeground($"cd /tmp; {editor} '{escapedPath}'");
         if (status == 0)
             return null;
         if (status < 0)

@@ -55,7 +55,7 @@ internal sealed class CrontabProgram(
         new(TimeProvider.System, cron.SpoolDirectory) { WritesHeader = cron.Flavor.HidesSpoolHeader };
 
     private Task RunOperationAsync() =>
-        arguments.Operation switch
+        arguments.OperationLetter switch
         {
             'l' => ListAsync(),
             'e' => EditAsync(),
@@ -71,7 +71,7 @@ internal sealed class CrontabProgram(
 
         // Backspace and CR could hide a job on a terminal. Latin-1 preserves all other bytes.
         var shown = new StringBuilder(Encoding.Latin1.GetString(file)).Replace("\b", @"\b").Replace("\r", @"\r");
-        CommandCalls.Write(Terminal.StandardOutput, Encoding.Latin1.GetBytes(shown.ToString()));
+        CrontabLibC.Write(Terminal.StdoutDescriptor, Encoding.Latin1.GetBytes(shown.ToString()));
     }
 
     private async Task RemoveAsync()
@@ -81,7 +81,7 @@ internal sealed class CrontabProgram(
             GetContentOrThrow(await sendSpoolRequest(new(SpoolCode.Read)));
             var answer = Terminal.AskYesNo($"crontab: really delete {owner.Name}'s crontab? (y/n) ");
             while (answer is null)
-                answer = Terminal.AskYesNo("Please enter Y or N: ", Terminal.StandardError);
+                answer = Terminal.AskYesNo("Please enter Y or N: ", Terminal.StderrDescriptor);
             if (answer == false)
                 return;
         }
@@ -93,12 +93,12 @@ internal sealed class CrontabProgram(
     {
         // Contact the node before reading the input. In "(crontab -l; echo ...) | crontab -", the input is incomplete
         // if the node was down when the pipeline started.
-        var access = await sendSpoolRequest(new(SpoolCode.Check));
+        var access = await sendSpoolRequest(new(SpoolCode.CheckAccess));
         if (access.Code == SpoolCode.NotAllowed)
             throw CreateException(access);
 
-        var file = arguments.File;
-        var content = file == "-" ? CrontabContent.Read(Terminal.StandardInput) : ReadFile(file);
+        var file = arguments.InputFile;
+        var content = file == "-" ? CrontabContent.Read(Terminal.StdinDescriptor) : ReadFile(file);
         if (CrontabContent.WhyInvalid(content, file, owner, Terminal.WriteErrorLine) is { } problem)
             throw new CrontabException(problem);
         var reply = access.Code == SpoolCode.Ok || arguments.IsDryRun ? await InstallAsync(content) : access;

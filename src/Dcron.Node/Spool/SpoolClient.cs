@@ -40,7 +40,7 @@ internal sealed class SpoolClient(string socketPath, TimeProvider clock)
     // Returns null if no node is listening.
     private async Task<SpoolMessage?> TrySendAsync(SpoolMessage request, CancellationToken cancel)
     {
-        using var socket = SpoolServer.NewSocket();
+        using var socket = SpoolServer.CreateSocket();
         try
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), cancel);

@@ -10,7 +10,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
     public const UnixFileMode OwnerOnlyFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <inheritdoc cref="CronFlavor.AllowsAllUsersByDefault"/>
-    public bool AllowsAllByDefault { get; init; } = true;
+    public bool AllowsAllUsersByDefault { get; init; } = true;
 
     /// <inheritdoc cref="CronFlavor.HidesSpoolHeader"/>
     public bool WritesHeader { get; init; } = true;
@@ -25,7 +25,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
             var path = Path.Combine(folder, owner.Name);
             return request.Code switch
             {
-                SpoolCode.Check => new(SpoolCode.Ok),
+                SpoolCode.CheckAccess => new(SpoolCode.Ok),
                 SpoolCode.Read => Read(path),
                 SpoolCode.Replace => Replace(path, owner, request.Content),
                 SpoolCode.Remove => Remove(path),
@@ -37,7 +37,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            var isQuery = request.Code is SpoolCode.Check or SpoolCode.Read;
+            var isQuery = request.Code is SpoolCode.CheckAccess or SpoolCode.Read;
             return new(isQuery ? SpoolCode.Unavailable : SpoolCode.Failed, e.Message);
         }
     }
@@ -48,13 +48,13 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
             return true;
         if (IsListedIn("cron.allow", user) is { } allowed)
             return allowed;
-        return IsListedIn("cron.deny", user) is { } denied ? !denied : AllowsAllByDefault;
+        return IsListedIn("cron.deny", user) is { } denied ? !denied : AllowsAllUsersByDefault;
     }
 
     // Returns null if the file does not exist. An unreadable file throws, which denies all users.
     private bool? IsListedIn(string name, string user)
     {
-        using var file = CommandCalls.OpenUnlocked(Path.Combine(accessRulesDirectory, name));
+        using var file = CrontabLibC.OpenUnlocked(Path.Combine(accessRulesDirectory, name));
         if (file is null)
             return null;
         using var reader = new StreamReader(new FileStream(file, FileAccess.Read));
@@ -97,7 +97,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
             using var file = new FileStream(temporary, options);
             File.SetUnixFileMode(file.SafeFileHandle, OwnerOnlyFileMode);
             var handle = (int)file.SafeFileHandle.DangerousGetHandle();
-            if (Account.NodeIsRoot && LibC.fchown(handle, owner.Uid, CommandCalls.FindGroupId("crontab") ?? 0) != 0)
+            if (Account.NodeIsRoot && LibC.fchown(handle, owner.Uid, CrontabLibC.FindGroupId("crontab") ?? 0) != 0)
                 throw new IOException(
                     $"cannot make {owner.Name} the owner of a file in {folder}. Check the user's disk quota."
                 );

@@ -6,7 +6,7 @@ namespace Dcron.Node.Spool;
 internal enum SpoolCode : byte
 {
     /// <summary>Asks only whether the user may have a crontab.</summary>
-    Check = 1,
+    CheckAccess = 1,
     Read = 2,
     Replace = 3,
     Remove = 4,
@@ -24,7 +24,7 @@ internal enum SpoolCode : byte
 /// <summary>Performs a request on one user's crontab, either directly or through the node.</summary>
 internal delegate Task<SpoolMessage> SpoolAccess(SpoolMessage request);
 
-/// <summary>A code, a length and content. The node first sends the result of <see cref="SpoolCode.Check"/>, then
+/// <summary>A code, a length and content. The node first sends the result of <see cref="SpoolCode.CheckAccess"/>, then
 /// answers one request. A request names neither a user nor a path.</summary>
 internal sealed record SpoolMessage(SpoolCode Code, byte[] Content)
 {

@@ -48,7 +48,7 @@ internal sealed class SpoolServer : IAsyncDisposable
             return null;
         var folder = new SpoolFolder(clock, spool)
         {
-            AllowsAllByDefault = settings.Flavor.AllowsAllUsersByDefault,
+            AllowsAllUsersByDefault = settings.Flavor.AllowsAllUsersByDefault,
             WritesHeader = settings.Flavor.HidesSpoolHeader,
         };
         return Start(SocketPath, folder, log, clock);
@@ -63,7 +63,7 @@ internal sealed class SpoolServer : IAsyncDisposable
             if (IsSocketInUse(path))
                 throw new IOException("another node is listening there");
             File.Delete(path);
-            listener = NewSocket();
+            listener = CreateSocket();
             listener.Bind(new UnixDomainSocketEndPoint(path));
             var mode = SpoolFolder.OwnerOnlyFileMode | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
             File.SetUnixFileMode(path, mode);
@@ -83,7 +83,7 @@ internal sealed class SpoolServer : IAsyncDisposable
         }
     }
 
-    public static Socket NewSocket() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+    public static Socket CreateSocket() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 
     /// <summary>Does not wait for open requests, because each commits with one atomic rename and the file system may
     /// hang.</summary>
@@ -96,7 +96,7 @@ internal sealed class SpoolServer : IAsyncDisposable
 
     private static bool IsSocketInUse(string path)
     {
-        using var probe = NewSocket();
+        using var probe = CreateSocket();
         probe.Blocking = false;
         try
         {
@@ -174,7 +174,7 @@ internal sealed class SpoolServer : IAsyncDisposable
     {
         if (await RunOnDedicatedThreadAsync(() => Account.Find(uid)) is not { } caller)
             return new(SpoolCode.Unavailable, $"the node finds no account with user id {uid}.");
-        var greeting = await RunOnDedicatedThreadAsync(() => handleRequest(caller, new(SpoolCode.Check)));
+        var greeting = await RunOnDedicatedThreadAsync(() => handleRequest(caller, new(SpoolCode.CheckAccess)));
         if (greeting.Code != SpoolCode.Ok)
             return greeting;
         await greeting.WriteAsync(stream, cancel);

@@ -4,22 +4,22 @@ namespace Dcron.Node.Spool;
 /// under the editor.</summary>
 internal static class Terminal
 {
-    public const int StandardInput = 0,
-        StandardOutput = 1,
-        StandardError = 2;
+    public const int StdinDescriptor = 0,
+        StdoutDescriptor = 1,
+        StderrDescriptor = 2;
 
-    public static void Write(int stream, string text) => CommandCalls.Write(stream, Encoding.UTF8.GetBytes(text));
+    public static void Write(int stream, string text) => CrontabLibC.Write(stream, Encoding.UTF8.GetBytes(text));
 
-    public static void WriteErrorLine(string line) => Write(StandardError, line + "\n");
+    public static void WriteErrorLine(string line) => Write(StderrDescriptor, line + "\n");
 
     /// <summary>Reads exactly one line, because the editor shares the input. End of input means no.</summary>
     /// <returns>Null if the answer is neither yes nor no.</returns>
-    public static bool? AskYesNo(string question, int stream = StandardOutput)
+    public static bool? AskYesNo(string question, int stream = StdoutDescriptor)
     {
         Write(stream, question);
         Span<byte> next = stackalloc byte[1];
         char? first = null;
-        while (CommandCalls.Read(StandardInput, next) > 0)
+        while (CrontabLibC.Read(StdinDescriptor, next) > 0)
         {
             first ??= (char)next[0];
             if (next[0] == '\n')

@@ -28,14 +28,14 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
     };
 
     private readonly List<ServiceProvider> signalProviders = [];
-    private ExportFailures? failureListener;
+    private ExportFailureListener? failureListener;
 
     /// <summary>The Serilog sink that exports the node's log.</summary>
-    public OtlpLog LogSink { get; } = new();
+    public OtlpLogSink LogSink { get; } = new();
 
     public void Start(ILogger log)
     {
-        failureListener = new ExportFailures(log, TimeProvider.System);
+        failureListener = new ExportFailureListener(log, TimeProvider.System);
         LogSink.LoggerFactory = StartExporter<ILoggerFactory>("logs", settings.Logs, log, (builder, aim) =>
             builder.WithLogging(logs => logs.AddOtlpExporter(aim), options => options.IncludeFormattedMessage = true)
         );
@@ -79,11 +79,11 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
             .AddSingleton<IConfiguration>(
                 new ConfigurationBuilder()
                     .AddInMemoryCollection(DefaultOtelVariables)
-                    .AddInMemoryCollection(target.Variables)
+                    .AddInMemoryCollection(target.OtelVariables)
                     .Build()
             )
             .AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));
-        add(services.AddOpenTelemetry().ConfigureResource(DescribeResource), options =>
+        add(services.AddOpenTelemetry().ConfigureResource(ConfigureResource), options =>
         {
             options.Protocol = target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
             options.Endpoint = target.Endpoint;
@@ -105,7 +105,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         }
     }
 
-    private void DescribeResource(ResourceBuilder resource) =>
+    private void ConfigureResource(ResourceBuilder resource) =>
         resource
             .Clear()
             .AddTelemetrySdk()

@@ -56,7 +56,7 @@ internal sealed class ProbePort : IAsyncDisposable
         var crontabs = host.Services.GetService<NodeCrontabs>();
         isReady = () =>
             readiness.IsReady
-            && crontabs?.WhyNoLineRuns is null
+            && crontabs?.InvalidCrontabError is null
             && !lifetime.ApplicationStopping.IsCancellationRequested;
     }
 

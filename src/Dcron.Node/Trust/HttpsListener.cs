@@ -22,7 +22,7 @@ internal sealed class HttpsListener(
     private readonly Lock gate = new();
     private (NodeCredentials? Of, SslStreamCertificateContext? Context) nodeCertificate;
     private (string? Stamp, SslStreamCertificateContext? Context) fileCertificate;
-    private long lastCheckedAt;
+    private long lastFileCheckAt;
     private string? lastWarning;
 
     public static void Listen(KestrelServerOptions kestrel, NodeConfig config) =>
@@ -74,9 +74,9 @@ internal sealed class HttpsListener(
 
     private SslStreamCertificateContext GetFileCertificate(CertificateFiles named)
     {
-        if (fileCertificate.Context is { } recent && clock.GetElapsedTime(lastCheckedAt) < FileCheckInterval)
+        if (fileCertificate.Context is { } recent && clock.GetElapsedTime(lastFileCheckAt) < FileCheckInterval)
             return recent;
-        lastCheckedAt = clock.GetTimestamp();
+        lastFileCheckAt = clock.GetTimestamp();
         try
         {
             if (named.ReadChangeStamp() is var stamp && stamp != fileCertificate.Stamp)

@@ -15,9 +15,9 @@ namespace Dcron.Node.Trust;
 /// invitation or a key.</summary>
 internal sealed class JoinService(
     Reloadable<NodeConfig> reloadableConfig,
-    TrustFolder folder,
+    BuiltInCaTrustFiles folder,
     ITrustClient trustClient,
-    AuthenticationFailures failedAttempts,
+    AuthenticationFailures authenticationFailures,
     TimeProvider clock,
     IAudit? audit = null
 )
@@ -139,14 +139,17 @@ internal sealed class JoinService(
         if (folder.Trust.Current.Cluster.FindByKey(request.Key) is not { } node || !request.HasValidSignature())
             throw new RefusalException(ProblemKind.Forbidden, "The request is not signed by a node of this cluster.");
         if (node.RevokedAt is { } at)
-            throw new RefusalException(ProblemKind.Forbidden, TrustFolder.FormatRevokedMessage(node.Name, at) + ".");
+            throw new RefusalException(
+                ProblemKind.Forbidden,
+                BuiltInCaTrustFiles.FormatRevokedMessage(node.Name, at) + "."
+            );
         return folder.IssueCertificate(request.Key, request.Hosts);
     }
 
     private async Task<Invitation> ValidateInvitationAsync(HttpContext http, string text, string key)
     {
         const string blocked = "Too many invalid tokens from this address. Try again in a minute.";
-        if (failedAttempts.IsBlocked(http))
+        if (authenticationFailures.IsBlocked(http))
             throw new RefusalException(ProblemKind.TooManyRequests, blocked);
         if (Token.TryParse(text, out var token, out var problem))
         {
@@ -156,7 +159,7 @@ internal sealed class JoinService(
                 return book.Invitations.First(invitation => invitation.Id == token.Id);
         }
 
-        failedAttempts.RecordFailure(http);
+        authenticationFailures.RecordFailure(http);
         audit?.RecordEvent(CreateAuditEntry(http, token?.Id ?? "", "").WithOutcome(AuditOutcome.Denied, problem));
         throw new RefusalException(ProblemKind.Forbidden, problem);
     }

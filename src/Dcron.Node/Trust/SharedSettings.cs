@@ -28,7 +28,7 @@ internal static class SharedSettings
         "dcron.limits",
         "dcron.dkron",
         "dcron.audit",
-        ManagedEtcdKeys.RunKey,
+        ManagedEtcdKeys.EnabledKey,
         TrustSettings.CertificateLifetimeKey,
     ];
 
@@ -50,9 +50,14 @@ internal static class SharedSettings
     /// <summary>Keys that address the store by loopback or a Unix socket, which would be a different store on another
     /// machine. Empty for a single-machine cluster.</summary>
     public static string[] FindLocalStoreKeys(NodeConfig own) =>
-        IsLocal(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.RawSettings), own.RemotingPort))
+        IsLoopbackOrUnixSocket(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.RawSettings), own.RemotingPort))
             ? []
-            : [.. own.RawSettings.All.Where(one => GetStoreAddresses(one).Any(IsLocal)).Select(one => one.Path)];
+            :
+            [
+                .. own
+                    .RawSettings.All.Where(one => GetStoreAddresses(one).Any(IsLoopbackOrUnixSocket))
+                    .Select(one => one.Path),
+            ];
 
     private static IEnumerable<string> GetStoreAddresses(Setting setting)
     {
@@ -66,7 +71,7 @@ internal static class SharedSettings
             : [];
     }
 
-    private static bool IsLocal(string server) =>
+    private static bool IsLoopbackOrUnixSocket(string server) =>
         server is ['/' or '@', ..] or "::1"
         || (Uri.TryCreate("http://" + server.Split("://")[^1], UriKind.Absolute, out var url) && url.IsLoopback);
 }

@@ -31,7 +31,7 @@ internal sealed class TrustAgent(
         if (config.Trust?.Current is not { } own || own.GetRevocationTime(own.Certificate) is not { } at)
             return null;
         if (own.Cluster.HasBuiltInAuthority())
-            return TrustFolder.FormatRevokedMessage(config.Name, at) + ".";
+            return BuiltInCaTrustFiles.FormatRevokedMessage(config.Name, at) + ".";
         return $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
     }
 
@@ -59,7 +59,7 @@ internal sealed class TrustAgent(
             }
             catch (Exception e) when (IsExpectedException(e))
             {
-                if (files is not TrustFolder { CanSign: false })
+                if (files is not BuiltInCaTrustFiles { CanSign: false })
                     throw new StartException(NodeExitCode.ConfigurationError, e.Message, e);
                 if (round % 10 == 0)
                     log.Warning("Waiting for a new certificate because {Reason:l}. {Problem:l}", unfit, e.Message);
@@ -100,7 +100,7 @@ internal sealed class TrustAgent(
                 "This node has a new certificate, valid until {End:u}",
                 CertificateChains.ValidUntil(files.Trust.Certificate)
             );
-        if ((files as TrustFolder)?.CreateNextAuthorityProposal() is { } proposal)
+        if ((files as BuiltInCaTrustFiles)?.CreateNextAuthorityProposal() is { } proposal)
             await trustClient.SendCommandAsync(proposal, cancel);
     }
 
@@ -115,8 +115,8 @@ internal sealed class TrustAgent(
             config.RemotingAddress,
             config.HttpsAddress
         );
-        if (await trustClient.SendReportAsync(report, cancel) is { } told)
-            files.ApplyUpdate(told);
+        if (await trustClient.SendReportAsync(report, cancel) is { } update)
+            files.ApplyUpdate(update);
     }
 
     private async Task RunAndLogFailureAsync(Func<CancellationToken, Task> step, CancellationToken cancel)

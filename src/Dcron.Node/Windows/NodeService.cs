@@ -8,11 +8,12 @@ namespace Dcron.Node.Windows;
 /// only 30 s for a first response, which a node waiting for its store would miss. Windows also allows one service per
 /// process, but a rejoining node builds a new host.</summary>
 [SupportedOSPlatform("windows")]
-internal sealed class NodeService(string[] arguments, Func<string[], Supervision, Task<int>> runNode) : ServiceBase
+internal sealed class NodeService(string[] arguments, Func<string[], WindowsServiceHooks, Task<int>> runNode)
+    : ServiceBase
 {
     /// <summary>The service's first argument. It sets the base directory for relative paths, which would otherwise be
     /// System32.</summary>
-    public const string FolderOption = "--service-folder";
+    public const string WorkingDirectoryOption = "--service-folder";
 
     private static readonly TimeSpan StopProgressInterval = TimeSpan.FromSeconds(5);
 
@@ -21,7 +22,7 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
 
     public int RunUntilStopped()
     {
-        ServiceName = Supervision.DefaultServiceName;
+        ServiceName = WindowsServiceHooks.DefaultServiceName;
         CanShutdown = true;
         AutoLog = false;
         Run(this);
@@ -43,17 +44,17 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
 
     private async Task<int> RunAsync(string? reportTo)
     {
-        using var report = new StartReport(reportTo);
+        using var report = new StartupResultPipe(reportTo);
         var errors = new StringWriter();
         Console.SetError(errors);
         var code = (int)NodeExitCode.InternalError;
         try
         {
-            var (folder, rest) = arguments is [FolderOption, var given, .. var others]
+            var (folder, rest) = arguments is [WorkingDirectoryOption, var given, .. var others]
                 ? (given, others)
                 : (".", arguments);
             Environment.CurrentDirectory = folder;
-            code = await runNode(rest, new Supervision(() => report.Send(0, ""), stopSource.Token));
+            code = await runNode(rest, new WindowsServiceHooks(() => report.Send(0, ""), stopSource.Token));
         }
         catch (Exception e)
         {

@@ -43,7 +43,7 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
     {
         if (await WaitWhileStatusPendingAsync(cancel) == ServiceControllerStatus.Running)
             return $"The service {name} is already running.";
-        await StartReport.StartServiceAndWaitAsync(id => service.Start([id]), cancel);
+        await StartupResultPipe.StartServiceAndWaitAsync(id => service.Start([id]), cancel);
         return $"The service {name} is running.";
     }
 

@@ -20,12 +20,12 @@ public interface IWorkRunner
 }
 
 /// <summary>The context in which a runner performs one attempt.</summary>
-/// <param name="Node">Name of the node it runs on.</param>
+/// <param name="NodeName">Name of the node it runs on.</param>
 /// <param name="Output">Receives the output while the work runs.</param>
 /// <param name="OnProcessStarted">Optional callback for the process id, if the process could outlive the node.</param>
 public sealed record Run(
     ArmedAttempt Attempt,
-    string Node,
+    string NodeName,
     OutputBuffer Output,
     TimeProvider Clock,
     Action<int>? OnProcessStarted = null
@@ -46,7 +46,7 @@ public sealed record Run(
     public Func<StopReason?>? GetStopReason { get; init; }
 
     /// <summary>Null if the node's next process will not adopt the command.</summary>
-    public Handover? Handover { get; init; }
+    public AdoptionInfo? AdoptionInfo { get; init; }
 
     /// <summary>Null unless the work is a line of a watched crontab.</summary>
     public CronLaunch? CronLaunch { get; init; }

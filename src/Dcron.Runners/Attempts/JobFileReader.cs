@@ -17,19 +17,19 @@ public static class JobFileReader
             );
             if (bytes.Length == 0)
                 throw new CannotSendException(
-                    $"{file.Description} cannot be read: '{file.Path}' on node {run.Node} is empty or not a regular file"
+                    $"{file.Description} cannot be read: '{file.Path}' on node {run.NodeName} is empty or not a regular file"
                 );
             using var reader = new StreamReader(new MemoryStream(bytes), detectEncodingFromByteOrderMarks: true);
             return reader.ReadToEnd();
         }
         catch (Exception fault) when (fault is FileNotFoundException or DirectoryNotFoundException)
         {
-            var message = $"{file.Description} cannot be read: '{file.Path}' does not exist on node {run.Node}";
+            var message = $"{file.Description} cannot be read: '{file.Path}' does not exist on node {run.NodeName}";
             throw new CannotSendException(message, fault);
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            var message = $"{file.Description} cannot be read on node {run.Node}: {fault.Message}";
+            var message = $"{file.Description} cannot be read on node {run.NodeName}: {fault.Message}";
             throw new CannotSendException(message, fault);
         }
     }

@@ -73,7 +73,7 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
             when (fault is TypeLoadException or FileNotFoundException or FileLoadException or BadImageFormatException)
         {
             return RunEnd.Failed(
-                $"not sent: node {run.Node} cannot load a library ({fault.Message.Trim()}); {ConnectorFolder.InstallHint}"
+                $"not sent: node {run.NodeName} cannot load a library ({fault.Message.Trim()}); {ConnectorFolder.InstallHint}"
             );
         }
         catch (Exception fault)

@@ -8,7 +8,7 @@ namespace Dcron.Runners.Crontabs;
 internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor) : IDisposable
 {
     private const int EWouldBlock = 11; // EWOULDBLOCK
-    private const int ExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
+    private const int LockExclusiveNonBlocking = 2 | 4; // LOCK_EX | LOCK_NB
 
     private readonly string path = Path.Join(machine.RootDirectory, flavor.LockFile);
     private SafeFileHandle? lockHandle;
@@ -30,7 +30,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
             var present = FileStatus.ForPath(path);
             if (lockHandle is null || !FileStatus.ForHandle(lockHandle).IsSameFile(present))
                 Acquire(isNew: present is null);
-            // Clear cron's pid only after the caller has received CronHasRun, so that a crash cannot lose that fact.
+            // Clear cron's pid only after the caller has learned that cron ran, so that a crash cannot lose that fact.
             else if (!cronHasRun && present!.Size > 0)
                 RandomAccess.SetLength(lockHandle, 0);
             IsCronRunning = false;
@@ -49,7 +49,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
 
     /// <summary>Whether the lock has passed to this node from a cron daemon or an unknown holder. Returns true only
     /// once per handover.</summary>
-    public bool ConsumeCronHasRun()
+    public bool ReadAndResetCronHasRun()
     {
         if (!IsHeld || !cronHasRun)
             return false;
@@ -88,7 +88,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
         Dispose();
         // The runtime opens the file close-on-exec, and locks it unless its file locking is disabled.
         lockHandle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        if (flock((int)lockHandle.DangerousGetHandle(), ExclusiveWithoutWaiting) != 0)
+        if (flock((int)lockHandle.DangerousGetHandle(), LockExclusiveNonBlocking) != 0)
         {
             var error = Marshal.GetLastPInvokeError();
             throw new IOException(Marshal.GetPInvokeErrorMessage(error), error);

@@ -32,7 +32,7 @@ internal sealed record CrontabMachine
 
     /// <summary>Whether a cron daemon would read this file, or the files in this directory.</summary>
     /// <exception cref="IOException"/>
-    public bool IsCronPath(string path)
+    public bool IsReadByCronDaemon(string path)
     {
         string[] own = ["etc/crontab", "etc/cron.d", "var/spool/cron"];
         string[] spellings = [RealPath.Resolve(path), RealPath.ResolveParent(path)];

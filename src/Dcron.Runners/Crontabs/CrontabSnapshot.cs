@@ -50,11 +50,11 @@ internal sealed record CrontabSnapshot(FileStatus? EntryStatus, FileStatus? Targ
         if (file.IsStandalone)
             return null;
 
-        if (file.Account is null)
+        if (file.OwnerAccount is null)
         {
-            if (!machine.CountsAsRoot(TargetStatus.Owner))
+            if (!machine.CountsAsRoot(TargetStatus.OwnerUid))
                 return "wrong file owner; run chown root on it";
-            if (!machine.CountsAsRoot(EntryStatus.Owner))
+            if (!machine.CountsAsRoot(EntryStatus.OwnerUid))
                 return "wrong symbolic link owner; run chown -h root on it";
             if ((TargetStatus.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != UnixFileMode.None)
                 return "insecure mode (writable by group or others); run chmod go-w on it";
@@ -63,8 +63,8 @@ internal sealed record CrontabSnapshot(FileStatus? EntryStatus, FileStatus? Targ
         {
             if (EntryStatus.IsLink)
                 return "a user's crontab cannot be a symbolic link; install it with the crontab command";
-            if (TargetStatus.Owner != account && !machine.CountsAsRoot(TargetStatus.Owner))
-                return $"wrong file owner; run chown {file.Account} on it";
+            if (TargetStatus.OwnerUid != account && !machine.CountsAsRoot(TargetStatus.OwnerUid))
+                return $"wrong file owner; run chown {file.OwnerAccount} on it";
             if (TargetStatus.Permissions != (UnixFileMode.UserRead | UnixFileMode.UserWrite))
                 return "insecure mode; run chmod 600 on it";
         }

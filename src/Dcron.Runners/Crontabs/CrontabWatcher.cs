@@ -6,20 +6,20 @@ namespace Dcron.Runners.Crontabs;
 
 /// <summary>Polls a node's crontabs with stat(2). Unlike inotify, that also sees swapped symbolic links, new mounts and
 /// network file systems.</summary>
-public sealed class CrontabWatcher(CrontabSettings settings, string node, string stateFolder, TimeProvider clock)
+public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, string stateFolder, TimeProvider clock)
     : ICrontabWatcher
 {
     private const int MaxProblems = 100;
 
     /// <summary>The maximum number of scans that the watcher waits for a constantly changing file before it returns its
     /// first result. It is a count and not a duration, because a scan may be slow at boot.</summary>
-    private const int MaxScansWithoutResult = 3;
+    private const int MaxScansBeforeFirstResult = 3;
 
     private readonly SortedDictionary<string, TrackedCrontab> files = new(StringComparer.Ordinal);
     private readonly HashSet<string> watchedCronPaths = [];
     private readonly SortedSet<string> misnamedFiles = new(StringComparer.Ordinal);
     private WatcherState state = new("", 0, []);
-    private MachineZone? zone;
+    private MachineTimeZone? zone;
     private CronLock? cronLock;
     private long scanCount;
     private bool hasCheckedRebootMarker;
@@ -35,7 +35,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         var isFirstScan = scanCount++ == 0;
         if (isFirstScan)
             state = StateFile.Load();
-        zone ??= new MachineZone(Machine, clock);
+        zone ??= new MachineTimeZone(Machine, clock);
         zone.Refresh();
 
         var listed = new HashSet<string>();
@@ -55,7 +55,11 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         foreach (var path in files.Keys.Where(path => files[path].IsDeleted && !listed.Contains(path)).ToList())
             files.Remove(path);
 
-        if (lastScanResult is null && !files.Values.All(file => file.HasResult) && scanCount <= MaxScansWithoutResult)
+        if (
+            lastScanResult is null
+            && !files.Values.All(file => file.HasSnapshotOrError)
+            && scanCount <= MaxScansBeforeFirstResult
+        )
             return null;
         hasChanged |= TryQueueRebootFiles(listErrors.Keys);
         var booted = TakeDueRebootFiles(listErrors.Keys);
@@ -63,7 +67,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             SaveState();
 
         var problems = CollectProblems(listErrors.Values);
-        var cronHasRun = cronLock?.ConsumeCronHasRun() == true;
+        var cronHasRun = cronLock?.ReadAndResetCronHasRun() == true;
         if (!hasChanged && !cronHasRun && booted.Count == 0 && problems.SequenceEqual(lastProblems))
             return null;
         lastProblems = problems;
@@ -82,7 +86,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         var isUnchanged =
             now.Lines.SequenceEqual(before.Lines)
             && now.Problems.SequenceEqual(before.Problems)
-            && now.Hints.SequenceEqual(before.Hints)
+            && now.LogHints.SequenceEqual(before.LogHints)
             && now.MisnamedFiles.SequenceEqual(before.MisnamedFiles)
             && now.InactiveLines.SequenceEqual(before.InactiveLines);
         return !isUnchanged;
@@ -115,13 +119,13 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         try
         {
             if (lastScanResult is null)
-                isCronPath = Machine.IsCronPath(root);
+                isCronPath = Machine.IsReadByCronDaemon(root);
             if (kind != PathKind.Standalone && FileStatus.ForPath(root) is { IsDirectory: true })
                 paths.AddRange(ListCrontabs(root, kind));
             else if (kind != PathKind.Spool)
                 paths.Add(root);
             if (!paths.TrueForAll(files.ContainsKey))
-                isCronPath ??= Machine.IsCronPath(root);
+                isCronPath ??= Machine.IsReadByCronDaemon(root);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -136,7 +140,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             var memory = state.Files.GetValueOrDefault(path, WatchedFileState.None);
             files[path] = new TrackedCrontab(CreateWatchedFile(path, kind), memory, Machine, clock)
             {
-                IsCronPath = isCronPath == true,
+                IsReadByCronDaemon = isCronPath == true,
             };
         }
     }
@@ -150,7 +154,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         var entries = Directory
             .EnumerateFileSystemEntries(directory)
             .ToLookup(path => IsCrontabName(Path.GetFileName(path), kind));
-        if (kind == PathKind.System && !settings.Flavor.ReadsAnyFileName)
+        if (kind == PathKind.System && !settings.Flavor.AllowsAnyCronDFileName)
             misnamedFiles.UnionWith(entries[false].Where(path => !IsBackupOrTemporaryFile(Path.GetFileName(path))));
         return entries[true];
     }
@@ -174,14 +178,14 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     {
         if (name[0] == '.' || name.Any(char.IsControl))
             return false;
-        return (kind != PathKind.System && !settings.Flavor.ReadsAnyFileName)
+        return (kind != PathKind.System && !settings.Flavor.AllowsAnyCronDFileName)
             || CrontabReader.IsCronFileName(name, settings.Flavor);
     }
 
     private WatchedFile CreateWatchedFile(string path, PathKind kind) =>
-        new(path, node)
+        new(path, nodeName)
         {
-            Account = kind switch
+            OwnerAccount = kind switch
             {
                 PathKind.Spool => Path.GetFileName(path),
                 PathKind.Standalone => Machine.FindNodeUserName() ?? $"{Machine.NodeUid}",
@@ -197,7 +201,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
     // A standalone file needs no lock: a container may use /etc/crontab with a read-only /run.
     private bool MayRun(TrackedCrontab file) =>
-        !file.IsCronPath || cronLock!.IsHeld || (file.File.IsStandalone && !cronLock.IsCronRunning);
+        !file.IsReadByCronDaemon || cronLock!.IsHeld || (file.File.IsStandalone && !cronLock.IsCronRunning);
 
     /// <summary>Queues the paths whose <c>@reboot</c> lines are due, once per boot. Returns false if no lines are
     /// due.</summary>
@@ -223,7 +227,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
         if (!(forCron || forStandalone))
             return false;
-        state.AwaitedAtBoot.UnionWith(files.Keys.Where(path => IsClaimed(path, files[path].IsCronPath)));
+        state.AwaitedAtBoot.UnionWith(files.Keys.Where(path => IsClaimed(path, files[path].IsReadByCronDaemon)));
         var claimed = unlisted.Where(root => IsClaimed(root, watchedCronPaths.Contains(root)));
         state.AwaitedAtBoot.UnionWith(claimed.Select(Path.TrimEndingDirectorySeparator));
         return true;
@@ -282,9 +286,9 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     }
 
     private IEnumerable<string> GetFlavorMismatchProblems() =>
-        settings.SuggestedFlavor is { ReadsAnyFileName: true } own
+        settings.SuggestedFlavor is { AllowsAnyCronDFileName: true } own
             ? misnamedFiles.Select(path =>
-                $"{path}: the file does not run, although {own.Title} would run it. Set dcron.crontabs.flavor = {own.Name}"
+                $"{path}: the file does not run, although {own.DisplayName} would run it. Set dcron.crontabs.flavor = {own.Name}"
             )
             : [];
 
@@ -314,7 +318,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         return new WatchedCrontabs(lines, shown)
         {
             InactiveLines = [.. stopped.Select(line => new InactiveLine(line.Job, WhyInactive(line.File)))],
-            Hints = [.. GetFilesInPriorityOrder().SelectMany(file => file.Hints).Take(MaxProblems)],
+            LogHints = [.. GetFilesInPriorityOrder().SelectMany(file => file.Hints).Take(MaxProblems)],
             MisnamedFiles = [.. misnamedFiles.Take(MaxProblems)],
             RebootJobsToStart = [.. atBoot.Select(line => line.Job.Name)],
         };

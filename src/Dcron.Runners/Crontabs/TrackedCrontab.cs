@@ -39,13 +39,13 @@ internal sealed class TrackedCrontab(
     /// needs is missing.</summary>
     public bool AreLinesKnown { get; private set; }
 
-    public required bool IsCronPath { get; init; }
+    public required bool IsReadByCronDaemon { get; init; }
 
     public IEnumerable<string> Problems => readError is null ? problems : problems.Prepend(readError);
 
     public IReadOnlyList<string> Hints { get; private set; } = [];
 
-    public bool HasResult => acceptedSnapshot is not null || readError is not null;
+    public bool HasSnapshotOrError => acceptedSnapshot is not null || readError is not null;
 
     public bool IsDeleted =>
         acceptedSnapshot is { EntryStatus: null }
@@ -139,7 +139,7 @@ internal sealed class TrackedCrontab(
             return;
         }
 
-        if (File is { IsStandalone: false, Account: { } account })
+        if (File is { IsStandalone: false, OwnerAccount: { } account })
         {
             lastUid = LookUpUid(account) ?? lastUid;
             if (lastUid is not { } uid)
@@ -177,7 +177,7 @@ internal sealed class TrackedCrontab(
             problems.Add($"{File.Path}: {reading.Notes.Length - MaxProblems} more problems are not listed");
     }
 
-    private string FormatNote(CrontabNote note) => $"{File.Path}:{note.Line}: {note.Message}";
+    private string FormatNote(CrontabNote note) => $"{File.Path}:{note.LineNumber}: {note.Message}";
 
     private uint? LookUpUid(string account)
     {

@@ -16,7 +16,7 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
         await using var stream = await content.ReadAsStreamAsync(stop);
         var buffer = ArrayPool<byte>.Shared.Rent(16 * 1024);
         var held = 0;
-        EncodedOutput[]? decoders = null;
+        TranscodingOutputWriter[]? decoders = null;
         try
         {
             while (await stream.ReadAsync(buffer.AsMemory(held), stop) is var count and > 0)
@@ -46,9 +46,9 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
             if (decoders is null)
             {
                 var (encoding, mark) = DetectEncoding(bytes);
-                decoders = new EncodedOutput[outputs.Length];
+                decoders = new TranscodingOutputWriter[outputs.Length];
                 for (var i = 0; i < outputs.Length; i++)
-                    decoders[i] = new EncodedOutput(encoding, outputs[i]) { Mask = outputs[i].NewMask() };
+                    decoders[i] = new TranscodingOutputWriter(encoding, outputs[i]) { Mask = outputs[i].CreateMask() };
                 bytes = bytes[mark..];
             }
 

@@ -18,9 +18,9 @@ internal sealed class HttpClients
     private sealed record Key(HttpTls Tls, string ContentHash);
 
     /// <summary>The contents of the files that the TLS options name.</summary>
-    private sealed record Pems(string? Ca, string? Certificate, string? Key)
+    private sealed record PemContents(string? Ca, string? Certificate, string? Key)
     {
-        public static readonly Pems None = new(null, null, null);
+        public static readonly PemContents None = new(null, null, null);
 
         public string ComputeHash() =>
             this == None
@@ -33,15 +33,16 @@ internal sealed class HttpClients
     {
         var (ca, certificate, key) = JobFile.FromTls(tls);
         if ((ca ?? certificate ?? key) is null)
-            return GetOrCreate(tls, Pems.None, run.Node);
+            return GetOrCreate(tls, PemContents.None, run.NodeName);
         return await SetUpStep.RunAsync(
             run,
-            () => GetOrCreate(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node),
+            () =>
+                GetOrCreate(tls, new PemContents(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.NodeName),
             stop
         );
     }
 
-    private HttpConnections GetOrCreate(HttpTls tls, Pems pems, string node)
+    private HttpConnections GetOrCreate(HttpTls tls, PemContents pems, string node)
     {
         var key = new Key(tls, pems.ComputeHash());
         lock (gate)
@@ -64,7 +65,7 @@ internal sealed class HttpClients
         }
     }
 
-    private static HttpConnections CreateConnections(HttpTls tls, Pems pems, string node) =>
+    private static HttpConnections CreateConnections(HttpTls tls, PemContents pems, string node) =>
         new(() =>
             new SocketsHttpHandler
             {
@@ -97,7 +98,7 @@ internal sealed class HttpClients
         }
     }
 
-    private static SslClientAuthenticationOptions CreateSslOptions(HttpTls tls, Pems pems, string node)
+    private static SslClientAuthenticationOptions CreateSslOptions(HttpTls tls, PemContents pems, string node)
     {
         var options = new SslClientAuthenticationOptions();
         if (tls.SkipVerify)
@@ -125,7 +126,7 @@ internal sealed class HttpClients
         return policy;
     }
 
-    private static SslStreamCertificateContext LoadClientCertificate(string file, Pems pems, string node)
+    private static SslStreamCertificateContext LoadClientCertificate(string file, PemContents pems, string node)
     {
         SslStreamCertificateContext? context = null;
         WrapParseErrors(file, node, "the client certificate", () =>

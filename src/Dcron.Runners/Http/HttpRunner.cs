@@ -27,7 +27,7 @@ public sealed class HttpRunner : IWorkRunner
             if (work.Remark is { } remark)
                 run.Output.Append(remark + "\n");
             if (work.Verbose)
-                run.Output.Append(HttpHeads.FormatRequest(request, work));
+                run.Output.Append(HttpHeaderFormatter.FormatRequest(request, work));
             var client = await clients.GetAsync(work.Tls, run, stop);
             using var response = work.ExpectedStatus.Any(Redirects.IsRedirect)
                 ? await client.SendAsync(request, work, run.Clock, stop)
@@ -58,7 +58,7 @@ public sealed class HttpRunner : IWorkRunner
         var status = (int)response.StatusCode;
         // A verbose job gets the status line and headers in every output file, even a body-only one.
         output.Files?.IsWritingHttpStatusLine = !work.Verbose;
-        var headers = work.Verbose ? HttpHeads.FormatResponse(response, work) : "";
+        var headers = work.Verbose ? HttpHeaderFormatter.FormatResponse(response, work) : "";
         output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{headers}\n");
         output.Files?.IsWritingHttpStatusLine = false;
         var matched = work.ExpectedBody is null ? null : new OutputBuffer(2 * MatchedBytesPerBodyEnd);

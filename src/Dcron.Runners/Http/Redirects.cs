@@ -78,7 +78,7 @@ internal static class Redirects
     private static List<string> RemoveSecretHeaders(HttpRequestMessage request)
     {
         var names = request.Headers.NonValidated.Select(header => header.Key);
-        var left = names.Where(name => !HttpHeads.IsKnownNonSecretHeader(name)).ToList();
+        var left = names.Where(name => !HttpHeaderFormatter.IsKnownNonSecretHeader(name)).ToList();
         foreach (var name in left)
             request.Headers.Remove(name);
         return left;

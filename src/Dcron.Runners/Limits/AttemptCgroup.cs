@@ -10,7 +10,7 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
         get
         {
             if (HasEvent("memory.events", "oom"))
-                return $"it needed more than the {ByteSizeText.Format(limits.MemoryBytes)} of {AttemptLimits.ConfigSection}.memory";
+                return $"it needed more than the {ByteSizeText.Format(limits.MaxMemoryBytes)} of {AttemptLimits.ConfigSection}.memory";
             if (HasEvent("pids.events", "max"))
                 return $"it wanted more than the {limits.MaxProcesses} of {AttemptLimits.ConfigSection}.processes";
             return null;
@@ -20,9 +20,9 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
     public void CreateAndAttach(int pid)
     {
         Directory.CreateDirectory(folder);
-        if (limits.MemoryBytes > 0)
+        if (limits.MaxMemoryBytes > 0)
         {
-            Cgroups.WriteControlFile(folder, "memory.max", $"{limits.MemoryBytes}");
+            Cgroups.WriteControlFile(folder, "memory.max", $"{limits.MaxMemoryBytes}");
             // Prevent swapping and kill the whole group on OOM, so that a script cannot continue after losing a step.
             // Some kernels lack these files.
             WriteIfExists("memory.swap.max", "0");

@@ -2,7 +2,7 @@ namespace Dcron.Runners.Limits;
 
 /// <summary>Per-attempt resource limits on this node (<c>dcron.executor.limits</c>). Zero means unlimited.</summary>
 /// <param name="CpuPercent">Percentage of one core.</param>
-public sealed record AttemptLimits(long MemoryBytes, int CpuPercent, TimeSpan CpuTime, int MaxProcesses)
+public sealed record AttemptLimits(long MaxMemoryBytes, int CpuPercent, TimeSpan MaxCpuTime, int MaxProcesses)
 {
     public const string ConfigSection = "dcron.executor.limits";
 
@@ -11,12 +11,17 @@ public sealed record AttemptLimits(long MemoryBytes, int CpuPercent, TimeSpan Cp
     /// <summary>The parent of the per-attempt cgroups, or null to fall back to rlimits.</summary>
     public Cgroups? Cgroups { get; init; }
 
-    public long CpuSeconds => (long)Math.Ceiling(CpuTime.TotalSeconds);
+    public long MaxCpuSeconds => (long)Math.Ceiling(MaxCpuTime.TotalSeconds);
 
     /// <summary>The cgroup controllers that enforce these limits.</summary>
     public IReadOnlyList<string> RequiredCgroupControllers =>
         [
-            .. new (string Name, long Limit)[] { ("memory", MemoryBytes), ("cpu", CpuPercent), ("pids", MaxProcesses) }
+            .. new (string Name, long Limit)[]
+            {
+                ("memory", MaxMemoryBytes),
+                ("cpu", CpuPercent),
+                ("pids", MaxProcesses),
+            }
                 .Where(c => c.Limit > 0)
                 .Select(c => c.Name),
         ];
@@ -55,12 +60,12 @@ public sealed record AttemptLimits(long MemoryBytes, int CpuPercent, TimeSpan Cp
 
     /// <summary>Returns the memory limit that the node must enforce by monitoring, given the job's own limit.</summary>
     public long? GetMonitoredMemoryLimit(long? jobLimit) =>
-        MemoryBytes == 0 || Cgroups is not null || jobLimit <= MemoryBytes ? jobLimit : MemoryBytes;
+        MaxMemoryBytes == 0 || Cgroups is not null || jobLimit <= MaxMemoryBytes ? jobLimit : MaxMemoryBytes;
 
     /// <summary>Shell commands that apply the limits before the job's command starts.</summary>
     /// <param name="keepsLower">A PAM session may have set a lower hard limit, which the job's user cannot
     /// raise.</param>
-    public IEnumerable<string> GetShellSteps(bool keepsLower = false)
+    public IEnumerable<string> GetLimitShellCommands(bool keepsLower = false)
     {
         // Wait for the line that the node sends once the shell is in its cgroup.
         if (Cgroups is not null)
@@ -72,13 +77,13 @@ public sealed record AttemptLimits(long MemoryBytes, int CpuPercent, TimeSpan Cp
     private IEnumerable<string> GetUlimitCommands()
     {
         // The soft limit sends SIGXCPU, which identifies the cause. The hard limit sends SIGKILL.
-        if (CpuSeconds > 0)
-            yield return $"ulimit -t {CpuSeconds + 5} && ulimit -S -t {CpuSeconds}";
+        if (MaxCpuSeconds > 0)
+            yield return $"ulimit -t {MaxCpuSeconds + 5} && ulimit -S -t {MaxCpuSeconds}";
         if (Cgroups is not null)
             yield break;
         // Limit the data segment, because runtimes reserve far more address space than they use.
-        if (MemoryBytes > 0)
-            yield return $"ulimit -d {MemoryBytes / 1024}";
+        if (MaxMemoryBytes > 0)
+            yield return $"ulimit -d {MaxMemoryBytes / 1024}";
         // dash uses -p instead of -u.
         if (MaxProcesses > 0)
             yield return $"{{ ulimit -u {MaxProcesses} 2>/dev/null || ulimit -p {MaxProcesses}; }}";

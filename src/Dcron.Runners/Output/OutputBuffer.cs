@@ -58,7 +58,7 @@ public sealed class OutputBuffer
     internal void BeginMasking(SecretMask secrets) => mask = secrets;
 
     /// <summary>A separate mask for a writer that transforms its output, or null if nothing is masked.</summary>
-    internal SecretMask? NewMask() => mask?.CreateForNewStream();
+    internal SecretMask? CreateMask() => mask?.CreateForNewStream();
 
     /// <summary>Flushes the mask after the last write.</summary>
     internal void EndMasking()
@@ -211,7 +211,8 @@ public sealed class OutputBuffer
                 var inHead = offset < headEnd;
                 var from = inHead ? offset : Math.Max(offset, isCut ? GetTailStartOffset() : bytesWritten);
                 var bytes = GetBytesAt(from, (int)Math.Min(maxBytes, (inHead ? headEnd : bytesWritten) - from));
-                var whole = ended && from + bytes.Length == bytesWritten ? bytes : Utf8Edges.TrimEnd(bytes);
+                var whole =
+                    ended && from + bytes.Length == bytesWritten ? bytes : Utf8Edges.TrimPartialLastCharacter(bytes);
                 if (whole.IsEmpty)
                     return null;
                 var text = MakePrintable(Encoding.UTF8.GetString(whole));
@@ -222,7 +223,7 @@ public sealed class OutputBuffer
         private long GetTailStartOffset()
         {
             var edge = GetBytesAt(bytesWritten - RingSize, Math.Min(3, RingSize));
-            return bytesWritten - RingSize + edge.Length - Utf8Edges.TrimStart(edge).Length;
+            return bytesWritten - RingSize + edge.Length - Utf8Edges.TrimPartialFirstCharacter(edge).Length;
         }
 
         private ReadOnlySpan<byte> GetBytesAt(long from, int count)
@@ -254,7 +255,7 @@ public sealed class OutputBuffer
             Array.Resize(ref bytes, (int)Math.Min(capacity, Math.Max(needed, Math.Max(256, 2L * bytes.Length))));
         }
 
-        private ReadOnlySpan<byte> GetHeadBytes() => Utf8Edges.TrimEnd(bytes.AsSpan(0, headCapacity));
+        private ReadOnlySpan<byte> GetHeadBytes() => Utf8Edges.TrimPartialLastCharacter(bytes.AsSpan(0, headCapacity));
 
         private ReadOnlySpan<byte> GetTailBytes()
         {
@@ -265,7 +266,7 @@ public sealed class OutputBuffer
             var tail = new byte[RingSize];
             ring[oldest..].CopyTo(tail);
             ring[..oldest].CopyTo(tail.AsSpan(RingSize - oldest));
-            return Utf8Edges.TrimStart(tail);
+            return Utf8Edges.TrimPartialFirstCharacter(tail);
         }
     }
 

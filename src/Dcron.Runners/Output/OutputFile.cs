@@ -9,8 +9,8 @@ namespace Dcron.Runners.Output;
 /// </summary>
 /// <param name="Folder">The directory as specified in the job.</param>
 /// <param name="FullPath">The file's path, with symbolic links in <paramref name="Folder"/> unresolved.</param>
-/// <param name="RealFolder">The resolved directory at the time of the policy check.</param>
-public sealed record OutputFile(JobId Job, string Folder, string FullPath, string RealFolder)
+/// <param name="ResolvedFolder">The resolved directory at the time of the policy check.</param>
+public sealed record OutputFile(JobId Job, string Folder, string FullPath, string ResolvedFolder)
 {
     public const string LimitSettingKey = "dcron.executor.output-file-limit";
 
@@ -18,7 +18,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
     public long MaxBytes { get; init; }
 
     /// <inheritdoc cref="OutputCopy.BodyOnly"/>
-    public bool BodyOnly { get; init; }
+    public bool HttpBodyOnly { get; init; }
 
     /// <inheritdoc cref="ExecutionPolicy.AreOutputFilesPrivate"/>
     public bool IsPrivate { get; init; }
@@ -34,7 +34,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
     public (uint User, uint Group)? Owner { get; init; }
 
     /// <summary>Tests replace this to simulate a full, slow or hung disk.</summary>
-    internal Action<FileStream, ReadOnlyMemory<byte>> Write { get; init; } =
+    internal Action<FileStream, ReadOnlyMemory<byte>> WriteToStream { get; init; } =
         static (stream, bytes) => stream.Write(bytes.Span);
 
     /// <summary>Blocks on the file system and the account database.</summary>
@@ -47,8 +47,8 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         var name = string.Concat(attempt.Id.ToString().Replace('/', '.').Split(Path.GetInvalidFileNameChars()));
         return new OutputFile(attempt.Id.Execution.Job, copy.Folder!, Path.Combine(folder, name + ".log"), real)
         {
-            MaxBytes = allow.OutputFileLimit,
-            BodyOnly = copy.BodyOnly,
+            MaxBytes = allow.MaxOutputFileBytes,
+            HttpBodyOnly = copy.BodyOnly,
             IsPrivate = allow.AreOutputFilesPrivate,
             IsHiddenUntilComplete = allow.HidesOutputFilesUntilComplete,
             Owner =
@@ -69,7 +69,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
     internal FileStream Create(string path)
     {
         var folder = Path.GetDirectoryName(path)!;
-        if (RealPath.Resolve(folder) != RealFolder)
+        if (RealPath.Resolve(folder) != ResolvedFolder)
             throw CreateFolderReplacedException();
         Directory.CreateDirectory(folder);
         // Delete any existing entry first, because a job can predict this name and may have planted a symbolic link
@@ -108,11 +108,11 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         File.Exists(path)
         && (
             SmallFile.GetRealPath(stream.SafeFileHandle) is not { } real
-            || real.Equals(Path.Combine(RealFolder, Path.GetFileName(path)), StringComparison.OrdinalIgnoreCase)
+            || real.Equals(Path.Combine(ResolvedFolder, Path.GetFileName(path)), StringComparison.OrdinalIgnoreCase)
         );
 
     private IOException CreateFolderReplacedException() =>
-        new($"the folder is no longer '{RealFolder}', which the execution policy allowed");
+        new($"the folder is no longer '{ResolvedFolder}', which the execution policy allowed");
 
     private static (uint User, uint Group)? FindOwnerIds(string user) =>
         !OperatingSystem.IsWindows() && Account.NodeIsRoot && Account.Find(user) is { } account

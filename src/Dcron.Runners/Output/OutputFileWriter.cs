@@ -219,7 +219,7 @@ internal sealed class OutputFileWriter
             var read = RandomAccess.Read(removed.SafeFileHandle, buffer.AsSpan(0, count), at);
             if (read == 0)
                 throw new IOException($"'{File.FullPath}' was truncated and removed while the attempt ran");
-            File.Write(stream!, buffer.AsMemory(0, read));
+            File.WriteToStream(stream!, buffer.AsMemory(0, read));
             at += read;
         }
     }
@@ -246,15 +246,15 @@ internal sealed class OutputFileWriter
     {
         var fits = File.MaxBytes <= 0 || bytesWritten + text.Length <= File.MaxBytes;
         if (!fits)
-            text = text[..Utf8Edges.TrimEnd(text.Span[..(int)(File.MaxBytes - bytesWritten)]).Length];
+            text = text[..Utf8Edges.TrimPartialLastCharacter(text.Span[..(int)(File.MaxBytes - bytesWritten)]).Length];
         if (!text.IsEmpty)
-            File.Write(stream!, text);
+            File.WriteToStream(stream!, text);
         bytesWritten += text.Length;
         if (fits)
             return;
 
         var cut = $"cut at {ByteSizeText.Format(File.MaxBytes)} by {OutputFile.LimitSettingKey}";
-        File.Write(stream!, Encoding.UTF8.GetBytes($"\n[... {cut} ...]\n"));
+        File.WriteToStream(stream!, Encoding.UTF8.GetBytes($"\n[... {cut} ...]\n"));
         CloseAndMoveToFinalPath();
         throw new IOException($"'{File.FullPath}' is {cut}");
     }

@@ -11,7 +11,10 @@ public sealed class OutputFiles
     {
         this.files = files;
         // Copies to the same directory share one file, and the last one's options apply.
-        writers = [.. files.GroupBy(file => file.RealFolder).Select(same => new OutputFileWriter(same.Last(), clock))];
+        writers =
+        [
+            .. files.GroupBy(file => file.ResolvedFolder).Select(same => new OutputFileWriter(same.Last(), clock)),
+        ];
     }
 
     /// <summary>While true, appended text is omitted from files that hold only the HTTP response body.</summary>
@@ -38,13 +41,14 @@ public sealed class OutputFiles
         var failures = await Task.WhenAll(writers.Select(writer => writer.CloseAsync(hurry)));
         return [.. files.Select(file => new OutputFileResult(file.Folder, file.FullPath, failures[WriterOf(file)]))];
 
-        int WriterOf(OutputFile file) => Array.FindIndex(writers, writer => writer.File.RealFolder == file.RealFolder);
+        int WriterOf(OutputFile file) =>
+            Array.FindIndex(writers, writer => writer.File.ResolvedFolder == file.ResolvedFolder);
     }
 
     internal void Append(ReadOnlySpan<byte> masked)
     {
         foreach (var writer in writers)
-            if (!(IsWritingHttpStatusLine && writer.File.BodyOnly))
+            if (!(IsWritingHttpStatusLine && writer.File.HttpBodyOnly))
                 writer.Append(masked);
     }
 

@@ -4,7 +4,7 @@ namespace Dcron.Runners.Output;
 public static class Utf8Edges
 {
     /// <summary>Drops an incomplete last character. Invalid bytes are kept.</summary>
-    public static ReadOnlySpan<byte> TrimEnd(ReadOnlySpan<byte> bytes)
+    public static ReadOnlySpan<byte> TrimPartialLastCharacter(ReadOnlySpan<byte> bytes)
     {
         for (var back = 1; back <= Math.Min(3, bytes.Length); back++)
         {
@@ -19,7 +19,7 @@ public static class Utf8Edges
     }
 
     /// <summary>Drops the bytes of a first character whose start is missing.</summary>
-    public static ReadOnlySpan<byte> TrimStart(ReadOnlySpan<byte> bytes)
+    public static ReadOnlySpan<byte> TrimPartialFirstCharacter(ReadOnlySpan<byte> bytes)
     {
         var skip = 0;
         while (skip < Math.Min(3, bytes.Length) && IsContinuation(bytes[skip]))

@@ -5,7 +5,7 @@ namespace Dcron.Runners.Platform;
 public interface IBootClock
 {
     /// <summary>Milliseconds since a fixed instant, which changes only on reboot.</summary>
-    long Milliseconds { get; }
+    long ElapsedMilliseconds { get; }
 }
 
 /// <summary>The operating system's time since boot. <see cref="Environment.TickCount64"/> and
@@ -13,14 +13,14 @@ public interface IBootClock
 /// execution lease still valid.</summary>
 public sealed partial class BootClock : IBootClock
 {
-    public long Milliseconds
+    public long ElapsedMilliseconds
     {
         get
         {
             if (OperatingSystem.IsLinux())
                 return ReadLinuxBootTime();
             if (OperatingSystem.IsMacOS())
-                return (long)(clock_gettime_nsec_np(MacMonotonicRaw) / 1_000_000);
+                return (long)(clock_gettime_nsec_np(MacMonotonicRawClockId) / 1_000_000);
             if (OperatingSystem.IsWindows())
                 return (long)GetTickCount64();
             throw new PlatformNotSupportedException(
@@ -29,12 +29,12 @@ public sealed partial class BootClock : IBootClock
         }
     }
 
-    private const int LinuxBootTime = 7;
-    private const int MacMonotonicRaw = 4; // mach_continuous_time
+    private const int LinuxBootTimeClockId = 7;
+    private const int MacMonotonicRawClockId = 4; // mach_continuous_time
 
     private static long ReadLinuxBootTime()
     {
-        if (clock_gettime(LinuxBootTime, out var time) != 0)
+        if (clock_gettime(LinuxBootTimeClockId, out var time) != 0)
             throw new PlatformNotSupportedException(
                 "This kernel has no CLOCK_BOOTTIME; Dcron needs Linux 2.6.39 or later."
             );

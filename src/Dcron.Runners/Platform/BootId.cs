@@ -12,7 +12,7 @@ public static class BootId
     public static string GetCurrent(TimeProvider clock, IBootClock bootClock, Unix? unix = null) =>
         (unix ?? Unix.Current).HasProcFileSystem
             ? File.ReadAllText(LinuxBootIdPath).Trim()
-            : (clock.Now() - TimeSpan.FromMilliseconds(bootClock.Milliseconds))
+            : (clock.Now() - TimeSpan.FromMilliseconds(bootClock.ElapsedMilliseconds))
                 .ToUnixTimeSeconds()
                 .ToString(CultureInfo.InvariantCulture);
 

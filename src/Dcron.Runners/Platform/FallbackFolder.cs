@@ -3,11 +3,11 @@ using System.Security.Cryptography;
 namespace Dcron.Runners.Platform;
 
 /// <summary>
-/// A private directory on a memory file system that replaces <paramref name="folder"/> while its disk is full or
+/// A private directory on a memory file system that replaces <paramref name="primaryFolder"/> while its disk is full or
 /// read-only. It survives a node restart but not a reboot. It is created on demand and used only by the holder of the
 /// directory's lock. Thread-safe.
 /// </summary>
-public sealed class FallbackFolder(string folder)
+public sealed class FallbackFolder(string primaryFolder)
 {
     private const string SharedMemoryPath = "/dev/shm";
     private const UnixFileMode OwnerOnlyMode =
@@ -16,12 +16,13 @@ public sealed class FallbackFolder(string folder)
     private static readonly Lock Gate = new();
 
     private readonly string folderNamePrefix =
-        $"dcron-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(folder))), 0, 8)}-";
+        $"dcron-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(primaryFolder))), 0, 8)}-";
     private string? cachedPath;
     private bool hasSearched;
 
     /// <summary>The parent directory, which other users may be able to write to.</summary>
-    public string Parent { get; init; } = Directory.Exists(SharedMemoryPath) ? SharedMemoryPath : Path.GetTempPath();
+    public string ParentDirectory { get; init; } =
+        Directory.Exists(SharedMemoryPath) ? SharedMemoryPath : Path.GetTempPath();
 
     /// <summary>Returns null if the directory has not been created since boot.</summary>
     public string? FindExistingPath()
@@ -45,7 +46,10 @@ public sealed class FallbackFolder(string folder)
             if ((cachedPath = FindExistingPath() ?? SearchParentDirectory()) is not null)
                 return cachedPath;
             // Use a random name, because another user could create a directory with a predictable name first.
-            var path = Path.Join(Parent, folderNamePrefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
+            var path = Path.Join(
+                ParentDirectory,
+                folderNamePrefix + RandomNumberGenerator.GetHexString(16, lowercase: true)
+            );
             PrivateFile.CreateFolder(path);
             return cachedPath = path;
         }
@@ -104,7 +108,7 @@ public sealed class FallbackFolder(string folder)
 
     /// <summary>Takes an exclusive lock on a file. This works on a read-only disk if the file exists.</summary>
     /// <exception cref="IOException">Another process holds it, or it cannot be created.</exception>
-    public static FileStream TakeLock(string path)
+    public static FileStream AcquireLock(string path)
     {
         try
         {
@@ -128,7 +132,10 @@ public sealed class FallbackFolder(string folder)
             // Delete any earlier fallback copy, so that it is not mistaken for the latest version.
             if (FindCopyPath(path) is { } copy)
                 File.Delete(copy);
-            throw new IOException($"{cause.Message.TrimEnd('.')}. A copy in {Parent} failed too: {e.Message}", cause);
+            throw new IOException(
+                $"{cause.Message.TrimEnd('.')}. A copy in {ParentDirectory} failed too: {e.Message}",
+                cause
+            );
         }
     }
 
@@ -136,10 +143,10 @@ public sealed class FallbackFolder(string folder)
         FindExistingPath() is { } directory ? Path.Join(directory, Path.GetFileName(path)) : null;
 
     private string? SearchParentDirectory() =>
-        Directory.Exists(Parent)
+        Directory.Exists(ParentDirectory)
             ? Directory
                 .EnumerateDirectories(
-                    Parent,
+                    ParentDirectory,
                     folderNamePrefix + "*",
                     new EnumerationOptions { IgnoreInaccessible = true }
                 )
@@ -148,5 +155,5 @@ public sealed class FallbackFolder(string folder)
 
     private static bool IsPrivateToNode(string path) =>
         FileStatus.ForPath(path, followLinks: false) is { IsDirectory: true, Permissions: OwnerOnlyMode } status
-        && status.Owner == LibC.geteuid();
+        && status.OwnerUid == LibC.geteuid();
 }

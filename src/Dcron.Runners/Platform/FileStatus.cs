@@ -7,7 +7,7 @@ public sealed partial record FileStatus(
     long Inode,
     int Mode,
     int HardLinkCount,
-    uint Owner,
+    uint OwnerUid,
     long Size,
     long ModifiedUnixNanoseconds,
     long StatusChangedUnixNanoseconds

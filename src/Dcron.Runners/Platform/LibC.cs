@@ -17,7 +17,7 @@ public static unsafe partial class LibC
         ENFile = 23,
         EMFile = 24;
 
-    public const int CanExecute = 1; // X_OK
+    public const int ExecuteAccess = 1; // X_OK
 
     [LibraryImport("libc")]
     public static partial uint geteuid();

@@ -18,8 +18,8 @@ public readonly record struct ProcessStat(
         GroupField = 2,
         SessionField = 3,
         FlagsField = 6,
-        StartField = 19,
-        PagesField = 21;
+        StartTimeField = 19,
+        RssField = 21;
     private const int ForkedWithoutExecFlag = 0x40;
 
     /// <summary>False if the process has exited but has not been reaped.</summary>
@@ -40,18 +40,18 @@ public readonly record struct ProcessStat(
     {
         var fields = Encoding
             .ASCII.GetString(stat[(stat.LastIndexOf((byte)')') + 1)..])
-            .Split(' ', PagesField + 2, StringSplitOptions.RemoveEmptyEntries);
-        if (fields.Length <= PagesField)
+            .Split(' ', RssField + 2, StringSplitOptions.RemoveEmptyEntries);
+        if (fields.Length <= RssField)
             return null;
         // posix_spawn returns just before the child has its own memory. Until then, the reported pages are the node's.
         var pages =
-            Number(SessionField) == pid && (Number(FlagsField) & ForkedWithoutExecFlag) != 0 ? 0 : Number(PagesField);
+            Number(SessionField) == pid && (Number(FlagsField) & ForkedWithoutExecFlag) != 0 ? 0 : Number(RssField);
         return new(
             pid,
             fields[StateField],
             (int)Number(GroupField),
             (int)Number(SessionField),
-            Number(StartField),
+            Number(StartTimeField),
             pages
         );
 

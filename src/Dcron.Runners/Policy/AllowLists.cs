@@ -157,7 +157,11 @@ internal sealed class AllowLists
             variables.EnsureAllowed($"the variable '{name}'", entry =>
                 AllowRule.Matches(entry, name, OperatingSystem.IsWindows())
             );
-            if (RestrictsProgramsOrCommands && CodeVariables.CanInjectCode(name) && !variables.Entries.Contains(name))
+            if (
+                RestrictsProgramsOrCommands
+                && CodeInjectionVariables.CanInjectCode(name)
+                && !variables.Entries.Contains(name)
+            )
                 throw variables.CreateNotAllowedException(
                     $"the variable '{name}' unless it lists that very name, since it can make an allowed program run other code"
                 );

@@ -18,13 +18,13 @@ public sealed class ExecutionPolicy
         defaultApplicableLists = [nodeLists];
         labelLists =
         [
-            .. options.AllowByLabel.Select(one =>
+            .. options.AllowListsByLabel.Select(one =>
                 (one.Label, new AllowLists($"{LabelConfigSection}.\"{one.Label}\"", one.Lists, []))
             ),
         ];
         AreOutputFilesPrivate = options.AreOutputFilesPrivate;
         HidesOutputFilesUntilComplete = options.HidesOutputFilesUntilComplete;
-        OutputFileLimit = options.OutputFileLimit;
+        MaxOutputFileBytes = options.MaxOutputFileBytes;
     }
 
     /// <summary>Whether only the job's account may read its output files.</summary>
@@ -33,8 +33,8 @@ public sealed class ExecutionPolicy
     /// <summary>Whether an output file appears only after its attempt has ended.</summary>
     public bool HidesOutputFilesUntilComplete { get; }
 
-    /// <inheritdoc cref="RunnerOptions.OutputFileLimit"/>
-    public long OutputFileLimit { get; }
+    /// <inheritdoc cref="RunnerOptions.MaxOutputFileBytes"/>
+    public long MaxOutputFileBytes { get; }
 
     /// <inheritdoc cref="AllowLists.CheckJob"/>
     public void CheckJob(ArmedAttempt attempt)

@@ -6,7 +6,7 @@ public sealed class InheritedVariables(RunnerOptions options)
 {
     public const string SettingKey = "dcron.executor.inherit-environment";
 
-    private readonly AllowRule allowRule = new(SettingKey, [.. options.InheritEnvironment]);
+    private readonly AllowRule allowRule = new(SettingKey, [.. options.InheritedVariablePatterns]);
     private readonly List<string> credentialPatterns = [.. options.CredentialVariables];
 
     /// <summary>The default for a new installation: the variables that locate programs, the locale and the temporary

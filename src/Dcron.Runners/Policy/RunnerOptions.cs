@@ -10,7 +10,8 @@ public sealed record RunnerOptions
     public IReadOnlyDictionary<string, string[]> AllowListsByName { get; init; } = new Dictionary<string, string[]>();
 
     /// <summary>Additional allow-lists for jobs with a given label.</summary>
-    public IReadOnlyList<(string Label, IReadOnlyDictionary<string, string[]> Lists)> AllowByLabel { get; init; } = [];
+    public IReadOnlyList<(string Label, IReadOnlyDictionary<string, string[]> Lists)> AllowListsByLabel { get; init; } =
+    [];
 
     /// <summary>The node's files and directories that no job may reference.</summary>
     public IReadOnlyList<string> ProtectedPaths { get; init; } = [];
@@ -20,9 +21,9 @@ public sealed record RunnerOptions
     public bool HidesOutputFilesUntilComplete { get; init; }
 
     /// <summary>Maximum bytes per output file, or 0 for no limit.</summary>
-    public long OutputFileLimit { get; init; } = 1L << 30;
+    public long MaxOutputFileBytes { get; init; } = 1L << 30;
 
-    public IReadOnlyList<string> InheritEnvironment { get; init; } = [AllowRule.Wildcard];
+    public IReadOnlyList<string> InheritedVariablePatterns { get; init; } = [AllowRule.Wildcard];
 
     /// <summary>Patterns of the variables that hold the node's own credentials. Jobs never inherit them.</summary>
     public IReadOnlyList<string> CredentialVariables { get; init; } = [];

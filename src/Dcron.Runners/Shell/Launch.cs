@@ -24,12 +24,12 @@ public sealed record Launch(
 )
 {
     /// <summary>Environment variables that identify a process's attempt.</summary>
-    public const string ExecutionVariable = "DCRON_EXECUTION_ID",
-        NodeVariable = "DCRON_NODE",
-        AttemptVariable = "DCRON_ATTEMPT";
+    public const string ExecutionIdVariableName = "DCRON_EXECUTION_ID",
+        NodeVariableName = "DCRON_NODE",
+        AttemptVariableName = "DCRON_ATTEMPT";
 
-    /// <summary>Replaces <see cref="Environment"/> in a shim, which passes the <see cref="TextBlock"/> on without
-    /// decoding it.</summary>
+    /// <summary>Replaces <see cref="Environment"/> in a shim, which passes the <see cref="NulTerminatedStrings"/> on
+    /// without decoding it.</summary>
     public ReadOnlyMemory<byte>? EncodedEnvironment { get; init; }
 
     /// <summary>The user that <see cref="Program"/> switches to first, or null to keep the node's user.</summary>
@@ -80,7 +80,7 @@ public sealed record Launch(
         unix ??= Unix.Current;
         if (run.CronLaunch is { } cron)
             work = CronEnvironment.ApplyCrontabVariables(work, cron);
-        var account = work.User is null ? null : FindAccount(work.User, unix, run.Node);
+        var account = work.User is null ? null : FindAccount(work.User, unix, run.NodeName);
         var isLikeCron = run.CronLaunch is not null && account is not null;
         var pam = PamRequest.ForRun(work, run, account, pamWrapper);
         var (inherited, own) = isLikeCron
@@ -101,9 +101,13 @@ public sealed record Launch(
         if (isLikeCron && run.CronLaunch!.Flavor.RequiresHomeDirectory)
             fallback = null;
         if (pam is null)
-            directory = WorkingDirectories.ValidateOrFallBack(directory, fallback, run.Node);
+            directory = WorkingDirectories.ValidateOrFallBack(directory, fallback, run.NodeName);
         else
-            pam = pam with { InheritedEnvironment = TextBlock.Encode(inherited), FallbackDirectory = fallback ?? "" };
+            pam = pam with
+            {
+                InheritedEnvironment = NulTerminatedStrings.Encode(inherited),
+                FallbackDirectory = fallback ?? "",
+            };
 
         var environment = inherited;
         foreach (var (name, value) in own)
@@ -112,36 +116,36 @@ public sealed record Launch(
         // error would reveal whether a file that the user cannot see exists.
         Func<string, string> find = isLikeCron
             ? name => Path.GetFullPath(name, directory)
-            : name => Programs.Find(name, directory, environment, run.Node);
+            : name => ProgramResolver.Find(name, directory, environment, run.NodeName);
         Launch launch;
         if (work.Command is { } command)
         {
             var shell = find(work.Shell ?? DefaultShell);
-            launch = ForShellCommand(command, work.Arguments, shell, directory, environment, run.Node);
+            launch = ForShellCommand(command, work.Arguments, shell, directory, environment, run.NodeName);
         }
         else
-            launch = ForArguments(work.Arguments, directory, environment, run.Node);
+            launch = ForArguments(work.Arguments, directory, environment, run.NodeName);
         if (pam is not null)
             launch = launch with { PamRequest = pam, Environment = own };
         var program = run.Rules.Policy.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory);
         if (work.MemoryLimit is not null && !unix.HasProcFileSystem)
             throw new CannotStartException(
-                $"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node"
+                $"node {run.NodeName} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node"
             );
         launch = launch with
         {
             Program = program,
             Stdin = work.Stdin is "" ? null : work.Stdin,
             MemoryLimit = work.MemoryLimit,
-            OutputEncoding = GetOutputEncoding(work, run.Node),
+            OutputEncoding = GetOutputEncoding(work, run.NodeName),
             MarkStderr = work.MarkStderr,
             SuccessExitCodes = work.SuccessExitCodes,
             UnixPlatform = unix,
         };
         if (OperatingSystem.IsWindows() && work.OutputEncoding is null)
-            launch = launch with { CodePage = ConsoleText.CodePage };
+            launch = launch with { CodePage = ConsoleOutputDecoder.CodePage };
         RejectNulCharacters(launch);
-        return ApplyUserAndLimits(launch, account, run.Rules.Limits, isLikeCron, run.Node);
+        return ApplyUserAndLimits(launch, account, run.Rules.Limits, isLikeCron, run.NodeName);
     }
 
     private static string DefaultShell => OperatingSystem.IsWindows() ? WindowsCommand.CmdExePath : "/bin/sh";
@@ -158,7 +162,7 @@ public sealed record Launch(
         var inherited = node.CopyInheritedVariables(run.Rules.InheritedVariables, isContainer);
         var own = new Dictionary<string, string>(inherited.Comparer);
         if (!OperatingSystem.IsWindows())
-            inherited.TryAdd("PATH", Programs.DefaultPath);
+            inherited.TryAdd("PATH", ProgramResolver.DefaultPath);
         if (account is not null)
             AddAccountVariables(account, work, own);
         else if (!OperatingSystem.IsWindows())
@@ -181,11 +185,11 @@ public sealed record Launch(
                 $"node {node} runs on Windows, where {AttemptLimits.ConfigSection} cannot be held; take them out of its settings"
             );
         // macOS accepts the memory rlimit but does not enforce it.
-        if (limits.MemoryBytes > 0 && !launch.UnixPlatform.HasProcFileSystem)
+        if (limits.MaxMemoryBytes > 0 && !launch.UnixPlatform.HasProcFileSystem)
             throw new CannotStartException(
                 $"node {node} runs on macOS, where {AttemptLimits.ConfigSection}.memory cannot be held; take it out of its settings"
             );
-        var steps = limits.GetShellSteps(keepsLower: launch.PamRequest is not null).ToList();
+        var steps = limits.GetLimitShellCommands(keepsLower: launch.PamRequest is not null).ToList();
         launch = launch with
         {
             MemoryLimit = limits.GetMonitoredMemoryLimit(launch.MemoryLimit),
@@ -195,7 +199,7 @@ public sealed record Launch(
             steps.Add("umask 022");
         if (launch.PamRequest is null && account is { IsNodeUser: false })
             return RunAs.Wrap(launch, account, steps, node);
-        return steps.Count == 0 ? launch : Prelude.Wrap(launch, steps);
+        return steps.Count == 0 ? launch : ShellPrelude.Wrap(launch, steps);
     }
 
     private static Encoding GetOutputEncoding(ShellWork work, string node) =>
@@ -233,7 +237,7 @@ public sealed record Launch(
     {
         if (arguments.IsDefaultOrEmpty)
             throw new CannotStartException("the job has neither a command nor arguments");
-        var program = Programs.Find(arguments[0], directory, environment, node);
+        var program = ProgramResolver.Find(arguments[0], directory, environment, node);
         return new(program, arguments[1..], null, directory, environment, null);
     }
 
@@ -280,8 +284,8 @@ public sealed record Launch(
     {
         var execution = run.Attempt.Id.Execution;
         environment["DCRON_JOB"] = execution.Job.Value;
-        environment[ExecutionVariable] = execution.ToString();
-        environment[AttemptVariable] = run.Attempt.Id.Number.ToString(CultureInfo.InvariantCulture);
+        environment[ExecutionIdVariableName] = execution.ToString();
+        environment[AttemptVariableName] = run.Attempt.Id.Number.ToString(CultureInfo.InvariantCulture);
         environment["DCRON_DUE_TIME"] = FormatDueTime(execution);
         environment["DCRON_TRIGGER"] = run.Attempt.Trigger switch
         {
@@ -294,7 +298,7 @@ public sealed record Launch(
                 $"this node does not know the trigger {(int)other}; it is older than its scheduler"
             ),
         };
-        environment[NodeVariable] = run.Node;
+        environment[NodeVariableName] = run.NodeName;
     }
 
     /// <summary>RFC 3339 in UTC, as <c>2026-11-24T07:00:00Z</c>.</summary>

@@ -19,14 +19,14 @@ internal sealed class OutputPipe
     private readonly OutputFiles? files;
     private readonly PipeBacklog? ownBacklog;
     private readonly PipeBacklog? precedingPipeBacklog;
-    private EncodedOutput? output;
+    private TranscodingOutputWriter? output;
 
     /// <param name="files">Files that also receive the output. They apply backpressure to reading.</param>
     /// <param name="own">For the stdout pipe, its backlog, which the stderr reader waits for.</param>
     /// <param name="ahead">For the stderr pipe, the stdout backlog, which must reach the output first.</param>
     public OutputPipe(
         Stream from,
-        EncodedOutput output,
+        TranscodingOutputWriter output,
         OutputFiles? files,
         TimeProvider clock,
         PipeBacklog? own = null,

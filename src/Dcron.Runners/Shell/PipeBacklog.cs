@@ -13,7 +13,7 @@ internal sealed class PipeBacklog(Stream stdout)
     private const int MaxBacklogBytes = 2 * 64 * 1024;
 
     private readonly Lock gate = new();
-    private TaskCompletionSource? waiter;
+    private TaskCompletionSource? drainedSignal;
     private int remainingBacklogBytes;
     private bool isReading;
     private bool isClosed;
@@ -30,7 +30,7 @@ internal sealed class PipeBacklog(Stream stdout)
         {
             isReading = IsReadable;
             remainingBacklogBytes -= added;
-            if (!isReading || (waiter is not null && remainingBacklogBytes <= 0))
+            if (!isReading || (drainedSignal is not null && remainingBacklogBytes <= 0))
                 ReleaseWaiter();
             // If the pipe is empty, the next read blocks, so request only one byte. Further data then stays in the
             // pipe, where the stderr reader can see it even before that read returns.
@@ -56,15 +56,15 @@ internal sealed class PipeBacklog(Stream stdout)
             if (isClosed || !(isReading || IsReadable))
                 return Task.CompletedTask;
 
-            waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            drainedSignal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             remainingBacklogBytes = MaxBacklogBytes;
-            return waiter.Task;
+            return drainedSignal.Task;
         }
     }
 
     private void ReleaseWaiter()
     {
-        waiter?.SetResult();
-        waiter = null;
+        drainedSignal?.SetResult();
+        drainedSignal = null;
     }
 }

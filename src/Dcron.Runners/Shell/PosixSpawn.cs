@@ -81,9 +81,11 @@ internal static unsafe class PosixSpawn
         var environment = (byte**)null;
         try
         {
-            arguments = AllocateStringArray(TextBlock.Encode([launch.Program, .. launch.Arguments]));
+            arguments = AllocateStringArray(NulTerminatedStrings.Encode([launch.Program, .. launch.Arguments]));
             environment = AllocateStringArray(
-                launch.EncodedEnvironment is { } encoded ? encoded.Span : TextBlock.Encode(launch.Environment)
+                launch.EncodedEnvironment is { } encoded
+                    ? encoded.Span
+                    : NulTerminatedStrings.Encode(launch.Environment)
             );
             return LibC.posix_spawn(out pid, arguments[0], actions, (byte*)SpawnAttributes, arguments, environment);
         }

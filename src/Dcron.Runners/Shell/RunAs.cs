@@ -8,7 +8,7 @@ namespace Dcron.Runners.Shell;
 internal static class RunAs
 {
     /// <summary>Prefixes of the errors that setpriv and the prelude shell print before the job starts.</summary>
-    private static readonly string[] ErrorPrefixes = ["setpriv: ", $"{Prelude.ShellProcessName}: "];
+    private static readonly string[] ErrorPrefixes = ["setpriv: ", $"{ShellPrelude.ShellProcessName}: "];
 
     private static readonly string[] SetprivPaths =
     [
@@ -19,7 +19,7 @@ internal static class RunAs
         "/usr/local/bin/setpriv",
     ];
 
-    /// <param name="steps">Shell commands for the <see cref="Prelude"/>, which runs as the target user.</param>
+    /// <param name="steps">Shell commands for the <see cref="ShellPrelude"/>, which runs as the target user.</param>
     /// <exception cref="CannotStartException"/>
     public static Launch Wrap(Launch launch, Account account, IEnumerable<string> steps, string node)
     {
@@ -30,7 +30,7 @@ internal static class RunAs
 
         // Start the program through a shell, so that the user's execute permissions apply to it. setpriv still has
         // root's capabilities when it execs, but the shell does not.
-        launch = Prelude.Wrap(launch, steps);
+        launch = ShellPrelude.Wrap(launch, steps);
         string[] options = [$"--reuid={account.Uid}", $"--regid={account.Gid}", "--init-groups", "--inh-caps=-all"];
         return launch with
         {

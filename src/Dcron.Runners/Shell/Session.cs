@@ -18,7 +18,7 @@ public static class Session
 
     /// <summary>The session's recent memory use in bytes. Shared pages count once per process.</summary>
     public static long GetCachedMemory(int session) =>
-        GetCachedPages().GetValueOrDefault(session) * Environment.SystemPageSize;
+        GetCachedPagesBySession().GetValueOrDefault(session) * Environment.SystemPageSize;
 
     /// <summary>The current memory use in bytes of the selected sessions.</summary>
     public static IEnumerable<KeyValuePair<int, long>> MeasureMemory(Func<int, bool> isWanted) =>
@@ -30,11 +30,12 @@ public static class Session
     /// <summary>Whether the leader or any other process of its session still runs. The leader's pid cannot be reused
     /// while this is true.</summary>
     public static bool HasLiveLeaderOrMembers(ProcessIdentity first, Unix unix) =>
-        ProcessIdentity.Find(first.Pid, unix) == first || (unix.HasProcFileSystem && OutlivesLeader(first.Pid, unix));
+        ProcessIdentity.Find(first.Pid, unix) == first
+        || (unix.HasProcFileSystem && HasProcessesAfterLeaderExit(first.Pid, unix));
 
     /// <summary>Whether a session still has processes after its leader has exited. A new process with the leader's pid
     /// proves that it has none.</summary>
-    public static bool OutlivesLeader(int session, Unix unix) =>
+    public static bool HasProcessesAfterLeaderExit(int session, Unix unix) =>
         unix.HasProcFileSystem
             ? ProcessStat.Find(session) is not { IsRunning: true } && HasProcesses(session)
             : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
@@ -85,7 +86,7 @@ public static class Session
     }
 
     // Hundreds of jobs may have a memory limit, so they share one cached scan.
-    private static IReadOnlyDictionary<int, long> GetCachedPages()
+    private static IReadOnlyDictionary<int, long> GetCachedPagesBySession()
     {
         lock (Gate)
         {

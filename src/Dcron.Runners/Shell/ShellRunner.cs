@@ -18,7 +18,9 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 
     /// <summary>The command line of the PAM wrapper, or empty if this node cannot open PAM sessions.</summary>
     internal ImmutableArray<string> PamWrapperCommandLine { get; init; } =
-        OperatingSystem.IsLinux() && Account.NodeIsRoot && shims?.ShimCommandLine is [.. var program, ShimProgram.Verb]
+        OperatingSystem.IsLinux()
+        && Account.NodeIsRoot
+        && shims?.ShimCommandLine is [.. var program, ShimProgram.SubcommandName]
             ? program.Add(PamProgram.SubcommandName)
             : [];
 

@@ -68,7 +68,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         var sending = Task.Run(() => SendMailAsync(command.Mail!, end), CancellationToken.None);
         OutputClosed = Task.WhenAll(OutputClosed, sending);
         await ((Task)sending)
-            .WaitAsync(MailDelivery.MaxResultDelay, clock, hurry)
+            .WaitAsync(MailDelivery.MaxAttemptResultDelay, clock, hurry)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!sending.IsCompleted)
             output.Append($"\n{OutputNotes.MailPendingPrefix}sendmail is still running; check the mail log]\n");
@@ -83,7 +83,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
             return null;
         return mail.SendmailLaunch is { } sendmail
             ? await MailDelivery.SendAsync(sendmail, MaskSecrets(mail.Headers), body, clock)
-            : mail.Problem;
+            : mail.UndeliverableReason;
     }
 
     private string MaskSecrets(string text) =>
@@ -131,8 +131,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
 
     // A shell reports its command's fatal signal as exit code 128 + signal.
     private static string? DescribeExceededCpuTime(ChildExit exit, AttemptLimits limits) =>
-        limits.CpuSeconds > 0 && exit is { Signal: LibC.SigXCpu } or { Code: 128 + LibC.SigXCpu }
-            ? $"it used up the {limits.CpuSeconds} s of {AttemptLimits.ConfigSection}.cpu-time"
+        limits.MaxCpuSeconds > 0 && exit is { Signal: LibC.SigXCpu } or { Code: 128 + LibC.SigXCpu }
+            ? $"it used up the {limits.MaxCpuSeconds} s of {AttemptLimits.ConfigSection}.cpu-time"
             : null;
 
     private async Task<RunEnd> SuperviseAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
@@ -169,14 +169,14 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         return pipes;
     }
 
-    private EncodedOutput CreateStreamOutput(Launch launch, bool isStderr) =>
+    private TranscodingOutputWriter CreateStreamOutput(Launch launch, bool isStderr) =>
         new(launch.OutputEncoding, launch.MarkStderr ? [] : [output])
         {
-            MarkedLineWriter = launch.MarkStderr
-                ? new MarkedLines(output, isStderr ? ShellWork.StderrLinePrefix : "")
+            PrefixedLineWriter = launch.MarkStderr
+                ? new PrefixedLineWriter(output, isStderr ? ShellWork.StderrLinePrefix : "")
                 : null,
-            Mask = output.NewMask(),
-            ConsoleDecoder = launch.CodePage is { } codePage ? new ConsoleText(codePage) : null,
+            Mask = output.CreateMask(),
+            ConsoleDecoder = launch.CodePage is { } codePage ? new ConsoleOutputDecoder(codePage) : null,
         };
 
     /// <summary>Kills the process tree if it exceeds the memory limit. Returns the reason, or null if it stayed within

@@ -160,7 +160,7 @@ internal sealed class UnixChild : ChildProcess
         await Exited;
         for (
             var pause = MinPollInterval;
-            IsStillStopping();
+            IsWaitingForSessionExit();
             pause = pause * 2 < MaxPollInterval ? pause * 2 : MaxPollInterval
         )
             await Task.Delay(pause, TimeProvider.System);
@@ -171,16 +171,16 @@ internal sealed class UnixChild : ChildProcess
         lock (gate)
         {
             // The session id cannot be reused while its leader is unreaped or any of its processes is alive.
-            if (!isReaped || IsStillStopping())
+            if (!isReaped || IsWaitingForSessionExit())
                 Session.Signal(Pid, LibC.SigKill, unix);
             isStopping = false;
         }
     }
 
-    private bool IsStillStopping()
+    private bool IsWaitingForSessionExit()
     {
         lock (gate)
-            return isStopping && Session.OutlivesLeader(Pid, unix);
+            return isStopping && Session.HasProcessesAfterLeaderExit(Pid, unix);
     }
 
     /// <summary>Reaps the process if it has exited. Until then its group id cannot be reused, so signaling it is

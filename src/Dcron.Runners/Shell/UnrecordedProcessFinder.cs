@@ -26,9 +26,12 @@ public sealed class UnrecordedProcessFinder
     private static AttemptId? ReadAttemptId(int pid)
     {
         var environment = ReadEnvironment(pid);
-        if (Value(Launch.ExecutionVariable) is not { } execution || Value(Launch.NodeVariable) is not { } node)
+        if (
+            Value(Launch.ExecutionIdVariableName) is not { } execution
+            || Value(Launch.NodeVariableName) is not { } node
+        )
             return null;
-        if (Value(Launch.AttemptVariable) is not { } number)
+        if (Value(Launch.AttemptVariableName) is not { } number)
             return null;
         return AttemptId.TryParse($"{execution}/{node}/{number}", out var id) ? id : null;
 

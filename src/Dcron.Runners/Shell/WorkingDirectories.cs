@@ -37,7 +37,7 @@ internal static class WorkingDirectories
             throw new CannotStartException($"the working directory '{directory}' on node {node} is a file");
         if (!Directory.Exists(directory))
             throw new CannotStartException($"the working directory '{directory}' does not exist on node {node}");
-        if (!OperatingSystem.IsWindows() && LibC.access(directory, LibC.CanExecute) != 0)
+        if (!OperatingSystem.IsWindows() && LibC.access(directory, LibC.ExecuteAccess) != 0)
             throw new CannotStartException(
                 $"the working directory '{directory}' on node {node} cannot be entered: permission denied"
             );

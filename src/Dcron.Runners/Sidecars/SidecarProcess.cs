@@ -11,7 +11,7 @@ public sealed class SidecarProcess
 {
     // The script starts the server only after the node has written the pid file, so that a node crash cannot leave an
     // untracked server.
-    private const string GatedStartScript = """read -r noted && exec "$@" >>"$0" 2>&1 </dev/null""";
+    private const string WaitThenExecScript = """read -r noted && exec "$@" >>"$0" 2>&1 </dev/null""";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
@@ -62,7 +62,7 @@ public sealed class SidecarProcess
             }
 
             var environment = start.Environment.ToDictionary(e => e.Key, e => e.Value ?? "");
-            string[] arguments = ["-c", GatedStartScript, logFile, start.FileName, .. start.ArgumentList];
+            string[] arguments = ["-c", WaitThenExecScript, logFile, start.FileName, .. start.ArgumentList];
             var launch = new Launch("/bin/sh", [.. arguments], null, start.WorkingDirectory, environment, Stdin: "");
             var child = ChildProcess.Start(launch);
             using var output = child.Output[0];

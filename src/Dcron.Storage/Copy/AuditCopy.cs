@@ -9,9 +9,9 @@ internal sealed class AuditCopy(StorageOptions targetOptions) : ICopyPart
 {
     private const int PageSize = 50;
 
-    private static readonly SqlStore Sqlite = new(SqlStore.SqliteProviderPrefix, "");
+    private static readonly SqlStoreOptions Sqlite = new(SqlStoreOptions.SqliteProviderPrefix, "");
 
-    private readonly IAuditStore source = AuditStore.Create(targetOptions with { Journal = Sqlite });
+    private readonly IAuditStore source = AuditStore.Create(targetOptions with { SqlJournal = Sqlite });
     private readonly IAuditStore target = AuditStore.Create(targetOptions);
 
     public string Name => "audit";

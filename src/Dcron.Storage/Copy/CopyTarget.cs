@@ -18,7 +18,7 @@ internal abstract class CopyTarget
     /// <summary>Returns the journal's server, followed by the history's if it is different.</summary>
     public static IReadOnlyList<CopyTarget> ForStorage(StorageOptions config, bool withHistory)
     {
-        SqlStore?[] stores = withHistory ? [config.Journal, config.History] : [config.Journal];
+        SqlStoreOptions?[] stores = withHistory ? [config.SqlJournal, config.SqlHistory] : [config.SqlJournal];
         var servers = stores.Where(s => s is not { IsSqlite: true }).Select(s => s?.ConnectionString).Distinct();
         CopyTarget Create(string? sql) =>
             sql is null ? new EtcdTarget(config.Etcd!.Settings) : new PostgreSqlTarget(sql);
@@ -45,10 +45,10 @@ internal abstract class CopyTarget
 
         public override string Location => settings.ToString();
 
-        public override string RemedyIfNotEmpty => $"Use a different {EtcdStore.Section}.key-prefix";
+        public override string RemedyIfNotEmpty => $"Use a different {EtcdStoreOptions.Section}.key-prefix";
 
         public override async Task<string?> ReadCopyMarkerAsync(CancellationToken cancel) =>
-            (await RunTransactionAsync(r => r.Read(new RangeRequest { Key = markerKey }), cancel))
+            (await RunTransactionAsync(r => r.AddRead(new RangeRequest { Key = markerKey }), cancel))
                 .Responses[0]
                 .ResponseRange.Kvs.SingleOrDefault()
                 ?.Value.ToStringUtf8();
@@ -61,7 +61,7 @@ internal abstract class CopyTarget
                 RangeEnd = EtcdHistoryKeys.GetPrefixRangeEnd(keyPrefix),
                 CountOnly = true,
             };
-            return (await RunTransactionAsync(r => r.Read(count), cancel)).Responses[0].ResponseRange.Count == 0;
+            return (await RunTransactionAsync(r => r.AddRead(count), cancel)).Responses[0].ResponseRange.Count == 0;
         }
 
         public override Task WriteCopyMarkerAsync(string source, CancellationToken cancel) =>
@@ -69,7 +69,7 @@ internal abstract class CopyTarget
                 request =>
                 {
                     request.RequireRevision(markerKey, 0);
-                    request.Put(markerKey, ByteString.CopyFromUtf8(source));
+                    request.AddPut(markerKey, ByteString.CopyFromUtf8(source));
                 },
                 cancel
             );
@@ -78,14 +78,17 @@ internal abstract class CopyTarget
             RunTransactionAsync(
                 request =>
                 {
-                    request.Delete(keyPrefix, markerKey);
-                    request.Delete(EtcdHistoryKeys.GetNextKey(markerKey), EtcdHistoryKeys.GetPrefixRangeEnd(keyPrefix));
+                    request.AddDelete(keyPrefix, markerKey);
+                    request.AddDelete(
+                        EtcdHistoryKeys.GetNextKey(markerKey),
+                        EtcdHistoryKeys.GetPrefixRangeEnd(keyPrefix)
+                    );
                 },
                 cancel
             );
 
         public override Task DeleteCopyMarkerAsync(CancellationToken cancel) =>
-            RunTransactionAsync(request => request.Delete(markerKey), cancel);
+            RunTransactionAsync(request => request.AddDelete(markerKey), cancel);
 
         private async Task<TxnResponse> RunTransactionAsync(Action<TxnRequest> fill, CancellationToken cancel)
         {

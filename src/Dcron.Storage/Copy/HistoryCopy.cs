@@ -14,7 +14,7 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     private const int PageSize = 100;
 
     private readonly SqliteHistory source = new(targetOptions.DataDir);
-    private readonly IRowStore target = HistoryStore.Create(targetOptions).Rows;
+    private readonly IRowStore target = HistoryStore.Create(targetOptions).RowStore;
     private int shortenedRequestCount;
 
     public string Name => "history";
@@ -22,7 +22,7 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     /// <summary>Whether there is a SQLite history to copy. False if the target also keeps its history in SQLite, or the
     /// file does not exist.</summary>
     public static bool IsNeeded(StorageOptions to) =>
-        to.History is not { IsSqlite: true } && File.Exists(Path.Combine(to.DataDir, SqliteHistory.FileName));
+        to.SqlHistory is not { IsSqlite: true } && File.Exists(Path.Combine(to.DataDir, SqliteHistory.FileName));
 
     /// <summary>Upgrades the source to the current schema, as a node start would.</summary>
     /// <exception cref="StartException">The history exceeds the etcd size limit, so its oldest entries would be
@@ -41,11 +41,11 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
             async transaction =>
             {
                 await HistorySchema.UpgradeAsync(transaction, source, cancel);
-                return to.History is null ? Convert.ToInt64(await transaction.ScalarAsync(size, cancel)) : 0;
+                return to.SqlHistory is null ? Convert.ToInt64(await transaction.ScalarAsync(size, cancel)) : 0;
             },
             cancel
         );
-        if (to.History is not null || bytes <= to.Etcd!.HistoryMaxBytes)
+        if (to.SqlHistory is not null || bytes <= to.Etcd!.HistoryMaxBytes)
             return;
         throw new StartException(
             NodeExitCode.ConfigurationError,
@@ -63,7 +63,7 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
             page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Parse(s.Job)))], cancel),
             cancel
         );
-        await ForEachPageAsync<TrimmedRow>(
+        await ForEachPageAsync<TrimPointRow>(
             page =>
                 target is EtcdExecutionStore etcd
                     ? etcd.MarkTrimmedAsync(page, cancel)
@@ -84,7 +84,7 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
             where T : class => ForEachPageAsync<T>(page => Parallel.ForEachAsync(page, several, verify), cancel);
         var attempts = await VerifyRowsAsync<AttemptRow>(VerifyAttemptAsync);
         var skips = await VerifyRowsAsync<SkipRow>(VerifySkipAsync);
-        await VerifyRowsAsync<TrimmedRow>(VerifyTrimPointAsync);
+        await VerifyRowsAsync<TrimPointRow>(VerifyTrimPointAsync);
         var packs = await GetFingerprintsAsync(new SqlPackStore(source), cancel);
         if (!packs.SetEquals(await GetFingerprintsAsync(target.Packs, cancel)))
             throw ICopyPart.CreateMismatchException("an execution pack");
@@ -108,8 +108,8 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     {
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
             yield break;
-        for (var shelf = 0; shelf < Shelves.Count; shelf++)
-            await foreach (var pack in packs.ReadAsync(shelf, Pack.MinDueTime, horizon, cancel))
+        for (var groupNumber = 0; groupNumber < PackGroups.TotalBucketCount; groupNumber++)
+            await foreach (var pack in packs.ReadAsync(groupNumber, Pack.MinDueTime, horizon, cancel))
                 yield return pack;
     }
 
@@ -118,7 +118,7 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
         var prints = new HashSet<string>();
         await foreach (var p in ReadAllPacksAsync(packs, cancel))
             prints.Add(
-                $"{p.Shelf} {p.FirstDueTime} {p.LastDueTime} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}"
+                $"{p.Bucket} {p.FirstDueTime} {p.LastDueTime} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}"
             );
         return prints;
     }
@@ -146,18 +146,18 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
 
     private async ValueTask VerifySkipAsync(SkipRow row, CancellationToken cancel)
     {
-        if (!(await ReadTargetAroundAsync(row.Job, row.Through, cancel)).Skips.Select(SkipRow.From).Contains(row))
+        if (!(await ReadTargetAtDueTimeAsync(row.Job, row.Through, cancel)).Skips.Select(SkipRow.From).Contains(row))
             throw ICopyPart.CreateMismatchException($"a skip of {row.Job}");
     }
 
-    private async ValueTask VerifyTrimPointAsync(TrimmedRow row, CancellationToken cancel)
+    private async ValueTask VerifyTrimPointAsync(TrimPointRow row, CancellationToken cancel)
     {
-        var range = await ReadTargetAroundAsync(row.Job, row.Through, cancel);
+        var range = await ReadTargetAtDueTimeAsync(row.Job, row.Through, cancel);
         if (range.TrimmedThrough?.ToUnixTimeMilliseconds() != row.Through)
             throw ICopyPart.CreateMismatchException($"the start of the history of {row.Job}");
     }
 
-    private Task<RecordedRange> ReadTargetAroundAsync(string job, long millis, CancellationToken cancel) =>
+    private Task<RecordedRange> ReadTargetAtDueTimeAsync(string job, long millis, CancellationToken cancel) =>
         target.ReadRangeAsync(
             JobId.Parse(job),
             DateTimeOffset.FromUnixTimeMilliseconds(millis - 1),

@@ -61,13 +61,13 @@ internal sealed class TargetJournal : IAsyncDisposable
             .WithFallback(config.Hocon)
             .WithFallback(SqlPersistence.DefaultConfiguration)
             .WithFallback(EtcdPersistence.DefaultConfiguration);
-        var client = new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new());
+        var client = new EtcdPersistenceSetup().With(EtcdStoreOptions.Section, config.Etcd?.Settings.Client ?? new());
         system = ActorSystem.Create("copy", BootstrapSetup.Create().WithConfig(hocon).And(client));
         var plugins = Persistence.Instance.Apply(system);
         journal = plugins.JournalFor("");
         snapshotStore = plugins.SnapshotStoreFor("");
         replyListener = system.ActorOf(Props.Create(() => new Listener(replies.Writer)));
-        database = config.Journal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
+        database = config.SqlJournal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
     }
 
     /// <param name="events">Events of a single stream.</param>

@@ -22,7 +22,7 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
 
     public async Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel)
     {
-        foreach (var batch in AuditSize.SplitIntoBatches(entries, EntriesPerTransaction))
+        foreach (var batch in AuditSizeLimits.SplitIntoBatches(entries, EntriesPerTransaction))
             await CommitAsync(batch.Select(entry => entry.IsVoid ? BuildDelete(entry) : BuildPut(entry)), cancel);
     }
 
@@ -41,7 +41,7 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
         {
             var read = new TxnRequest();
             foreach (var id in some)
-                read.Read(new RangeRequest { Key = BuildKey(EntriesPrefix, id), Revision = revision });
+                read.AddRead(new RangeRequest { Key = BuildKey(EntriesPrefix, id), Revision = revision });
             var answers = (await connection.Value.TxnAsync(OperationName, read, cancel)).Responses;
             foreach (var entry in answers.SelectMany(answer => answer.ResponseRange.Kvs))
                 found.Add(AuditJson.Read(entry.Value.ToStringUtf8()));
@@ -71,16 +71,16 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
         var put = new TxnRequest();
         if (entry.Outcome == AuditOutcome.Unknown)
             put.RequireRevision(BuildKey(EntriesPrefix, entry.Id), 0);
-        put.Put(BuildKey(EntriesPrefix, entry.Id), ByteString.CopyFromUtf8(AuditJson.Serialize(entry)));
-        put.Put(BuildKey(GetResourceIndexPrefix(entry.Thing), entry.Id), ByteString.CopyFromUtf8(entry.Id));
+        put.AddPut(BuildKey(EntriesPrefix, entry.Id), ByteString.CopyFromUtf8(AuditJson.Serialize(entry)));
+        put.AddPut(BuildKey(GetResourceIndexPrefix(entry.Thing), entry.Id), ByteString.CopyFromUtf8(entry.Id));
         return put;
     }
 
     private TxnRequest BuildDelete(AuditEntry entry)
     {
         var removal = new TxnRequest();
-        removal.Delete(BuildKey(EntriesPrefix, entry.Id));
-        removal.Delete(BuildKey(GetResourceIndexPrefix(entry.Thing), entry.Id));
+        removal.AddDelete(BuildKey(EntriesPrefix, entry.Id));
+        removal.AddDelete(BuildKey(GetResourceIndexPrefix(entry.Thing), entry.Id));
         return removal;
     }
 

@@ -19,14 +19,14 @@ public sealed class EtcdExecutionStore : IRowStore
     private readonly EtcdHistoryWriter writer;
     private readonly EtcdHistoryReader reader;
     private readonly EtcdHistorySearch search;
-    private readonly EtcdHistoryScan scan;
+    private readonly EtcdHistoryScan indexScan;
     private readonly EtcdHistoryTrimming trimming;
     private readonly EtcdHistoryEviction eviction;
     private readonly EtcdPackStore packs;
     private readonly TimeProvider clock;
     private readonly HistoryLimit sizeLimit;
-    private long bytesSinceMeasurement;
-    private long packBytesAtMeasurement;
+    private long bytesWrittenSinceSizeCheck;
+    private long packBytesAtSizeCheck;
 
     /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
     /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of
@@ -41,12 +41,12 @@ public sealed class EtcdExecutionStore : IRowStore
         schema = new EtcdSchema(connection, keys);
         writer = new EtcdHistoryWriter(connection, keys);
         reader = new EtcdHistoryReader(connection, keys);
-        scan = new EtcdHistoryScan(connection, keys, reader);
-        search = new EtcdHistorySearch(keys, reader, scan);
+        indexScan = new EtcdHistoryScan(connection, keys, reader);
+        search = new EtcdHistorySearch(keys, reader, indexScan);
         trimming = new EtcdHistoryTrimming(connection, keys, reader);
-        eviction = new EtcdHistoryEviction(connection, keys, scan, trimming, sizeLimit);
+        eviction = new EtcdHistoryEviction(connection, keys, indexScan, trimming, sizeLimit);
         packs = new EtcdPackStore(connection, keys, reader, schema, sizeLimit);
-        bytesSinceMeasurement = maxBytes;
+        bytesWrittenSinceSizeCheck = maxBytes;
     }
 
     public IPackStore Packs => packs;
@@ -90,8 +90,11 @@ public sealed class EtcdExecutionStore : IRowStore
                     .GroupBy(s => (s.Job, s.After, s.Through, s.Suffix))
                     .Select(g => SkipRow.From(g.Last()))
                     .ToList();
-                bytesSinceMeasurement += await writer.WriteAsync(attemptRows, skipRows, cancel);
-                if (bytesSinceMeasurement + packs.LastMeasuredBytes - packBytesAtMeasurement > sizeLimit.HeadroomBytes)
+                bytesWrittenSinceSizeCheck += await writer.WriteAsync(attemptRows, skipRows, cancel);
+                if (
+                    bytesWrittenSinceSizeCheck + packs.LastMeasuredBytes - packBytesAtSizeCheck
+                    > sizeLimit.HeadroomBytes
+                )
                     await EnforceSizeLimitAsync(cancel);
                 return true;
             });
@@ -141,7 +144,7 @@ public sealed class EtcdExecutionStore : IRowStore
     public Task AddToSummaryAsync(SummaryBuilder summary, CancellationToken cancel) =>
         WrapErrorsAsync(async () =>
         {
-            await scan.SummarizeAsync(summary, cancel);
+            await indexScan.SummarizeAsync(summary, cancel);
             return true;
         });
 
@@ -152,7 +155,7 @@ public sealed class EtcdExecutionStore : IRowStore
         WrapErrorsAsync(async () =>
         {
             var ranges = dueTimes.Select(id =>
-                AttemptRange(id.Job, id.Due.ToUnixTimeSeconds(), id.Due.ToUnixTimeSeconds())
+                BuildAttemptRange(id.Job, id.Due.ToUnixTimeSeconds(), id.Due.ToUnixTimeSeconds())
             );
             var rows = new List<AttemptRow>();
             foreach (var transactions in ranges.Chunk(JobsPerTransaction * 2).Chunk(MaxParallelRequests))
@@ -171,7 +174,7 @@ public sealed class EtcdExecutionStore : IRowStore
         {
             if (jobs is not null)
             {
-                var ranges = jobs.Select(job => AttemptRange(job, from, through, keysOnly: true));
+                var ranges = jobs.Select(job => BuildAttemptRange(job, from, through, keysOnly: true));
                 var attempts = await ReadJobRangesAsync(ranges, cancel);
                 return [.. attempts.Select(kv => EtcdHistoryKeys.ParseExecutionId(keys.GetPathFromAttemptKey(kv.Key)))];
             }
@@ -191,7 +194,7 @@ public sealed class EtcdExecutionStore : IRowStore
         CancellationToken cancel
     )
     {
-        var ranges = jobs.Select(job => EtcdHistoryReader.PrefixRange(keys.GetJobSkipsPrefix(job.Value)));
+        var ranges = jobs.Select(job => EtcdHistoryReader.BuildPrefixRange(keys.GetJobSkipsPrefix(job.Value)));
         var skips = await WrapErrorsAsync(() => ReadJobRangesAsync(ranges, cancel));
         return skips
             .Select(kv => EtcdHistoryValues.ParseSkip(kv.Value))
@@ -233,10 +236,10 @@ public sealed class EtcdExecutionStore : IRowStore
 
     /// <summary>Imports another store's trim points: the due time up to which each job's history is deleted. They must
     /// fit into one transaction.</summary>
-    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) =>
+    internal Task MarkTrimmedAsync(TrimPointRow[] rows, CancellationToken cancel) =>
         trimming.AdvanceTrimPointsAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
 
-    private RangeRequest AttemptRange(JobId job, long from, long through, bool keysOnly = false) =>
+    private RangeRequest BuildAttemptRange(JobId job, long from, long through, bool keysOnly = false) =>
         new()
         {
             Key = keys.GetAttemptRangeStart(job.Value, from),
@@ -254,11 +257,11 @@ public sealed class EtcdExecutionStore : IRowStore
 
     private async Task EnforceSizeLimitAsync(CancellationToken cancel)
     {
-        var rowBudget = sizeLimit.Bytes - packs.LastMeasuredBytes;
+        var rowBudget = sizeLimit.MaxBytes - packs.LastMeasuredBytes;
         if (await eviction.EvictAsync(rowBudget, rowBudget - sizeLimit.HeadroomBytes, cancel) is [_, ..] jobs)
             LastEviction = HistoryEviction.ForJobs(clock.GetUtcNow(), sizeLimit, jobs);
-        bytesSinceMeasurement = 0;
-        packBytesAtMeasurement = sizeLimit.Bytes - rowBudget;
+        bytesWrittenSinceSizeCheck = 0;
+        packBytesAtSizeCheck = sizeLimit.MaxBytes - rowBudget;
     }
 
     internal static async Task<T> WrapErrorsAsync<T>(Func<Task<T>> work)

@@ -85,7 +85,7 @@ internal sealed class EtcdHistoryEviction(
         var read = new TxnRequest();
         var write = new TxnRequest();
         foreach (var (job, index) in entries)
-            read.Read(new RangeRequest { Key = keys.GetAttemptKey(keys.ParseIndexKey(job.Keys[index]).Path) });
+            read.AddRead(new RangeRequest { Key = keys.GetAttemptKey(keys.ParseIndexKey(job.Keys[index]).Path) });
         var found = await connection.TxnAsync(OperationName, read, cancel);
         foreach (var ((job, index), response) in entries.Zip(found.Responses))
         {
@@ -117,9 +117,9 @@ internal sealed class EtcdHistoryEviction(
         var value = EtcdHistoryValues.Serialize(row).Value;
         var outputs = keys.GetOutputPrefix(EtcdHistoryKeys.GetRecordPath(row) + "/");
         request.RequireRevision(record.Key, record.ModRevision);
-        request.Put(record.Key, value);
-        request.Put(entry, EtcdHistoryValues.FormatIndexEntry(row, value.Length));
-        request.Delete(outputs, EtcdHistoryKeys.GetPrefixRangeEnd(outputs));
+        request.AddPut(record.Key, value);
+        request.AddPut(entry, EtcdHistoryValues.FormatIndexEntry(row, value.Length));
+        request.AddDelete(outputs, EtcdHistoryKeys.GetPrefixRangeEnd(outputs));
         return value.Length;
     }
 

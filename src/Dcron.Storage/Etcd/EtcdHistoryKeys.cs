@@ -5,29 +5,29 @@ namespace Dcron.Storage.Etcd;
 /// <summary>The keys of the history in etcd. An attempt is at <c>a/PATH</c> and its output at <c>o/PATH/N</c>, where
 /// PATH is <c>job/due.suffix/node/number</c>. A skip is at <c>s/job/through/after</c>, optionally followed by
 /// <c>/suffix</c>. <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> holds the due time up to which the job's
-/// history is deleted. A pack (a compressed batch of results) is at <c>d/shelf/TIME/id</c> and its header at
-/// <c>p/...</c>, newest first. The shelf is the number of the pack's group. Numbers are zero-padded so that keys sort
+/// history is deleted. A pack (a compressed batch of results) is at <c>d/GROUP/TIME/id</c> and its header at
+/// <c>p/...</c>, newest first. GROUP is the number of the pack's group. Numbers are zero-padded so that keys sort
 /// numerically.</summary>
 internal sealed class EtcdHistoryKeys(string prefix)
 {
     // Offset that makes all timestamps non-negative.
     private const long UnixEpochOffsetSeconds = 62_135_596_800;
-    private const long MaxEncodedDue = 999_999_999_999;
+    private const long MaxEncodedDueSeconds = 999_999_999_999;
 
     public ByteString SchemaVersionKey => BuildKey("version");
 
     public ByteString PackedDueTimeUpperBoundKey => BuildKey("horizon");
 
     public ByteString GetPackHeaderKey(Pack pack) =>
-        BuildKey($"p/{pack.Shelf:D3}/{EncodeDescending(pack.LastDueTime)}/{pack.Id:x}");
+        BuildKey($"p/{pack.Bucket:D3}/{EncodeDescending(pack.LastDueTime)}/{pack.Id:x}");
 
     public ByteString GetPackDataKey(Pack pack) =>
-        BuildKey($"d/{pack.Shelf:D3}/{EncodeDescending(pack.LastDueTime)}/{pack.Id:x}");
+        BuildKey($"d/{pack.Bucket:D3}/{EncodeDescending(pack.LastDueTime)}/{pack.Id:x}");
 
-    /// <summary>The key at which to start scanning a shelf (a numbered group of packs) for the headers of packs whose
+    /// <summary>The key at which to start scanning a group of packs for the headers of packs whose
     /// last due time is at or before <paramref name="due"/>.</summary>
-    public ByteString GetPackHeaderRangeStart(int shelf, long due) =>
-        BuildKey($"p/{shelf:D3}/{EncodeDescending(Math.Max(due, Pack.MinDueTime))}");
+    public ByteString GetPackHeaderRangeStart(int groupNumber, long due) =>
+        BuildKey($"p/{groupNumber:D3}/{EncodeDescending(Math.Max(due, Pack.MinDueTime))}");
 
     public string GetPathFromAttemptKey(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
 
@@ -97,7 +97,7 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     /// <summary>Parses the due time in Unix seconds from an index key without its prefix.</summary>
     public static long ParseIndexDueTime(ReadOnlySpan<byte> rest) =>
-        MaxEncodedDue
+        MaxEncodedDueSeconds
         - long.Parse(rest[..12], NumberStyles.None, CultureInfo.InvariantCulture)
         - UnixEpochOffsetSeconds;
 
@@ -138,7 +138,7 @@ internal sealed class EtcdHistoryKeys(string prefix)
         (seconds + UnixEpochOffsetSeconds).ToString("D12", CultureInfo.InvariantCulture);
 
     private static string EncodeDescending(long seconds) =>
-        (MaxEncodedDue - seconds - UnixEpochOffsetSeconds).ToString("D12", CultureInfo.InvariantCulture);
+        (MaxEncodedDueSeconds - seconds - UnixEpochOffsetSeconds).ToString("D12", CultureInfo.InvariantCulture);
 
     private static string EncodeMillis(long millis) =>
         (millis + (UnixEpochOffsetSeconds * 1000)).ToString("D15", CultureInfo.InvariantCulture);

@@ -30,7 +30,7 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
             : EtcdHistoryKeys.GetPrefixRangeEnd(start);
         var executions = await ReadExecutionsAsync(start, end, limit + 1, newestFirst: true, cancel);
         var shown = executions.Take(limit).ToImmutableArray();
-        var next = executions.Count > limit ? ExecutionCursor.After(shown[^1].Id).ToString() : null;
+        var next = executions.Count > limit ? ExecutionCursor.AfterExecution(shown[^1].Id).ToString() : null;
         return new Page<RecordedExecution>(shown, next);
     }
 
@@ -38,8 +38,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     {
         var due = id.Due.ToUnixTimeSeconds();
         var execution = EtcdHistoryKeys.GetExecutionPathPrefix(id.Job.Value, due, id.Suffix ?? "");
-        var attempts = PrefixRange(keys.GetAttemptKey(execution));
-        var ranges = await ReadRangesAsync([attempts, PrefixRange(keys.GetOutputPrefix(execution))], cancel);
+        var attempts = BuildPrefixRange(keys.GetAttemptKey(execution));
+        var ranges = await ReadRangesAsync([attempts, BuildPrefixRange(keys.GetOutputPrefix(execution))], cancel);
         var outputs = ranges[1].ToLookup(kv => keys.GetPathFromOutputKey(kv.Key), kv => kv.Value);
         string JoinOutput(AttemptRow row) => EtcdHistoryValues.JoinOutput(outputs[EtcdHistoryKeys.GetRecordPath(row)]);
         var rows = ranges[0]
@@ -88,12 +88,12 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     {
         var request = new TxnRequest();
         foreach (var range in ranges)
-            request.Read(range);
+            request.AddRead(range);
         var response = await connection.TxnAsync(OperationName, request, cancel);
         return [.. response.Responses.Select(r => r.ResponseRange.Kvs)];
     }
 
-    public static RangeRequest PrefixRange(ByteString prefix) =>
+    public static RangeRequest BuildPrefixRange(ByteString prefix) =>
         new() { Key = prefix, RangeEnd = EtcdHistoryKeys.GetPrefixRangeEnd(prefix) };
 
     public static AttemptRow ParseWithoutOutput(KeyValue kv) =>

@@ -5,19 +5,19 @@ namespace Dcron.Storage.Etcd;
 /// <summary>Helpers that build etcd transactions.</summary>
 internal static class EtcdHistoryRequest
 {
-    public static void Put(this TxnRequest request, ByteString key, ByteString value)
+    public static void AddPut(this TxnRequest request, ByteString key, ByteString value)
     {
         var put = new PutRequest { Key = key, Value = value };
         request.Success.Add(new RequestOp { RequestPut = put });
     }
 
-    public static void Read(this TxnRequest request, RangeRequest range) =>
+    public static void AddRead(this TxnRequest request, RangeRequest range) =>
         request.Success.Add(new RequestOp { RequestRange = range });
 
-    public static void Delete(this TxnRequest request, ByteString key) =>
+    public static void AddDelete(this TxnRequest request, ByteString key) =>
         request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } });
 
-    public static void Delete(this TxnRequest request, ByteString from, ByteString end)
+    public static void AddDelete(this TxnRequest request, ByteString from, ByteString end)
     {
         var delete = new DeleteRangeRequest { Key = from, RangeEnd = end };
         request.Success.Add(new RequestOp { RequestDeleteRange = delete });
@@ -37,6 +37,6 @@ internal static class EtcdHistoryRequest
         );
 
     /// <summary>Reads the key if the transaction's conditions fail.</summary>
-    public static void ReadOnFailure(this TxnRequest request, ByteString key) =>
+    public static void AddReadOnFailure(this TxnRequest request, ByteString key) =>
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
 }

@@ -13,17 +13,17 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     public async Task SummarizeAsync(SummaryBuilder summary, CancellationToken cancel)
     {
         var name = new char[JobId.MaxLength];
-        var from = summary.After.ToUnixTimeSeconds() + 1;
-        await foreach (var page in ReadPagesAsync(from, summary.Through.ToUnixTimeSeconds(), cancel))
+        var from = summary.StartExclusive.ToUnixTimeSeconds() + 1;
+        await foreach (var page in ReadPagesAsync(from, summary.EndInclusive.ToUnixTimeSeconds(), cancel))
         foreach (var kv in page)
         {
             if (!Entry.TryRead(kv, keys.IndexPrefix.Length, out var entry))
                 continue;
             var job = name.AsSpan(0, Encoding.UTF8.GetChars(entry.Job, name));
-            if (entry is { Outcome: Outcome.Succeeded, HasSuffix: false })
-                summary.RecordSuccess(job, entry.Due);
+            if (entry is { Outcome: Outcome.Succeeded, HasExecutionSuffix: false })
+                summary.RecordSuccess(job, entry.DueUnixSeconds);
             else
-                summary.RecordOtherAttempt(job, entry.Due);
+                summary.RecordOtherAttempt(job, entry.DueUnixSeconds);
         }
 
         await foreach (var kv in ScanPrefixAsync(keys.AllSkipsPrefix, EtcdHistoryReader.PageSize * 4, cancel))
@@ -69,9 +69,13 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
 
         void Count()
         {
-            if (attempts is [var first] && Entry.TryRead(first, prefix, out var only) && !exceptDue.Contains(only.Due))
+            if (
+                attempts is [var first]
+                && Entry.TryRead(first, prefix, out var only)
+                && !exceptDue.Contains(only.DueUnixSeconds)
+            )
             {
-                chart.Add((int)((only.Due - from) / step), only.Outcome, only.StartDelayMs, 1);
+                chart.Add((int)((only.DueUnixSeconds - from) / step), only.Outcome, only.StartDelayMs, 1);
                 return;
             }
 
@@ -162,9 +166,9 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
 
         public ReadOnlySpan<byte> Job { get; }
 
-        public long Due => EtcdHistoryKeys.ParseIndexDueTime(key);
+        public long DueUnixSeconds => EtcdHistoryKeys.ParseIndexDueTime(key);
 
-        public bool HasSuffix => key[JobNameOffset + Job.Length + 1 + DueTimeFieldLength] != '/';
+        public bool HasExecutionSuffix => key[JobNameOffset + Job.Length + 1 + DueTimeFieldLength] != '/';
 
         public Outcome Outcome => (Outcome)ParseValueField(2)!.Value;
 
@@ -172,7 +176,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         public long? StartDelayMs =>
             ParseValueField(3) == (long)Trigger.Backfill
                 ? null
-                : ParseValueField(4) - (ParseValueField(5) ?? Due * 1000);
+                : ParseValueField(4) - (ParseValueField(5) ?? DueUnixSeconds * 1000);
 
         /// <returns>False if the entry is a skip.</returns>
         public static bool TryRead(KeyValue kv, int prefix, out Entry entry)

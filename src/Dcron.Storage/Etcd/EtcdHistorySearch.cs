@@ -4,13 +4,13 @@ namespace Dcron.Storage.Etcd;
 
 /// <summary>Searches and counts executions in etcd. A search across jobs uses the index and reads full attempts only
 /// for matches. A search within one job has no index and reads the attempts directly.</summary>
-internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryScan scan)
+internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryScan scanner)
 {
     private const int MaxScannedEntries = 100_000;
     private const int ExecutionsPerTransaction = 100;
 
     /// <summary>Searching an output costs a request, and counts as this many scanned entries.</summary>
-    private const int OutputCost = 500;
+    private const int OutputSearchCost = 500;
 
     /// <summary>The order of the index keys: newest first, then by job and suffix.</summary>
     public static readonly Comparer<ExecutionId> IndexOrder = Comparer<ExecutionId>.Create(
@@ -44,7 +44,7 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
                 var isMatch = matches(execution);
                 if (isMatch && query.Output is not null)
                 {
-                    scannedEntries += OutputCost;
+                    scannedEntries += OutputSearchCost;
                     isMatch = await reader.FindAsync(execution.Id, cancel) is { } full && query.MatchesOutput(full);
                 }
 
@@ -63,7 +63,7 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
     {
         if (request.Job is null)
         {
-            await scan.CountExecutionsAsync(chart, request, cancel);
+            await scanner.CountExecutionsAsync(chart, request, cancel);
             return chart;
         }
 
@@ -152,7 +152,7 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         var loaded = new List<RecordedExecution>();
         foreach (var chunk in executions.Chunk(ExecutionsPerTransaction))
         {
-            var ranges = chunk.Select(e => EtcdHistoryReader.PrefixRange(keys.GetAttemptKey(GetKeyPath(e.Id))));
+            var ranges = chunk.Select(e => EtcdHistoryReader.BuildPrefixRange(keys.GetAttemptKey(GetKeyPath(e.Id))));
 
             // A range is empty if its execution was trimmed concurrently.
             foreach (var kvs in await reader.ReadRangesAsync(ranges, cancel))

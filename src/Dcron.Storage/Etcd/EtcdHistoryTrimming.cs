@@ -33,7 +33,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             var firstKeys = await ReadFirstKeysPerJobAsync([.. some.Select(job => job.Key.Value)], cancel);
             foreach (var ((job, keep), contents) in some.Zip(firstKeys))
             {
-                var ofJob = await FindExpiredAsync(contents, keep, now, most, cancel);
+                var ofJob = await FindTrimCandidatesAsync(contents, keep, now, most, cancel);
                 if (ofJob.Count >= most)
                     more.Add(job);
                 toDelete.AddRange(ofJob);
@@ -92,19 +92,26 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) =>
         DeleteAsync([.. entries.Select(entry => ToCandidate(entry))], cancel);
 
-    private async Task<IEnumerable<Contents>> ReadFirstKeysPerJobAsync(List<string> names, CancellationToken cancel)
+    private async Task<IEnumerable<JobHistoryProbe>> ReadFirstKeysPerJobAsync(
+        List<string> names,
+        CancellationToken cancel
+    )
     {
         var request = new TxnRequest();
         foreach (var job in names)
         {
-            request.Read(FirstKeys(keys.GetJobAttemptsPrefix(job), EtcdHistoryReader.PageSize));
-            request.Read(FirstKeys(keys.GetJobSkipsPrefix(job), 1));
+            request.AddRead(FirstKeys(keys.GetJobAttemptsPrefix(job), EtcdHistoryReader.PageSize));
+            request.AddRead(FirstKeys(keys.GetJobSkipsPrefix(job), 1));
         }
 
         var found = (await connection.TxnAsync(OperationName, request, cancel)).Responses;
         return names.Select(
             (job, i) =>
-                new Contents(job, found[2 * i].ResponseRange, HasSkips: found[(2 * i) + 1].ResponseRange.Kvs.Count > 0)
+                new JobHistoryProbe(
+                    job,
+                    found[2 * i].ResponseRange,
+                    HasSkips: found[(2 * i) + 1].ResponseRange.Kvs.Count > 0
+                )
         );
 
         static RangeRequest FirstKeys(ByteString start, int limit) =>
@@ -117,8 +124,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             };
     }
 
-    private async Task<List<TrimCandidate>> FindExpiredAsync(
-        Contents contents,
+    private async Task<List<TrimCandidate>> FindTrimCandidatesAsync(
+        JobHistoryProbe contents,
         HistoryPolicy keep,
         DateTimeOffset now,
         int most,
@@ -135,13 +142,15 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             contents.FirstAttemptKeysPage.Kvs is [var oldest, ..]
             && EtcdHistoryKeys.ParseExecutionId(keys.GetPathFromAttemptKey(oldest.Key)).Due < now - age;
         if (hasOldAttempts || contents.HasSkips)
-            toDelete.AddRange(await FindTooOldAsync(contents.Job, now - age, toDelete, most - toDelete.Count, cancel));
+            toDelete.AddRange(
+                await FindOlderThanAsync(contents.Job, now - age, toDelete, most - toDelete.Count, cancel)
+            );
         return toDelete;
     }
 
     // Selects the attempts of all but the newest executions that the policy keeps.
     private async Task<List<TrimCandidate>> FindExcessAttemptsAsync(
-        Contents contents,
+        JobHistoryProbe contents,
         int keep,
         int most,
         CancellationToken cancel
@@ -177,7 +186,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return [.. skips.Take(Math.Min(most, skips.Count - keep))];
     }
 
-    private async Task<List<TrimCandidate>> FindTooOldAsync(
+    private async Task<List<TrimCandidate>> FindOlderThanAsync(
         string job,
         DateTimeOffset before,
         List<TrimCandidate> already,
@@ -186,7 +195,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     )
     {
         var millis = before.ToUnixTimeMilliseconds();
-        var paths = already.Select(d => d.Path).ToHashSet();
+        var paths = already.Select(d => d.KeyPath).ToHashSet();
         var toDelete = await FindAttemptsAsync(
             keys.GetJobAttemptsPrefix(job),
             keys.GetAttemptRangeStart(job, before.ToUnixTimeSeconds()),
@@ -247,7 +256,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     private async Task DeleteAsync(IReadOnlyCollection<TrimCandidate> toDelete, CancellationToken cancel)
     {
         var marks = toDelete
-            .Select(d => EtcdHistoryKeys.ParseJobAndDueTime(d.IsSkip, d.Path))
+            .Select(d => EtcdHistoryKeys.ParseJobAndDueTime(d.IsSkip, d.KeyPath))
             .GroupBy(d => d.Job, d => d.Due)
             .Select(g => (Job: g.Key, Through: g.Max()));
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancel };
@@ -259,12 +268,12 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             var request = new TxnRequest();
             foreach (var row in some)
             {
-                request.Delete(row.IndexKey);
-                request.Delete(row.IsSkip ? keys.GetSkipKey(row.Path) : keys.GetAttemptKey(row.Path));
+                request.AddDelete(row.IndexKey);
+                request.AddDelete(row.IsSkip ? keys.GetSkipKey(row.KeyPath) : keys.GetAttemptKey(row.KeyPath));
                 if (row.IsSkip)
                     continue;
-                var outputs = keys.GetOutputPrefix(row.Path + "/");
-                request.Delete(outputs, EtcdHistoryKeys.GetPrefixRangeEnd(outputs));
+                var outputs = keys.GetOutputPrefix(row.KeyPath + "/");
+                request.AddDelete(outputs, EtcdHistoryKeys.GetPrefixRangeEnd(outputs));
             }
 
             await connection.TxnAsync(OperationName, request, c);
@@ -284,7 +293,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
                     continue;
                 var key = keys.GetTrimPointKey(marks[i].Job);
                 request.RequireRevision(key, before[i]?.Revision ?? 0);
-                request.Put(key, ByteString.CopyFromUtf8(marks[i].Through.ToString(CultureInfo.InvariantCulture)));
+                request.AddPut(key, ByteString.CopyFromUtf8(marks[i].Through.ToString(CultureInfo.InvariantCulture)));
             }
 
             if (request.Success.Count == 0 || (await connection.TxnAsync(OperationName, request, cancel)).Succeeded)
@@ -296,7 +305,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         );
     }
 
-    private sealed record Contents(string Job, RangeResponse FirstAttemptKeysPage, bool HasSkips);
+    private sealed record JobHistoryProbe(string Job, RangeResponse FirstAttemptKeysPage, bool HasSkips);
 
-    private readonly record struct TrimCandidate(bool IsSkip, string Path, ByteString IndexKey);
+    private readonly record struct TrimCandidate(bool IsSkip, string KeyPath, ByteString IndexKey);
 }

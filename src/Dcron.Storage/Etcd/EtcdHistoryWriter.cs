@@ -27,10 +27,10 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         CancellationToken cancel
     )
     {
-        var pending = attempts.Select(Pending.FromRow).ToList();
+        var pending = attempts.Select(PendingWrite.FromRow).ToList();
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancel };
         await Parallel.ForEachAsync(pending.Where(p => p.OutputChunks.Count > 1), options, async (p, c) =>
-            await WriteExtraChunksAsync(p, c)
+            await WriteExtraOutputChunksAsync(p, c)
         );
         await Parallel.ForEachAsync(SplitIntoBatches(pending), options, async (pack, c) => await UpsertAsync(pack, c));
         await Parallel.ForEachAsync(skips.Chunk(SkipsPerTransaction), options, async (pack, c) =>
@@ -41,21 +41,25 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
 
     // Writes all output chunks except the first. Readers do not see them until the record is written, which happens
     // together with the first chunk.
-    private async Task WriteExtraChunksAsync(Pending pending, CancellationToken cancel)
+    private async Task WriteExtraOutputChunksAsync(PendingWrite pending, CancellationToken cancel)
     {
         for (var n = 1; n < pending.OutputChunks.Count; n++)
         {
-            var put = new PutRequest { Key = keys.GetOutputChunkKey(pending.Path, n), Value = pending.OutputChunks[n] };
+            var put = new PutRequest
+            {
+                Key = keys.GetOutputChunkKey(pending.KeyPath, n),
+                Value = pending.OutputChunks[n],
+            };
             await connection.CallAsync("Writing the history", (e, o) => e.Kv.PutAsync(put, o), cancel);
         }
     }
 
-    private async Task UpsertAsync(IReadOnlyList<Pending> pack, CancellationToken cancel)
+    private async Task UpsertAsync(IReadOnlyList<PendingWrite> pack, CancellationToken cancel)
     {
         var left = await TryUpsertAsync(pack, cancel);
         for (var turn = 0; turn < MaxRetries && left.Count > 0; turn++)
         {
-            var still = new List<Pending>();
+            var still = new List<PendingWrite>();
             foreach (var some in left.Chunk(ReplacementsPerTransaction))
                 still.AddRange(await TryUpsertAsync(some, cancel));
             left = still;
@@ -68,7 +72,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     }
 
     /// <returns>The attempts to retry after a conflict. Usually empty.</returns>
-    private async Task<List<Pending>> TryUpsertAsync(IReadOnlyList<Pending> pack, CancellationToken cancel)
+    private async Task<List<PendingWrite>> TryUpsertAsync(IReadOnlyList<PendingWrite> pack, CancellationToken cancel)
     {
         var request = new TxnRequest();
         foreach (var pending in pack)
@@ -80,18 +84,21 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         return [.. reread.Where(p => p.StoredRow is null || p.Row.Evidence >= p.StoredRow.Evidence)];
     }
 
-    private void AddUpsertOperations(TxnRequest request, Pending pending)
+    private void AddUpsertOperations(TxnRequest request, PendingWrite pending)
     {
         var row = pending.Row;
-        var path = pending.Path;
+        var path = pending.KeyPath;
         request.RequireRevision(keys.GetAttemptKey(path), pending.StoredRevision);
-        request.ReadOnFailure(keys.GetAttemptKey(path));
-        request.Put(keys.GetAttemptKey(path), pending.SerializedRow);
-        request.Put(keys.GetIndexKey(isSkip: false, path), EtcdHistoryValues.FormatIndexEntry(row, pending.SizeBytes));
+        request.AddReadOnFailure(keys.GetAttemptKey(path));
+        request.AddPut(keys.GetAttemptKey(path), pending.SerializedRow);
+        request.AddPut(
+            keys.GetIndexKey(isSkip: false, path),
+            EtcdHistoryValues.FormatIndexEntry(row, pending.SizeBytes)
+        );
         if (pending.OutputChunks.Count > 0)
-            request.Put(keys.GetOutputChunkKey(path, 0), pending.OutputChunks[0]);
+            request.AddPut(keys.GetOutputChunkKey(path, 0), pending.OutputChunks[0]);
         if (pending.StoredRow is not null)
-            request.Delete(
+            request.AddDelete(
                 keys.GetOutputChunkKey(path, pending.OutputChunks.Count),
                 EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetOutputPrefix(path + "/"))
             );
@@ -105,23 +112,26 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         {
             var path = EtcdHistoryKeys.GetRecordPath(skip);
             var value = EtcdHistoryValues.Serialize(skip);
-            request.Put(keys.GetSkipKey(path), value);
-            request.Put(keys.GetIndexKey(isSkip: true, path), EtcdHistoryValues.FormatIndexEntry(skip, value.Length));
+            request.AddPut(keys.GetSkipKey(path), value);
+            request.AddPut(
+                keys.GetIndexKey(isSkip: true, path),
+                EtcdHistoryValues.FormatIndexEntry(skip, value.Length)
+            );
         }
 
         return connection.TxnAsync("Writing the history", request, cancel);
     }
 
-    private static IEnumerable<List<Pending>> SplitIntoBatches(IEnumerable<Pending> all)
+    private static IEnumerable<List<PendingWrite>> SplitIntoBatches(IEnumerable<PendingWrite> all)
     {
-        List<Pending> pack = [];
+        List<PendingWrite> pack = [];
         var bytes = 0;
         var operations = 0;
         foreach (var pending in all)
         {
             var puts = pending.OutputChunks.Count > 0 ? 3 : 2;
             var firstChunkBytes = pending.OutputChunks.Count > 0 ? pending.OutputChunks[0].Length : 0;
-            var size = pending.SerializedRow.Length + firstChunkBytes + (4 * pending.Path.Length);
+            var size = pending.SerializedRow.Length + firstChunkBytes + (4 * pending.KeyPath.Length);
             var isTooLarge = pack.Count > 0 && bytes + size > BytesPerTransaction;
             if (isTooLarge || operations + puts > MaxOperationsPerTransaction)
             {
@@ -142,9 +152,9 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
 
     /// <param name="StoredRow">Null if there is no stored row or it has not been read.</param>
     /// <param name="StoredRevision">0 if there is no stored row.</param>
-    private sealed record Pending(
+    private sealed record PendingWrite(
         AttemptRow Row,
-        string Path,
+        string KeyPath,
         ByteString SerializedRow,
         IReadOnlyList<ByteString> OutputChunks,
         int SizeBytes,
@@ -152,7 +162,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         long StoredRevision
     )
     {
-        public static Pending FromRow(AttemptRow row)
+        public static PendingWrite FromRow(AttemptRow row)
         {
             var (value, chunks) = EtcdHistoryValues.Serialize(row);
             var size = value.Length + chunks.Sum(c => c.Length);
@@ -160,7 +170,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             return new(row, path, value, chunks, size, StoredRow: null, StoredRevision: 0);
         }
 
-        public Pending WithStoredRow(RangeResponse found)
+        public PendingWrite WithStoredRow(RangeResponse found)
         {
             if (found.Kvs is not [var kv])
                 return this with { StoredRow = null, StoredRevision = 0 };

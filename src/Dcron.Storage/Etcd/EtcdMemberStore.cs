@@ -38,18 +38,21 @@ internal sealed class EtcdMemberStore : IMemberStore
     {
         var look = new TxnRequest();
         if (own is not null)
-            look.Put(HeartbeatKey(own.Node.Name), ByteString.CopyFromUtf8(StoredList.SerializeHeartbeat(own)));
-        look.Read(new RangeRequest { Key = tableKey });
-        look.Read(new RangeRequest { Key = heartbeatRangeStart, RangeEnd = heartbeatRangeEnd });
-        look.Read(new RangeRequest { Key = schedulerStreamKey, CountOnly = true });
+            look.AddPut(
+                GetHeartbeatKey(own.Node.Name),
+                ByteString.CopyFromUtf8(StoredMemberList.SerializeHeartbeat(own))
+            );
+        look.AddRead(new RangeRequest { Key = tableKey });
+        look.AddRead(new RangeRequest { Key = heartbeatRangeStart, RangeEnd = heartbeatRangeEnd });
+        look.AddRead(new RangeRequest { Key = schedulerStreamKey, CountOnly = true });
         var response = await connection.TxnAsync("Reading the membership table", look, cancel);
         var answers = response.Responses.Select(r => r.ResponseRange).Where(range => range is not null).ToList();
         var found = answers[0].Kvs.SingleOrDefault();
-        var read = found is null ? null : StoredList.Deserialize(found.Value.ToStringUtf8());
+        var read = found is null ? null : StoredMemberList.Deserialize(found.Value.ToStringUtf8());
         lastReadVersion = new TableVersion(read?.Number ?? 0, found?.ModRevision ?? 0);
-        var taken = own is null ? 0 : answers[1].Kvs.Single(b => b.Key == HeartbeatKey(own.Node.Name)).Version;
+        var taken = own is null ? 0 : answers[1].Kvs.Single(b => b.Key == GetHeartbeatKey(own.Node.Name)).Version;
         var isNew = read is null && answers[2].Count == 0;
-        var heartbeats = answers[1].Kvs.Select(b => StoredList.DeserializeHeartbeat(b.Value.ToStringUtf8()));
+        var heartbeats = answers[1].Kvs.Select(b => StoredMemberList.DeserializeHeartbeat(b.Value.ToStringUtf8()));
         return new StoredMembers(read, [.. heartbeats], isNew, taken);
     }
 
@@ -58,10 +61,10 @@ internal sealed class EtcdMemberStore : IMemberStore
         if (lastReadVersion is not { } before || before.Number != next.Number - 1)
             return false;
         var write = new TxnRequest();
-        write.RequireRevision(tableKey, before.Revision);
-        write.Put(tableKey, ByteString.CopyFromUtf8(StoredList.Serialize(next)));
+        write.RequireRevision(tableKey, before.EtcdRevision);
+        write.AddPut(tableKey, ByteString.CopyFromUtf8(StoredMemberList.Serialize(next)));
         foreach (var name in forgotten)
-            write.Delete(HeartbeatKey(name));
+            write.AddDelete(GetHeartbeatKey(name));
         return (await connection.TxnAsync("Writing the membership table", write, cancel)).Succeeded;
     }
 
@@ -71,10 +74,10 @@ internal sealed class EtcdMemberStore : IMemberStore
         return ValueTask.CompletedTask;
     }
 
-    private ByteString HeartbeatKey(string node) => BuildKey("cluster/beats/" + node);
+    private ByteString GetHeartbeatKey(string node) => BuildKey("cluster/beats/" + node);
 
     private ByteString BuildKey(string name) => ByteString.CopyFromUtf8(settings.KeyPrefix + name);
 
-    /// <param name="Revision">The etcd revision at which that table version was written.</param>
-    private sealed record TableVersion(long Number, long Revision);
+    /// <param name="EtcdRevision">The etcd revision at which that table version was written.</param>
+    private sealed record TableVersion(long Number, long EtcdRevision);
 }

@@ -34,7 +34,7 @@ internal sealed class EtcdPackStore(
         {
             var request = new TxnRequest();
             request.RequireRevision(keys.PackedDueTimeUpperBoundKey, revision);
-            request.Put(keys.PackedDueTimeUpperBoundKey, ByteString.CopyFromUtf8($"{horizon}"));
+            request.AddPut(keys.PackedDueTimeUpperBoundKey, ByteString.CopyFromUtf8($"{horizon}"));
             if (due is null)
                 await WrapErrorsAsync(() => schema.RaiseFormatAsync(StoreFormat.V2, cancel));
             if ((await WrapErrorsAsync(() => connection.TxnAsync(WriteOperationName, request, cancel))).Succeeded)
@@ -43,16 +43,16 @@ internal sealed class EtcdPackStore(
     }
 
     public async IAsyncEnumerable<Pack> ReadAsync(
-        int shelf,
+        int groupNumber,
         long from,
         long through,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var start = keys.GetPackHeaderRangeStart(shelf, Pack.SliceEnd(through));
-        var end = keys.GetPackHeaderRangeStart(shelf, from - 1);
+        var start = keys.GetPackHeaderRangeStart(groupNumber, Pack.SliceEnd(through));
+        var end = keys.GetPackHeaderRangeStart(groupNumber, from - 1);
         await using var heads = reader.ScanAsync(start, end, descending: false, cancel).GetAsyncEnumerator(cancel);
-        var firstPageSize = shelf == Shelves.LogShelf ? PacksPerTransaction : InitialPageSize;
+        var firstPageSize = groupNumber == PackGroups.LogBucket ? PacksPerTransaction : InitialPageSize;
         for (var most = firstPageSize; ; most = Math.Min(4 * most, PacksPerTransaction))
         {
             var page = new List<Pack>();
@@ -63,7 +63,7 @@ internal sealed class EtcdPackStore(
             if (page.Count == 0)
                 yield break;
             foreach (var pack in page)
-                request.Read(new RangeRequest { Key = keys.GetPackDataKey(pack) });
+                request.AddRead(new RangeRequest { Key = keys.GetPackDataKey(pack) });
             var answer = await WrapErrorsAsync(() => connection.TxnAsync(ReadOperationName, request, cancel));
 
             // A missing pack was merged into another or trimmed concurrently.
@@ -109,7 +109,7 @@ internal sealed class EtcdPackStore(
         {
             var sizes = new Dictionary<long, long>();
             var start = keys.GetPackHeaderRangeStart(0, Pack.MaxDueTime);
-            var end = keys.GetPackHeaderRangeStart(Shelves.LogShelf, Pack.MaxDueTime);
+            var end = keys.GetPackHeaderRangeStart(PackGroups.LogBucket, Pack.MaxDueTime);
             var headers = reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize);
             await foreach (var kv in headers)
             {
@@ -125,14 +125,14 @@ internal sealed class EtcdPackStore(
     {
         if (pack.Data.IsEmpty)
         {
-            request.Delete(keys.GetPackHeaderKey(pack));
-            request.Delete(keys.GetPackDataKey(pack));
+            request.AddDelete(keys.GetPackHeaderKey(pack));
+            request.AddDelete(keys.GetPackDataKey(pack));
             return;
         }
 
-        var header = $"{pack.Shelf} {pack.FirstDueTime} {pack.LastDueTime} {pack.Id} {pack.Data.Length}";
-        request.Put(keys.GetPackHeaderKey(pack), ByteString.CopyFromUtf8(header));
-        request.Put(keys.GetPackDataKey(pack), UnsafeByteOperations.UnsafeWrap(pack.Data));
+        var header = $"{pack.Bucket} {pack.FirstDueTime} {pack.LastDueTime} {pack.Id} {pack.Data.Length}";
+        request.AddPut(keys.GetPackHeaderKey(pack), ByteString.CopyFromUtf8(header));
+        request.AddPut(keys.GetPackDataKey(pack), UnsafeByteOperations.UnsafeWrap(pack.Data));
     }
 
     private static (Pack Pack, long Size) ParseHeader(KeyValue head)

@@ -55,7 +55,7 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
     {
         var request = new TxnRequest();
         request.RequireRevision(keys.SchemaVersionKey, revision);
-        request.Put(keys.SchemaVersionKey, ByteString.CopyFromUtf8(ToSchemaVersion(format)));
+        request.AddPut(keys.SchemaVersionKey, ByteString.CopyFromUtf8(ToSchemaVersion(format)));
         return (await connection.TxnAsync("Writing the schema version", request, cancel)).Succeeded;
     }
 }

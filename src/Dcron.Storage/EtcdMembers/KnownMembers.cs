@@ -21,9 +21,9 @@ public sealed class KnownMembers(StoreFolder folder)
     /// <summary>Null until this process has polled the members.</summary>
     public StoreReport? LatestReport { get; set; }
 
-    public SavedMembership LastSavedMembership => Read().Membership;
+    public SavedMembership LastSavedMembership => GetOrLoadFile().Membership;
 
-    public IReadOnlyList<Uri> VoterUrls => Read().VoterUrls;
+    public IReadOnlyList<Uri> VoterUrls => GetOrLoadFile().VoterUrls;
 
     public void Save(SavedMembership next)
     {
@@ -34,7 +34,7 @@ public sealed class KnownMembers(StoreFolder folder)
         cachedFile = Parse(text);
     }
 
-    private CachedFile Read() => cachedFile ??= Parse(File.ReadAllText(folder.MembersFile));
+    private CachedFile GetOrLoadFile() => cachedFile ??= Parse(File.ReadAllText(folder.MembersFile));
 
     private CachedFile Parse(string text)
     {

@@ -4,7 +4,7 @@ namespace Dcron.Storage.EtcdMembers;
 public static class ManagedEtcdKeys
 {
     public const string Section = "dcron.store.etcd";
-    public const string RunKey = $"{Section}.run";
+    public const string EnabledKey = $"{Section}.run";
     public const string ProgramKey = $"{Section}.program";
     public const string ClientPortKey = $"{Section}.client-port";
     public const string PeerPortKey = $"{Section}.peer-port";

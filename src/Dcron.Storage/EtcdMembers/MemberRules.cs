@@ -37,7 +37,7 @@ internal abstract record MemberStep
 internal static class MemberRules
 {
     /// <summary>The next membership change that any node may make, or null if none is needed.</summary>
-    public static MemberStep? NextMaintenanceStep(IReadOnlyList<StoreMember> members)
+    public static MemberStep? GetNextMaintenanceStep(IReadOnlyList<StoreMember> members)
     {
         var voters = members.Count(m => m.IsVoter);
         if (members.FirstOrDefault(m => m.IsRevoked && (!m.IsVoter || voters > 1)) is { } revoked)
@@ -69,13 +69,13 @@ internal static class MemberRules
     /// <summary>The next step if the node's learner has an outdated peer address, otherwise null. Before etcd 3.5.31
     /// and 3.6.12, an updated learner is listed as a voter although it cannot vote, so the learner is removed and added
     /// again.</summary>
-    public static MemberStep? NextRelocationStep(IReadOnlyList<StoreMember> members, string name, string peerUrl) =>
+    public static MemberStep? GetNextRelocationStep(IReadOnlyList<StoreMember> members, string name, string peerUrl) =>
         members.FirstOrDefault(m => m.Name == name && !m.IsVoter && m.PeerUrl != peerUrl) is { } learner
             ? new MemberStep.Remove(learner, "its address changed, so it will be added again")
             : null;
 
     /// <summary>The next step for a node that has no etcd data.</summary>
-    public static MemberStep NextJoinStep(IReadOnlyList<StoreMember> members, string name, string peerUrl)
+    public static MemberStep GetNextJoinStep(IReadOnlyList<StoreMember> members, string name, string peerUrl)
     {
         if (members.FirstOrDefault(m => m.Name == name) is { } former)
         {

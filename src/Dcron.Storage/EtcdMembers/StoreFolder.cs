@@ -6,28 +6,28 @@ public sealed class StoreFolder(string dataDir)
     public string Root { get; } = Path.Combine(dataDir, "store");
 
     /// <summary>The certificate and key of the store's CA, identical on all scheduler nodes.</summary>
-    public string CaFile => PathTo("authority.pem");
+    public string CaFile => GetPath("authority.pem");
 
     /// <summary>The CA certificate without its key, as etcd requires.</summary>
-    public string TrustedCaFile => PathTo("trusted.pem");
+    public string TrustedCaFile => GetPath("trusted.pem");
 
     /// <summary>This node's certificate and key in one file, so that a renewal is one rename.</summary>
-    public string MemberCertificateFile => PathTo("member.pem");
+    public string MemberCertificateFile => GetPath("member.pem");
 
-    public string MembersFile => PathTo("members.json");
+    public string MembersFile => GetPath("members.json");
 
-    public string EtcdDataDirectory => PathTo("data");
+    public string EtcdDataDirectory => GetPath("data");
 
     public string DatabaseFile => Path.Combine(EtcdDataDirectory, "member", "snap", "db");
 
-    public string SnapshotsDirectory => PathTo("snapshots");
+    public string SnapshotsDirectory => GetPath("snapshots");
 
-    public string LogFile => PathTo("etcd.log");
+    public string LogFile => GetPath("etcd.log");
 
-    public string PidFile => PathTo("etcd.pid");
+    public string PidFile => GetPath("etcd.pid");
 
     /// <summary>Whether etcd has a write-ahead log, which identifies its cluster.</summary>
-    public bool HasData => Directory.Exists(Path.Combine(EtcdDataDirectory, "member", "wal"));
+    public bool HasEtcdData => Directory.Exists(Path.Combine(EtcdDataDirectory, "member", "wal"));
 
     public ClientCertificateCache CertificateCache { get; } = new();
 
@@ -50,7 +50,7 @@ public sealed class StoreFolder(string dataDir)
 
     /// <summary>Renames the etcd data directory before deleting it, so that a crash cannot leave partial data that etcd
     /// would start from.</summary>
-    public void DiscardData()
+    public void DiscardEtcdData()
     {
         var discarded = EtcdDataDirectory + ".discarded";
         if (Directory.Exists(discarded))
@@ -69,7 +69,7 @@ public sealed class StoreFolder(string dataDir)
             return;
         throw new StartException(
             NodeExitCode.ConfigurationError,
-            $"{ManagedEtcdKeys.RunKey} is on, but authority.pem or members.json in {Root} is missing or not readable by user '{Environment.UserName}'. "
+            $"{ManagedEtcdKeys.EnabledKey} is on, but authority.pem or members.json in {Root} is missing or not readable by user '{Environment.UserName}'. "
                 + "These files are created by 'dcrond init --store etcd', 'dcrond join' and 'dcron store copy'. "
                 + "To restore a lost cluster, run 'dcrond store recover --snapshot FILE'."
         );
@@ -82,8 +82,8 @@ public sealed class StoreFolder(string dataDir)
         EnsureInitialized();
         try
         {
-            PrivateFile.CreateIfMissing(PathTo("lock"));
-            return new FileStream(PathTo("lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            PrivateFile.CreateIfMissing(GetPath("lock"));
+            return new FileStream(GetPath("lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException e)
         {
@@ -92,5 +92,5 @@ public sealed class StoreFolder(string dataDir)
         }
     }
 
-    private string PathTo(string name) => Path.Combine(Root, name);
+    private string GetPath(string name) => Path.Combine(Root, name);
 }

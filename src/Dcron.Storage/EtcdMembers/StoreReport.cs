@@ -35,7 +35,7 @@ public sealed record StoreReport(string Text, bool IsWarning)
         return new StoreReport(string.Join(' ', sentences), away.Count > 0);
     }
 
-    public static StoreReport NoQuorum(SavedMembership known) =>
+    public static StoreReport ForLostQuorum(SavedMembership known) =>
         new(
             $"The store has no quorum: it needs {(known.Voters.Length / 2) + 1} of {string.Join(", ", known.Voters)}. Start dcrond on these nodes and check that "
                 + "they can reach each other. If their addresses have changed, restore the old ones and change one node at a time. "

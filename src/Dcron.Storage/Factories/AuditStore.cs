@@ -10,7 +10,7 @@ namespace Dcron.Storage.Factories;
 public static class AuditStore
 {
     public static IAuditStore Create(StorageOptions config) =>
-        config.Journal switch
+        config.SqlJournal switch
         {
             null => new EtcdAuditStore(config.Etcd!.Settings, TimeProvider.System),
             { IsSqlite: true } => SqlAuditStore.CreateForSqlite(config.DataDir),

@@ -22,7 +22,7 @@ public static class HistoryStore
         return services
             .AddSingleton(history)
             .AddSingleton(s => new FormatGate(
-                new FormatMark(history.Rows),
+                new CorruptionTolerantFormatMarker(history.RowStore),
                 () => GetMemberRoles(Cluster.Get(s.GetRequiredService<ActorSystem>())),
                 s.GetRequiredService<ILogger<FormatGate>>(),
                 TimeProvider.System
@@ -35,16 +35,16 @@ public static class HistoryStore
         cluster.SelfMember.Status == MemberStatus.Up ? cluster.State.Members.Select(member => member.Roles) : [];
 
     private static IRowStore CreateRowStore(StorageOptions config) =>
-        config.History switch
+        config.SqlHistory switch
         {
             null => new EtcdExecutionStore(config.Etcd!.Settings, config.Etcd.HistoryMaxBytes, TimeProvider.System),
-            { IsSqlite: true } sql => SqlExecutionStore.OnSqlite(config.DataDir, sql.HistoryMaxBytes),
-            { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
+            { IsSqlite: true } sql => SqlExecutionStore.CreateForSqlite(config.DataDir, sql.HistoryMaxBytes),
+            { } sql => SqlExecutionStore.CreateForPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
         };
 
     // Reports a corrupt history as having the latest storage format, so that watched crontabs do not wait for a format
     // upgrade. This is safe: the format marker only locks out earlier releases, which refuse a corrupt history anyway.
-    private sealed class FormatMark(IFormatMark history) : IFormatMark
+    private sealed class CorruptionTolerantFormatMarker(IStoreFormatMarker history) : IStoreFormatMarker
     {
         public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)
         {

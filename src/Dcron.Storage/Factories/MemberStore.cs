@@ -12,7 +12,7 @@ public static class MemberStore
     {
         if (!config.HasMembershipTable)
             return null;
-        if (config.Journal is { } sql)
+        if (config.SqlJournal is { } sql)
             return new PostgreSqlMemberStore(sql.ConnectionString);
         return new EtcdMemberStore(config.Etcd!.Settings, TimeProvider.System);
     }

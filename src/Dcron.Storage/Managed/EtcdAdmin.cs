@@ -51,7 +51,10 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
                 // member that had the same address.
                 await ReadRegistrationsAsync(url, cancel);
                 currentUrl = url;
-                var listed = await ClusterApi.MemberListAsync(new MemberListRequest(), DefaultCallOptions(cancel));
+                var listed = await ClusterApi.MemberListAsync(
+                    new MemberListRequest(),
+                    CreateDefaultCallOptions(cancel)
+                );
                 var notes = await ReadRegistrationsAsync(url, cancel);
                 var members = await Task.WhenAll(
                     listed.Members.Select(m => ProbeMemberAsync(m, notes.GetValueOrDefault(m.PeerURLs[0]), cancel))
@@ -75,7 +78,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     {
         try
         {
-            return await GetMaintenanceClient(url).StatusAsync(new StatusRequest(), DefaultCallOptions(cancel));
+            return await GetMaintenanceClient(url).StatusAsync(new StatusRequest(), CreateDefaultCallOptions(cancel));
         }
         catch (RpcException)
         {
@@ -90,26 +93,32 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     {
         var registrationKey = ToByteString(RegistrationPrefix + settings.PeerUrl);
         var put = new PutRequest { Key = registrationKey, Value = ToByteString($"{name} {key}") };
-        await new KV.KVClient(GetChannel(currentUrl)).PutAsync(put, DefaultCallOptions(cancel));
+        await new KV.KVClient(GetChannel(currentUrl)).PutAsync(put, CreateDefaultCallOptions(cancel));
     }
 
     public async Task AddSelfAsLearnerAsync(CancellationToken cancel) =>
         await ClusterApi.MemberAddAsync(
             new MemberAddRequest { PeerURLs = { settings.PeerUrl }, IsLearner = true },
-            DefaultCallOptions(cancel)
+            CreateDefaultCallOptions(cancel)
         );
 
     public async Task UpdatePeerUrlAsync(StoreMember member, CancellationToken cancel) =>
         await ClusterApi.MemberUpdateAsync(
             new MemberUpdateRequest { ID = member.Id, PeerURLs = { settings.PeerUrl } },
-            DefaultCallOptions(cancel)
+            CreateDefaultCallOptions(cancel)
         );
 
     public async Task PromoteAsync(StoreMember member, CancellationToken cancel) =>
-        await ClusterApi.MemberPromoteAsync(new MemberPromoteRequest { ID = member.Id }, DefaultCallOptions(cancel));
+        await ClusterApi.MemberPromoteAsync(
+            new MemberPromoteRequest { ID = member.Id },
+            CreateDefaultCallOptions(cancel)
+        );
 
     public async Task RemoveAsync(StoreMember member, CancellationToken cancel) =>
-        await ClusterApi.MemberRemoveAsync(new MemberRemoveRequest { ID = member.Id }, DefaultCallOptions(cancel));
+        await ClusterApi.MemberRemoveAsync(
+            new MemberRemoveRequest { ID = member.Id },
+            CreateDefaultCallOptions(cancel)
+        );
 
     public void Dispose()
     {
@@ -121,7 +130,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     public static CallOptions CreateCallOptions(TimeSpan time, CancellationToken cancel) =>
         new(deadline: (TimeProvider.System.GetUtcNow() + time).UtcDateTime, cancellationToken: cancel);
 
-    private CallOptions DefaultCallOptions(CancellationToken cancel) =>
+    private CallOptions CreateDefaultCallOptions(CancellationToken cancel) =>
         CreateCallOptions(timeout ?? DefaultTimeout, cancel);
 
     private static ByteString ToByteString(string text) => ByteString.CopyFromUtf8(text);
@@ -130,7 +139,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     {
         var read = await new KV.KVClient(GetChannel(url)).RangeAsync(
             new RangeRequest { Key = ToByteString(RegistrationPrefix), RangeEnd = ToByteString(RegistrationRangeEnd) },
-            DefaultCallOptions(cancel)
+            CreateDefaultCallOptions(cancel)
         );
         return read.Kvs.ToDictionary(
             n => n.Key.ToStringUtf8()[RegistrationPrefix.Length..],

@@ -30,7 +30,7 @@ public sealed record Revocations(Func<string> GetOwnKeyFingerprint, Func<string,
         using var admin = new EtcdAdmin(settings);
         return await admin.ListMembersAsync(cancel) is { } members
             ? MemberRules.FindRevocationBlocker(members, name)
-            : StoreReport.NoQuorum(settings.KnownEtcdMembers.LastSavedMembership).Text;
+            : StoreReport.ForLostQuorum(settings.KnownEtcdMembers.LastSavedMembership).Text;
     }
 }
 
@@ -48,7 +48,8 @@ internal sealed class EtcdMemberReconciler(
     /// member list no longer contains the learner.</summary>
     public bool IsRejoiningAtNewAddress { get; set; }
 
-    public bool IsRevoked => revocations.GetOwnKeyFingerprint() is { Length: > 0 } key && revocations.IsRevoked(key);
+    public bool IsOwnKeyRevoked =>
+        revocations.GetOwnKeyFingerprint() is { Length: > 0 } key && revocations.IsRevoked(key);
 
     /// <summary>Null if there is no quorum.</summary>
     public async Task<IReadOnlyList<StoreMember>?> RefreshMembersAsync(CancellationToken cancel)
@@ -73,13 +74,13 @@ internal sealed class EtcdMemberReconciler(
     )
     {
         var key = revocations.GetOwnKeyFingerprint();
-        var belongs = !IsRevoked;
-        var mayRelocate = belongs && settings.Folder.HasData;
-        var relocation = mayRelocate ? MemberRules.NextRelocationStep(members, nodeName, settings.PeerUrl) : null;
+        var belongs = !IsOwnKeyRevoked;
+        var mayRelocate = belongs && settings.Folder.HasEtcdData;
+        var relocation = mayRelocate ? MemberRules.GetNextRelocationStep(members, nodeName, settings.PeerUrl) : null;
         IsRejoiningAtNewAddress |= relocation is not null;
         var step = relocation
-            ?? MemberRules.NextMaintenanceStep(members)
-            ?? (isJoining && belongs ? MemberRules.NextJoinStep(members, nodeName, settings.PeerUrl) : null);
+            ?? MemberRules.GetNextMaintenanceStep(members)
+            ?? (isJoining && belongs ? MemberRules.GetNextJoinStep(members, nodeName, settings.PeerUrl) : null);
         try
         {
             if (belongs && FindOwnMember(members) is { IsHealthy: true } own)

@@ -41,7 +41,7 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
             when (e.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
         {
             throw new StartException(
-                e.Code,
+                e.ExitCode,
                 $"{e.Message} If an unused etcd service from a system package holds the port, run 'systemctl disable --now etcd'.",
                 e
             );
@@ -58,7 +58,7 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     {
         sidecarProcess = SidecarProcess.Find(Folder.PidFile);
         var fingerprint = GetLaunchFingerprint(BuildArguments(Folder.EtcdDataDirectory));
-        if (sidecarProcess?.ConfigurationFingerprint == fingerprint && Folder.HasData)
+        if (sidecarProcess?.ConfigurationFingerprint == fingerprint && Folder.HasEtcdData)
             return true;
         await StopAsync();
         return false;

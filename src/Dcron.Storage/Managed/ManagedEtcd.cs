@@ -28,7 +28,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private readonly EtcdMaintenance maintenance;
     private readonly ILogger log;
     private readonly TimeProvider clock;
-    private readonly CancellationTokenSource stopping = new();
+    private readonly CancellationTokenSource stopSource = new();
     private readonly Task backgroundLoops;
 
     private volatile IReadOnlyList<StoreMember>? members;
@@ -36,10 +36,10 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private volatile bool shouldDiscardData;
     private volatile string? processError,
         maintenanceError;
-    private long startedAt,
-        lastProgressAt;
+    private long processStartTimestamp,
+        lastProgressTimestamp;
     private TimeSpan restartDelay;
-    private bool wasRunning;
+    private bool wasProcessRunning;
     private DateTimeOffset lastMaintenanceAt;
 
     private ManagedEtcd(
@@ -60,8 +60,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         admin = new EtcdAdmin(settings);
         reconciler = new EtcdMemberReconciler(config.NodeName, settings, admin, revocations, log);
         maintenance = new EtcdMaintenance(settings, config.Etcd!.Settings.Quota, admin, log);
-        startedAt = lastProgressAt = clock.GetTimestamp();
-        wasRunning = process.Pid is not null;
+        processStartTimestamp = lastProgressTimestamp = clock.GetTimestamp();
+        wasProcessRunning = process.Pid is not null;
         backgroundLoops = Task.WhenAll(
             RepeatUntilStoppedAsync(SuperviseProcessAsync),
             RepeatUntilStoppedAsync(ReconcileMembersAsync),
@@ -131,13 +131,13 @@ public sealed class ManagedEtcd : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await stopping.CancelAsync();
+        await stopSource.CancelAsync();
         await backgroundLoops;
         await LeaveIfRevokedAsync();
         admin.Dispose();
         await process.StopAsync();
         folderLock.Dispose();
-        stopping.Dispose();
+        stopSource.Dispose();
     }
 
     private static bool IsTransient(Exception? e) =>
@@ -147,7 +147,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private static void EnsureDataAllowsStartup(ManagedEtcdSettings settings, EtcdProgram program)
     {
         var known = settings.KnownEtcdMembers.LastSavedMembership;
-        if (settings.Folder.HasData)
+        if (settings.Folder.HasEtcdData)
             return;
         program.EnsureCompatible(known.Version);
         if (known.Founds || known.Voters.Any(v => v != settings.ClientUrl))
@@ -163,7 +163,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
     private async Task RepeatUntilStoppedAsync(Func<Task<TimeSpan>> round)
     {
         string? lastLoggedError = null;
-        while (!stopping.IsCancellationRequested)
+        while (!stopSource.IsCancellationRequested)
         {
             var wait = PollInterval;
             try
@@ -173,12 +173,12 @@ public sealed class ManagedEtcd : IAsyncDisposable
             }
             catch (Exception e)
             {
-                if (!stopping.IsCancellationRequested && e.Message != lastLoggedError)
+                if (!stopSource.IsCancellationRequested && e.Message != lastLoggedError)
                     log.Error(e, "Supervising etcd failed; retrying: {Reason:l}", e.Message);
                 lastLoggedError = e.Message;
             }
 
-            await Task.Delay(wait, clock, stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(wait, clock, stopSource.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -187,8 +187,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         if (!shouldDiscardData)
             return StartProcessIfNotRunning();
         await process.StopAsync();
-        settings.Folder.DiscardData();
-        wasRunning = false;
+        settings.Folder.DiscardEtcdData();
+        wasProcessRunning = false;
         joinArguments = null;
         processError = null;
         shouldDiscardData = false;
@@ -199,11 +199,11 @@ public sealed class ManagedEtcd : IAsyncDisposable
     {
         if (process.Pid is not null)
             return FastPollInterval;
-        if (wasRunning)
+        if (wasProcessRunning)
         {
-            wasRunning = false;
+            wasProcessRunning = false;
             joinArguments = null;
-            var again = clock.GetElapsedTime(startedAt) < MaxRestartDelay && restartDelay > TimeSpan.Zero;
+            var again = clock.GetElapsedTime(processStartTimestamp) < MaxRestartDelay && restartDelay > TimeSpan.Zero;
             restartDelay = again
                 ? TimeSpan.FromTicks(Math.Min(restartDelay.Ticks * 2, MaxRestartDelay.Ticks))
                 : FastPollInterval;
@@ -216,7 +216,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         }
 
         var how =
-            settings.Folder.HasData ? ["--initial-cluster-state=existing"]
+            settings.Folder.HasEtcdData ? ["--initial-cluster-state=existing"]
             : settings.KnownEtcdMembers.LastSavedMembership.Founds
                 ?
                 [
@@ -227,8 +227,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         if (how is null)
             return FastPollInterval;
         process.Start(settings.Folder.EtcdDataDirectory, how);
-        wasRunning = true;
-        startedAt = clock.GetTimestamp();
+        wasProcessRunning = true;
+        processStartTimestamp = clock.GetTimestamp();
         const string started = "Started etcd as process {Pid} (client {Client:l}, peer {Peer:l})";
         log.Information(started, process.Pid, settings.ClientUrl, settings.PeerUrl);
         return FastPollInterval;
@@ -241,13 +241,13 @@ public sealed class ManagedEtcd : IAsyncDisposable
         var enters =
             joinArguments is null
             && process.Pid is null
-            && !settings.Folder.HasData
+            && !settings.Folder.HasEtcdData
             && !settings.KnownEtcdMembers.LastSavedMembership.Founds;
-        if ((members = await reconciler.RefreshMembersAsync(stopping.Token)) is not { } seen)
+        if ((members = await reconciler.RefreshMembersAsync(stopSource.Token)) is not { } seen)
         {
-            if (clock.GetElapsedTime(lastProgressAt) < WarningDelay)
+            if (clock.GetElapsedTime(lastProgressTimestamp) < WarningDelay)
                 return FastPollInterval;
-            var noQuorum = StoreReport.NoQuorum(settings.KnownEtcdMembers.LastSavedMembership);
+            var noQuorum = StoreReport.ForLostQuorum(settings.KnownEtcdMembers.LastSavedMembership);
             PublishReport(noQuorum.WithWarning(admin.CertificateError).WithWarning(processError));
             return PollInterval;
         }
@@ -257,7 +257,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
             reconciler.IsRejoiningAtNewAddress = false;
             shouldDiscardData = true;
         }
-        var step = await reconciler.ApplyNextMembershipStepAsync(seen, enters, stopping.Token);
+        var step = await reconciler.ApplyNextMembershipStepAsync(seen, enters, stopSource.Token);
         if (step is MemberStep.Start)
             joinArguments =
             [
@@ -265,20 +265,20 @@ public sealed class ManagedEtcd : IAsyncDisposable
                 $"--initial-cluster={string.Join(',', seen.Select(m => $"{m.Name}={m.PeerUrl}"))}",
             ];
         if (step is not MemberStep.Wait)
-            lastProgressAt = clock.GetTimestamp();
+            lastProgressTimestamp = clock.GetTimestamp();
         if (reconciler.FindOwnMember(seen) is { IsHealthy: true })
             processError = null;
 
         var hindrance =
-            step is MemberStep.Wait wait && clock.GetElapsedTime(lastProgressAt) > WarningDelay
+            step is MemberStep.Wait wait && clock.GetElapsedTime(lastProgressTimestamp) > WarningDelay
                 ? $"A store membership change is blocked: {wait.Reason}."
                 : null;
         // Suggest deleting the data only here, where the other members have quorum and therefore all the data.
         var broken =
-            processError is { } trouble
-            && settings.Folder.HasData
+            processError is { } crash
+            && settings.Folder.HasEtcdData
             && reconciler.FindOwnMember(seen) is not { IsRevoked: true }
-                ? StoreReport.FormatCrashAdvice(trouble, maintenance.GetDiskWarning(), settings.Folder)
+                ? StoreReport.FormatCrashAdvice(crash, maintenance.GetDiskWarning(), settings.Folder)
                 : processError;
         var report = StoreReport.FromMembers(seen);
         PublishReport(report.WithWarning(maintenanceError).WithWarning(hindrance).WithWarning(broken));
@@ -299,8 +299,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
             process.RotateLog();
             if (members is not { } seen)
                 return PollInterval;
-            await maintenance.DefragmentAsync(seen, now, stopping.Token);
-            await maintenance.TakeDailySnapshotAsync(seen, now, stopping.Token);
+            await maintenance.DefragmentAsync(seen, now, stopSource.Token);
+            await maintenance.TakeDailySnapshotAsync(seen, now, stopSource.Token);
             maintenanceError = maintenance.GetDiskWarning();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or RpcException)
@@ -319,7 +319,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         using var timeout = new CancellationTokenSource(2 * WarningDelay, clock);
         try
         {
-            while (reconciler.IsRevoked && process.Pid is not null)
+            while (reconciler.IsOwnKeyRevoked && process.Pid is not null)
             {
                 if (
                     await reconciler.RefreshMembersAsync(timeout.Token) is { } seen

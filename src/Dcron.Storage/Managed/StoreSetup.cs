@@ -35,7 +35,7 @@ public static class StoreSetup
     {
         var settings = ManagedEtcdSettings.From(options);
         (await EtcdProgram.FindAsync(settings.Program)).EnsureCompatible(store);
-        if (settings.Folder.HasData && joins)
+        if (settings.Folder.HasEtcdData && joins)
             throw new StartException(
                 NodeExitCode.StoreUnavailable,
                 $"{settings.Folder.Root} contains data from a previous member. Move that directory away and join again."
@@ -48,7 +48,7 @@ public static class StoreSetup
     {
         var settings = ManagedEtcdSettings.From(options);
         var (authority, store) = ParseGrant(grant);
-        if (settings.Folder.HasData)
+        if (settings.Folder.HasEtcdData)
             return $"Keeping the existing store in {settings.Folder.Root} and all its data.";
         PrivateFile.CreateFolder(settings.Folder.Root);
         StoreFolder.WriteFileAtomically(settings.Folder.CaFile, authority);

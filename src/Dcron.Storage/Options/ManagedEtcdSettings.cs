@@ -27,7 +27,7 @@ public sealed record ManagedEtcdSettings(
         config.Etcd?.ManagedSettings
         ?? throw new StartException(
             NodeExitCode.ConfigurationError,
-            $"The node in {config.DataDir} does not run etcd: that requires the scheduler role and {ManagedEtcdKeys.RunKey} = on. Check --data-dir."
+            $"The node in {config.DataDir} does not run etcd: that requires the scheduler role and {ManagedEtcdKeys.EnabledKey} = on. Check --data-dir."
         );
 
     /// <summary>Configures a client to always use the current voters and the current certificate.</summary>

@@ -13,13 +13,13 @@ public sealed record StorageOptions(string NodeName, string DataDir, string Remo
     public required bool HasMembershipTable { get; init; }
 
     /// <summary>Null if the journal and snapshots are in etcd.</summary>
-    public required SqlStore? Journal { get; init; }
+    public required SqlStoreOptions? SqlJournal { get; init; }
 
     /// <summary>Null if the history is in etcd.</summary>
-    public required SqlStore? History { get; init; }
+    public required SqlStoreOptions? SqlHistory { get; init; }
 
     /// <summary>Null if etcd is not used.</summary>
-    public required EtcdStore? Etcd { get; init; }
+    public required EtcdStoreOptions? Etcd { get; init; }
 
     /// <summary>Null in a cluster without certificates.</summary>
     public required NodeTrust? Trust { get; init; }

@@ -5,7 +5,7 @@ namespace Dcron.Storage.Sql;
 internal abstract class HistoryDatabase : IAsyncDisposable
 {
     /// <summary>The non-key columns, which an upsert replaces.</summary>
-    private static readonly string[] ReplacedColumns =
+    private static readonly string[] NonKeyColumns =
     [
         "evidence",
         "trigger",
@@ -25,11 +25,11 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     ];
 
     protected static readonly string AttemptColumns =
-        "job, due, suffix, node, number, " + string.Join(", ", ReplacedColumns);
+        "job, due, suffix, node, number, " + string.Join(", ", NonKeyColumns);
 
     protected static readonly string AttemptConflictClause =
         "ON CONFLICT (job, due, suffix, node, number) DO UPDATE SET "
-        + string.Join(", ", ReplacedColumns.Select(c => $"{c} = excluded.{c}"))
+        + string.Join(", ", NonKeyColumns.Select(c => $"{c} = excluded.{c}"))
         + " WHERE excluded.evidence >= dcron_attempts.evidence";
 
     protected const string SkipColumns = "job, through, after, suffix, reason, schedule, timezone, at";

@@ -6,8 +6,8 @@ namespace Dcron.Storage.Sql;
 internal static class HistorySearch
 {
     // Limits per page. Output is searched in memory, because neither database folds the case of all Unicode letters.
-    private const int MaxOutputs = 3_000;
-    private const long MaxCharacters = 32_000_000;
+    private const int MaxOutputsPerPage = 3_000;
+    private const long MaxCharactersPerPage = 32_000_000;
     private const int OutputsPerQuery = 100;
 
     public static readonly Comparer<ExecutionId> NewestFirst = Comparer<ExecutionId>.Create(
@@ -42,7 +42,11 @@ internal static class HistorySearch
     {
         var found = new List<RecordedExecution>();
         var characters = 0L;
-        for (var outputs = 0; outputs < MaxOutputs && characters < MaxCharacters; outputs += OutputsPerQuery)
+        for (
+            var outputs = 0;
+            outputs < MaxOutputsPerPage && characters < MaxCharactersPerPage;
+            outputs += OutputsPerQuery
+        )
         {
             var batch = await ReadExecutionsAsync(db, query, startAfter, OutputsPerQuery, cancel);
             foreach (var execution in batch)

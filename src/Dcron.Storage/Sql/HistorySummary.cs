@@ -27,8 +27,8 @@ internal static class HistorySummary
 
     public static async Task ScanAsync(HistoryDatabase database, SummaryBuilder summary, CancellationToken cancel)
     {
-        var from = summary.After.ToUnixTimeSeconds() + 1;
-        var parts = await SplitDueRangeAsync(database, from, summary.Through.ToUnixTimeSeconds() + 1, cancel);
+        var from = summary.StartExclusive.ToUnixTimeSeconds() + 1;
+        var parts = await SplitDueRangeAsync(database, from, summary.EndInclusive.ToUnixTimeSeconds() + 1, cancel);
 
         // The summary builder is fastest with due times in order. The first subrange is therefore added directly, and
         // the others are buffered in memory.
@@ -36,8 +36,8 @@ internal static class HistorySummary
         foreach (var (due, jobs) in later.SelectMany(seconds => seconds))
             AddToSummary(summary, due, jobs);
 
-        var after = ("after", (object)summary.After.ToUnixTimeMilliseconds());
-        var through = ("through", (object)summary.Through.ToUnixTimeMilliseconds());
+        var after = ("after", (object)summary.StartExclusive.ToUnixTimeMilliseconds());
+        var through = ("through", (object)summary.EndInclusive.ToUnixTimeMilliseconds());
         await database.ScanAsync(SkipsSql, row => summary.Add(ReadSkip(row)), cancel, after, through);
         const string trimmedSql = "SELECT job, through FROM dcron_trimmed WHERE through > @after";
         await database.ScanAsync(trimmedSql, RecordTrimPoint, cancel, after);

@@ -86,7 +86,7 @@ internal sealed record AttemptRow
             Node = StoredText.Sanitize(record.Id.Node),
             Number = record.Id.Number,
             Trigger = (int)record.Trigger,
-            Revision = record.Revision,
+            Revision = record.JobRevision,
             Outcome = (int)record.Result.Outcome,
             ExitCode = record.Result.ExitCode,
             Reason = StoredText.Sanitize(record.Result.Reason),
@@ -96,7 +96,7 @@ internal sealed record AttemptRow
             Planned = record.PlannedAt?.ToUnixTimeMilliseconds(),
             Cpu = (long?)record.Result.Usage?.Cpu.TotalMilliseconds,
             PeakMemory = record.Result.Usage?.PeakMemory,
-            Request = record.Request is { } request ? StoredRequest.Serialize(request) : null,
+            Request = record.ManualRunRequest is { } request ? StoredRequest.Serialize(request) : null,
             OutputCut = record.TruncatedOutputBytes,
             Output = StoredText.Sanitize(record.Output),
             Evidence = Dcron.Actors.History.Evidence.ScoreReliability(record),
@@ -138,7 +138,7 @@ internal sealed record AttemptRow
         {
             ExpectedStartAt = ToInstant(ToStart),
             PlannedAt = ToInstant(Planned),
-            Request = Request is { } request ? StoredRequest.Deserialize(request) : null,
+            ManualRunRequest = Request is { } request ? StoredRequest.Deserialize(request) : null,
         };
 
         static DateTimeOffset? ToInstant(long? milliseconds) =>
@@ -253,7 +253,7 @@ internal sealed record SkipRow
 /// <summary>A row of <c>dcron_trimmed</c>: the due time, in Unix milliseconds, up to which a job's records were
 /// deleted.</summary>
 [Table("dcron_trimmed")]
-internal sealed record TrimmedRow
+internal sealed record TrimPointRow
 {
     [Column("job")]
     public required string Job { get; init; }

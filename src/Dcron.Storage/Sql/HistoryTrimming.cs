@@ -26,7 +26,7 @@ internal static class HistoryTrimming
             SELECT value, (SELECT min(due) FROM dcron_attempts WHERE job = value), (SELECT min(through) FROM dcron_skips WHERE job = value)
             FROM {database.JsonArrayTableSql("@jobs")}
             """,
-            r => new Contents(JobId.Parse(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), !r.IsDBNull(2)),
+            r => new JobHistoryProbe(JobId.Parse(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), !r.IsDBNull(2)),
             cancel,
             ("jobs", JsonSerializer.Serialize(jobs.Keys.Select(job => job.Value)))
         );
@@ -40,7 +40,7 @@ internal static class HistoryTrimming
 
     private static async Task<int> TrimAsync(
         ReusedCommands sql,
-        Contents contents,
+        JobHistoryProbe contents,
         HistoryPolicy keep,
         DateTimeOffset now,
         int maxRows,
@@ -192,5 +192,5 @@ internal static class HistoryTrimming
     }
 
     /// <param name="OldestDueUnixSeconds">Null if the job has no attempts.</param>
-    private sealed record Contents(JobId Job, long? OldestDueUnixSeconds, bool HasSkips);
+    private sealed record JobHistoryProbe(JobId Job, long? OldestDueUnixSeconds, bool HasSkips);
 }

@@ -64,7 +64,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
             "INSERT INTO dcron_cluster (id, cluster, number, list) VALUES (1, $1, $2, $3) ON CONFLICT DO NOTHING";
         const string further = "UPDATE dcron_cluster SET number = $2, list = $3 WHERE cluster = $1 AND number = $2 - 1";
         var sql = next.Number == 1 ? first : further;
-        if (await ExecuteSqlAsync(sql, cancel, next.Cluster, next.Number, StoredList.Serialize(next)) != 1)
+        if (await ExecuteSqlAsync(sql, cancel, next.Cluster, next.Number, StoredMemberList.Serialize(next)) != 1)
             return false;
         if (!forgotten.IsEmpty)
             await ExecuteSqlAsync("DELETE FROM dcron_beats WHERE node = ANY ($1)", cancel, (object)forgotten.ToArray());
@@ -79,7 +79,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         await using var batch = new NpgsqlBatch(connection);
         if (own is not null)
         {
-            var heartbeat = StoredList.SerializeHeartbeat(own);
+            var heartbeat = StoredMemberList.SerializeHeartbeat(own);
             batch.BatchCommands.Add(CreateBatchCommand(DisableSynchronousCommitSql));
             batch.BatchCommands.Add(CreateBatchCommand(UpsertHeartbeatSql, own.Node.Name, heartbeat));
         }
@@ -93,8 +93,8 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         var beats = await ReadStringsAsync(rows, cancel);
         await rows.ReadAsync(cancel);
         var isNew = lists.Count == 0 && rows.GetBoolean(0);
-        var table = lists is [var list] ? StoredList.Deserialize(list) : null;
-        return new StoredMembers(table, [.. beats.Select(StoredList.DeserializeHeartbeat)], isNew, taken);
+        var table = lists is [var list] ? StoredMemberList.Deserialize(list) : null;
+        return new StoredMembers(table, [.. beats.Select(StoredMemberList.DeserializeHeartbeat)], isNew, taken);
     }
 
     private static async Task<long> ReadHeartbeatCountAsync(NpgsqlDataReader rows, CancellationToken cancel)

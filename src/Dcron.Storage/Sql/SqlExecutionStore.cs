@@ -29,11 +29,11 @@ public sealed class SqlExecutionStore : IRowStore
     /// <summary>Opens <c>history.db</c> in an existing directory.</summary>
     /// <param name="maxBytes">The size limit that <see cref="RunMaintenanceAsync"/> enforces, or 0 for no
     /// limit.</param>
-    public static SqlExecutionStore OnSqlite(string dataDir, long maxBytes = 0) =>
+    public static SqlExecutionStore CreateForSqlite(string dataDir, long maxBytes = 0) =>
         new(new SqliteHistory(dataDir), maxBytes);
 
     /// <exception cref="StoreUnavailableException">The connection string is invalid.</exception>
-    public static SqlExecutionStore OnPostgreSql(string connectionString, long maxBytes = 0) =>
+    public static SqlExecutionStore CreateForPostgreSql(string connectionString, long maxBytes = 0) =>
         new(new PostgreSqlHistory(connectionString), maxBytes);
 
     /// <exception cref="StoreUnavailableException">The database cannot be opened, or a newer release wrote its
@@ -120,7 +120,7 @@ public sealed class SqlExecutionStore : IRowStore
 
                 var shownRows = rows.Where(r => shown.Contains((r.Due, r.Suffix)));
                 var items = AttemptRow.GroupSortedByExecution(shownRows).Reverse().ToImmutableArray();
-                var next = keys.Count > limit ? ExecutionCursor.After(items[^1].Id).ToString() : null;
+                var next = keys.Count > limit ? ExecutionCursor.AfterExecution(items[^1].Id).ToString() : null;
                 return new Page<RecordedExecution>(items, next);
             },
             cancel
@@ -144,7 +144,7 @@ public sealed class SqlExecutionStore : IRowStore
     ) => database.ReadAsync(db => HistorySearch.FindCandidatesAsync(db, query, startAfter, limit, cancel), cancel);
 
     public Task AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel) =>
-        HistoryCounts.ReadAsync(database, chart, request, cancel);
+        ExecutionCounter.ReadAsync(database, chart, request, cancel);
 
     public Task AddToSummaryAsync(SummaryBuilder summary, CancellationToken cancel) =>
         HistorySummary.ScanAsync(database, summary, cancel);
@@ -227,7 +227,7 @@ public sealed class SqlExecutionStore : IRowStore
                     .ThenBy(s => s.After)
                     .Take(Accounting.MaxEntries + 1)
                     .ToListAsync(cancel);
-                var trimmed = await db.GetTable<TrimmedRow>()
+                var trimmed = await db.GetTable<TrimPointRow>()
                     .Where(t => t.Job == job.Value)
                     .Select(t => t.Through)
                     .ToListAsync(cancel);
@@ -306,7 +306,7 @@ public sealed class SqlExecutionStore : IRowStore
     public ValueTask DisposeAsync() => database.DisposeAsync();
 
     /// <summary>Imports another store's trim points: the due time up to which each job's history is deleted.</summary>
-    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) =>
+    internal Task MarkTrimmedAsync(TrimPointRow[] rows, CancellationToken cancel) =>
         database.WriteAsync(
             async transaction =>
             {

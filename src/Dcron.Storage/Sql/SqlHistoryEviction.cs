@@ -16,7 +16,7 @@ internal sealed class SqlHistoryEviction(
         StatementCostBytes = 128L << 10;
 
     // Starts at the limit to force a measurement after startup.
-    private long bytesWrittenSinceMeasurement = limit.Bytes;
+    private long bytesWrittenSinceMeasurement = limit.MaxBytes;
     private long packBytesAtLastMeasurement;
 
     /// <summary>Changes at most <c>most</c> rows, and returns the number changed.</summary>
@@ -37,8 +37,8 @@ internal sealed class SqlHistoryEviction(
             return;
 
         var jobs = await SqlHistorySizes.MeasureAsync(database, limit, cancel);
-        var room = limit.Bytes - packed;
-        if (jobs.Sum(job => job.Bytes) > room)
+        var room = limit.MaxBytes - packed;
+        if (jobs.Sum(job => job.TotalBytes) > room)
             await EvictAsync(jobs, room - limit.HeadroomBytes, cancel);
         AddWrittenBytes(-written);
         packBytesAtLastMeasurement = packed;
@@ -49,10 +49,10 @@ internal sealed class SqlHistoryEviction(
         var entries = jobs.ConvertAll(job => job.GetEntriesNewestFirst());
         var oversized = jobs.Zip(entries, HistoryShares.PlanRetention(entries, keep))
             .Select(each => (Job: each.First, Entries: each.Second, Cut: each.Third))
-            .Where(each => each.Cut.KeptBytes < each.Job.Bytes)
+            .Where(each => each.Cut.KeptBytes < each.Job.TotalBytes)
             .ToList();
-        var largestFirst = oversized.OrderByDescending(each => each.Job.Bytes - each.Cut.KeptBytes);
-        string[] names = [.. largestFirst.Select(each => each.Job.Name)];
+        var largestFirst = oversized.OrderByDescending(each => each.Job.TotalBytes - each.Cut.KeptBytes);
+        string[] names = [.. largestFirst.Select(each => each.Job.JobName)];
 
         // Jobs are in key order, the same order in which writes and trimming take their locks.
         var planned = oversized.SelectMany(each => PlanChanges(each.Job, each.Entries, each.Cut));
@@ -82,20 +82,24 @@ internal sealed class SqlHistoryEviction(
         return true;
     }
 
-    private IEnumerable<(Change Apply, long RowCost)> PlanChanges(JobSize job, HistoryEntry[] entries, HistoryCut cut)
+    private IEnumerable<(Change Apply, long RowCost)> PlanChanges(
+        JobSize job,
+        HistoryEntry[] entries,
+        RetainedHistory cut
+    )
     {
         var rowCost = Math.Max(MinRowCostBytes, job.MaxBytesPerDueTime);
-        if (Newest(cut.KeptRecordCount.., entry => entry.IsRun) is { } run)
+        if (Newest(cut.KeptRecordCount.., entry => entry.IsAttempt) is { } run)
             yield return (
                 (sql, most, cancel) =>
-                    HistoryTrimming.DeleteAttemptsThroughAsync(sql, job.Name, run / 1000, most, cancel),
+                    HistoryTrimming.DeleteAttemptsThroughAsync(sql, job.JobName, run / 1000, most, cancel),
                 rowCost
             );
         if (Newest(cut.KeptOutputCount..cut.KeptRecordCount, entry => entry.OutputBytes > 0) is { } output)
-            yield return (CreateOutputRemoval(job.Name, job.OldestDueTimeWithOutput / 1000, output / 1000), rowCost);
-        if (Newest(cut.KeptRecordCount.., entry => !entry.IsRun) is { } skip)
+            yield return (CreateOutputRemoval(job.JobName, job.OldestDueTimeWithOutput / 1000, output / 1000), rowCost);
+        if (Newest(cut.KeptRecordCount.., entry => !entry.IsAttempt) is { } skip)
             yield return (
-                (sql, most, cancel) => HistoryTrimming.DeleteSkipsThroughAsync(sql, job.Name, skip, most, cancel),
+                (sql, most, cancel) => HistoryTrimming.DeleteSkipsThroughAsync(sql, job.JobName, skip, most, cancel),
                 MinRowCostBytes
             );
 

@@ -3,11 +3,11 @@ namespace Dcron.Storage.Sql;
 /// <summary>The measured size of one job's rows. Due times are in Unix milliseconds.</summary>
 internal sealed class JobSize(string name)
 {
-    public string Name => name;
+    public string JobName => name;
 
-    public HistoryEntryGroups Attempts { get; } = new();
+    public HistoryEntryGroups AttemptSizes { get; } = new();
 
-    public HistoryEntryGroups Skips { get; } = new();
+    public HistoryEntryGroups SkipSizes { get; } = new();
 
     /// <summary>The size of the job's largest entry, which is an upper bound on the cost of changing one row.</summary>
     public long MaxBytesPerDueTime { get; private set; }
@@ -15,20 +15,20 @@ internal sealed class JobSize(string name)
     /// <summary>The oldest due time with output that can be removed.</summary>
     public long OldestDueTimeWithOutput { get; private set; }
 
-    public long Bytes { get; private set; }
+    public long TotalBytes { get; private set; }
 
     /// <param name="entry">Must be older than all previously added entries of its kind.</param>
     public void Add(HistoryEntry entry)
     {
-        (entry.IsRun ? Attempts : Skips).Add(entry);
-        Bytes += entry.RecordBytes + entry.OutputBytes;
+        (entry.IsAttempt ? AttemptSizes : SkipSizes).Add(entry);
+        TotalBytes += entry.RecordBytes + entry.OutputBytes;
         MaxBytesPerDueTime = Math.Max(MaxBytesPerDueTime, entry.RecordBytes + entry.OutputBytes);
         if (entry.OutputBytes > 0)
             OldestDueTimeWithOutput = entry.Due;
     }
 
     public HistoryEntry[] GetEntriesNewestFirst() =>
-        [.. Attempts.Groups.Concat(Skips.Groups).OrderByDescending(entry => entry.Due)];
+        [.. AttemptSizes.Groups.Concat(SkipSizes.Groups).OrderByDescending(entry => entry.Due)];
 }
 
 /// <summary>Estimates row sizes for the size limit. File sizes are unsuitable, because PostgreSQL does not shrink files
@@ -78,14 +78,14 @@ internal static class SqlHistorySizes
         JobSize? current = null;
         var attempts = ScanAsync(database, "dcron_attempts", "due", attempt, removable, cancel);
         await foreach (var (job, due, bytes, output) in attempts)
-            SizeOf(job).Add(new HistoryEntry(due * 1000, IsRun: true, bytes - output, output));
+            SizeOf(job).Add(new HistoryEntry(due * 1000, IsAttempt: true, bytes - output, output));
         await foreach (var (job, through, bytes, _) in ScanAsync(database, "dcron_skips", "through", skip, "0", cancel))
-            SizeOf(job).Add(new HistoryEntry(through, IsRun: false, bytes, 0));
+            SizeOf(job).Add(new HistoryEntry(through, IsAttempt: false, bytes, 0));
         return [.. jobs.Values];
 
         JobSize SizeOf(string job)
         {
-            if (current?.Name != job && !jobs.TryGetValue(job, out current))
+            if (current?.JobName != job && !jobs.TryGetValue(job, out current))
                 jobs[job] = current = new JobSize(job);
             return current!;
         }

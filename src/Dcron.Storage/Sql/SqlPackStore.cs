@@ -19,7 +19,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
         """;
 
     // Starts at the limit to force a measurement after startup.
-    private long bytesWrittenSinceMeasurement = limit?.Bytes ?? 0;
+    private long bytesWrittenSinceMeasurement = limit?.MaxBytes ?? 0;
     private long? lastEvictionCutoff;
 
     public HistoryLimit? SizeLimit => limit;
@@ -48,7 +48,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
         );
 
     public async IAsyncEnumerable<Pack> ReadAsync(
-        int shelf,
+        int groupNumber,
         long from,
         long through,
         [EnumeratorCancellation] CancellationToken cancel
@@ -56,17 +56,17 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     {
         var last = Pack.SliceEnd(through);
         var id = long.MaxValue;
-        var firstPageSize = shelf == Shelves.LogShelf ? MaxPageSize : InitialPageSize;
+        var firstPageSize = groupNumber == PackGroups.LogBucket ? MaxPageSize : InitialPageSize;
         for (var most = firstPageSize; ; most = Math.Min(4 * most, MaxPageSize))
         {
             var page = await database.QueryAsync(
                 PageSql,
-                r => new Pack(shelf, r.GetInt64(0), r.GetInt64(1), r.GetInt64(2), r.GetFieldValue<byte[]>(4))
+                r => new Pack(groupNumber, r.GetInt64(0), r.GetInt64(1), r.GetInt64(2), r.GetFieldValue<byte[]>(4))
                 {
                     Version = r.GetInt64(3),
                 },
                 cancel,
-                ("shelf", shelf),
+                ("shelf", groupNumber),
                 ("from", from),
                 ("through", through),
                 ("last", last),
@@ -110,10 +110,10 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     public async Task<long?> FindEvictionCutoffAsync(CancellationToken cancel)
     {
         var written = Interlocked.Read(ref bytesWrittenSinceMeasurement);
-        if (limit is null || (lastEvictionCutoff is null && written <= limit.Bytes / RemeasureThresholdDivisor))
+        if (limit is null || (lastEvictionCutoff is null && written <= limit.MaxBytes / RemeasureThresholdDivisor))
             return null;
         var sizes = await database.QueryAsync(
-            $"SELECT last_due, sum({RowOverheadBytes} + octet_length(data)) FROM dcron_packs WHERE shelf <= {Shelves.LogShelf} GROUP BY last_due",
+            $"SELECT last_due, sum({RowOverheadBytes} + octet_length(data)) FROM dcron_packs WHERE shelf <= {PackGroups.LogBucket} GROUP BY last_due",
             r => (Due: r.GetInt64(0), Bytes: r.GetInt64(1)),
             cancel
         );
@@ -123,7 +123,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     }
 
     private static string FormatRow(Pack pack, int index) =>
-        $"({pack.Shelf}, {pack.LastDueTime}, {pack.Id}, {pack.FirstDueTime}, {pack.Version + 1}, @d{index})";
+        $"({pack.Bucket}, {pack.LastDueTime}, {pack.Id}, {pack.FirstDueTime}, {pack.Version + 1}, @d{index})";
 
     private static long EstimateBytes(IReadOnlyList<Pack> packs) =>
         packs.Sum(pack => (long)RowOverheadBytes + pack.Data.Length);
@@ -143,7 +143,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
             """,
             r => (r.GetInt64(0), r.GetInt64(1)),
             cancel,
-            ("shelf", old[0].Shelf),
+            ("shelf", old[0].Bucket),
             ("from", old.Min(p => p.LastDueTime)),
             ("through", old.Max(p => p.LastDueTime))
         );

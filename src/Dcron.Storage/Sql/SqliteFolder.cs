@@ -99,7 +99,7 @@ public sealed class SqliteFolder(string dataDir)
     {
         var folder = new SqliteFolder(config.DataDir);
         var file = Path.Combine(config.DataDir, SqliteHistory.FileName);
-        if (config.History is not { IsSqlite: true } || !File.Exists(file))
+        if (config.SqlHistory is not { IsSqlite: true } || !File.Exists(file))
             throw new StartException(
                 NodeExitCode.StoreUnavailable,
                 $"There is no SQLite history in {config.DataDir}. Pass the node's --data-dir, --config and --set."
@@ -114,7 +114,8 @@ public sealed class SqliteFolder(string dataDir)
 
     public void MarkMigrated(string target) => StoreFolder.WriteFileAtomically(MigratedMarkerFile, target + "\n");
 
-    private static bool IsUsedBy(StorageOptions config) => config.IsScheduler && config.Journal is { IsSqlite: true };
+    private static bool IsUsedBy(StorageOptions config) =>
+        config.IsScheduler && config.SqlJournal is { IsSqlite: true };
 
     private StoreStatus? DetectJournalLoss()
     {

@@ -99,7 +99,11 @@ internal sealed class SqliteHistory : HistoryDatabase
     public override async Task ManageDiskSpaceAsync(CancellationToken cancel)
     {
         var disk = new DriveInfo(Path.GetDirectoryName(databasePath)!);
-        LowSpaceWarning = SqliteSpace.GetLowSpaceWarning(databasePath, disk.AvailableFreeSpace, disk.TotalSize);
+        LowSpaceWarning = SqliteSpaceReclaimer.GetLowSpaceWarning(
+            databasePath,
+            disk.AvailableFreeSpace,
+            disk.TotalSize
+        );
         for (var (isFirst, hasMore) = (true, true); hasMore; isFirst = false)
         {
             await writeLock.WaitAsync(cancel);
@@ -108,7 +112,7 @@ internal sealed class SqliteHistory : HistoryDatabase
                 hasMore = await TranslateErrorsAsync(async () =>
                 {
                     await using var connection = await OpenAsync(cancel);
-                    return await SqliteSpace.ReclaimAsync(connection, isFirst, cancel);
+                    return await SqliteSpaceReclaimer.ReclaimAsync(connection, isFirst, cancel);
                 });
             }
             finally

@@ -8,7 +8,7 @@ internal sealed class SqliteStatement : IDisposable
 {
     private readonly sqlite3 database;
     private readonly sqlite3_stmt statement;
-    private int boundCount;
+    private int boundParameterCount;
 
     public SqliteStatement(SqliteConnection connection, string sql)
     {
@@ -18,22 +18,24 @@ internal sealed class SqliteStatement : IDisposable
 
     /// <summary>Binds the next parameter.</summary>
     public SqliteStatement Bind(string? text) =>
-        text is null ? BindNull() : ThrowIfError(raw.sqlite3_bind_text(statement, ++boundCount, text));
+        text is null ? BindNull() : ThrowIfError(raw.sqlite3_bind_text(statement, ++boundParameterCount, text));
 
     /// <inheritdoc cref="Bind(string)"/>
     public SqliteStatement Bind(long? number) =>
-        number is { } value ? ThrowIfError(raw.sqlite3_bind_int64(statement, ++boundCount, value)) : BindNull();
+        number is { } value
+            ? ThrowIfError(raw.sqlite3_bind_int64(statement, ++boundParameterCount, value))
+            : BindNull();
 
     public void ExecuteAndReset()
     {
         ThrowIfError(raw.sqlite3_step(statement));
         ThrowIfError(raw.sqlite3_reset(statement));
-        boundCount = 0;
+        boundParameterCount = 0;
     }
 
     public void Dispose() => statement.Dispose();
 
-    private SqliteStatement BindNull() => ThrowIfError(raw.sqlite3_bind_null(statement, ++boundCount));
+    private SqliteStatement BindNull() => ThrowIfError(raw.sqlite3_bind_null(statement, ++boundParameterCount));
 
     private SqliteStatement ThrowIfError(int code)
     {

@@ -24,7 +24,7 @@ internal sealed class SignInRoutes(
 )
 {
     private const int MaxFormBytes = 64 << 10;
-    private const string SignInAuditAction = AuditTally.SignInAction;
+    private const string SignInAuditAction = AuditAggregator.SignInAction;
     private const string CrossSiteFormError =
         "The request did not come from a form served by this node. Use the form on this page.";
 
@@ -85,7 +85,7 @@ internal sealed class SignInRoutes(
             // signed out.
             var proof =
                 Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.GetKindName(TokenUse.Api)
-                    ? AuthenticationResult.Refused(
+                    ? AuthenticationResult.Failure(
                         "This is not an API token. Use a token printed by 'dcron token create' or 'dcrond init'."
                     )
                     : await authentication.CheckTokenAsync(http, text);
@@ -106,13 +106,13 @@ internal sealed class SignInRoutes(
         WithRateLimitAsync(http, null, async () => await OidcFlow.HandleCallbackAsync(http) switch
             {
                 { FailureReason: { } why, ReturnUrl: var to } => RejectSignIn(http, to, why),
-                { Roles: [var only], ReturnUrl: var to } => await BeginSessionAsync(http, only.Caller, to),
+                { Identities: [var only], ReturnUrl: var to } => await BeginSessionAsync(http, only.Caller, to),
                 var several => RenderPage(
                     http,
                     Status200OK,
                     CreateForm(several.ReturnUrl) with
                     {
-                        RoleChoices = several.Roles,
+                        RoleChoices = several.Identities,
                     }
                 ),
             });
@@ -159,7 +159,7 @@ internal sealed class SignInRoutes(
     {
         if (!failedSignIns.IsBlocked(http))
             return await WithErrorPageAsync(http, to, attempt);
-        http.Response.Headers.RetryAfter = $"{AuthenticationFailures.Window.TotalSeconds:0}";
+        http.Response.Headers.RetryAfter = $"{AuthenticationFailures.FailureWindow.TotalSeconds:0}";
         var reason = $"{AuthenticationFailures.MaxFailures} sign-ins from your address have failed. Wait a minute.";
         return RejectSignIn(http, to, reason, Status429TooManyRequests);
     }

@@ -16,7 +16,7 @@ public sealed partial class CalendarPage
     private const string DraftStorageKey = "dcron-calendar";
     private const int PollIntervalSeconds = 3;
 
-    private readonly PendingRequest request = new();
+    private readonly RequestTracker request = new();
     private CalendarId id;
     private CalendarDefinition? storedCalendar;
     private CalendarDraft draft = new();
@@ -42,7 +42,7 @@ public sealed partial class CalendarPage
             ? year
             : Clock.GetUtcNow().Year;
 
-    private string Zone => displayedCalendar?.TimeZone ?? Viewer.TimeZoneId;
+    private string TimeZoneId => displayedCalendar?.TimeZone ?? Viewer.TimeZoneId;
 
     private CalendarDefinition StoredOrEmptyCalendar => storedCalendar ?? new CalendarDefinition { Name = id };
 
@@ -57,7 +57,7 @@ public sealed partial class CalendarPage
     {
         if (id.Value is null || IsDirty || request.IsBusy)
             return;
-        await new PendingRequest().RunAsync(async () =>
+        await new RequestTracker().RunAsync(async () =>
         {
             var asked = id;
             var before = storedCalendar;
@@ -163,12 +163,12 @@ public sealed partial class CalendarPage
         await stream.ReadExactlyAsync(bytes);
         try
         {
-            var days = CalendarImport.Read(bytes, CalendarImport.DefaultYears, Clock).Days;
+            var days = CalendarImport.Read(bytes, CalendarImport.DefaultYears, Clock).ParsedDates;
             draft.Dates = days.Dates.ToHashSet();
             ValidateDraft();
             var left =
-                $" Skipped: {Wording.FormatCount(days.TimedEventCount, "event")} with a time of day, {days.CancelledEventCount} cancelled.";
-            var imported = $"Imported {Wording.FormatCount(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.";
+                $" Skipped: {EnglishText.FormatCount(days.TimedEventCount, "event")} with a time of day, {days.CancelledEventCount} cancelled.";
+            var imported = $"Imported {EnglishText.FormatCount(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.";
             importResult = (days.TimedEventCount + days.CancelledEventCount == 0 ? imported : imported + left, false);
         }
         catch (RefusalException refusal)

@@ -16,7 +16,7 @@ internal sealed class ChangePrompt(
     ClusterWatch cluster
 )
 {
-    private const int UndoOfferMilliseconds = 20_000;
+    private const int UndoSnackbarDurationMs = 20_000;
 
     /// <summary>Previews the change and applies it if the user confirms. Returns whether it was applied.</summary>
     /// <inheritdoc cref="ApplyAsync"/>
@@ -35,7 +35,7 @@ internal sealed class ChangePrompt(
     /// <param name="done">The snackbar's success message, without a final period.</param>
     public async Task<string?> ApplyAsync(Proposal proposal, string done)
     {
-        var request = new PendingRequest();
+        var request = new RequestTracker();
         await request.RunAsync(async () =>
         {
             var by = proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "";
@@ -49,7 +49,7 @@ internal sealed class ChangePrompt(
 
     private async Task UndoAsync(ChangeSummary change)
     {
-        var request = new PendingRequest();
+        var request = new RequestTracker();
         await request.RunAsync(async () =>
         {
             change = await (await undoService.UndoAsync(change.Header.Id, CancellationToken.None)).Completion;
@@ -75,7 +75,7 @@ internal sealed class ChangePrompt(
 
     private void ShowResult(string done, ChangeProgress run, Func<Task>? undo)
     {
-        var but = ChangeWords.DescribeUnconfirmedNodes(run);
+        var but = ChangeFormatter.DescribeUnconfirmedNodes(run);
         snackbar.Add(
             but is null ? $"{done}." : $"{done}, but {but}.",
             but is null ? Severity.Success : Severity.Warning,
@@ -87,7 +87,7 @@ internal sealed class ChangePrompt(
                 note.ActionColor = Color.Inherit;
                 note.ActionVariant = Variant.Outlined;
                 note.RequireInteraction = false;
-                note.VisibleStateDuration = UndoOfferMilliseconds;
+                note.VisibleStateDuration = UndoSnackbarDurationMs;
                 note.OnClick = _ => undo();
             }
         );

@@ -30,7 +30,7 @@ internal static class BarPaths
             var ground = 100.0;
             foreach (var outcome in StackingOrder)
                 if (steps[i].PastExecutions.Outcomes.TryGetValue(outcome, out var count))
-                    Add(OutcomeWords.GetCssClass(outcome), i, count, ref ground);
+                    Add(OutcomeFormatter.GetCssClass(outcome), i, count, ref ground);
             if (steps[i].FutureDueTimeCount > 0)
                 Add("planned", i, steps[i].FutureDueTimeCount, ref ground);
         }
@@ -49,5 +49,5 @@ internal static class BarPaths
 
     /// <summary>The tallest bar's count, but at least 4, so that one run per hour does not fill the chart.</summary>
     public static int GetScaleMaximum(IReadOnlyList<TimelineStep> steps) =>
-        steps.Select(s => s.PastExecutions.Total + s.FutureDueTimeCount).Append(4).Max();
+        steps.Select(s => s.PastExecutions.TotalCount + s.FutureDueTimeCount).Append(4).Max();
 }

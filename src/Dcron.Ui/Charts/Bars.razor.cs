@@ -7,7 +7,7 @@ namespace Dcron.Ui.Charts;
 public sealed partial class Bars
 {
     private (TimelineStep First, TimelineStep Last, int Count)? lastRendered;
-    private int maxCount;
+    private int scaleMaximum;
 
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Default;
@@ -26,27 +26,29 @@ public sealed partial class Bars
     [Parameter]
     public Func<TimelineStep, string>? GetBarUrl { get; set; }
 
-    private DateTimeOffset From => Steps[0].From;
+    private DateTimeOffset StartTime => Steps[0].From;
 
     private TimeSpan TotalDuration => StepDuration * Steps.Count;
 
     private string? NowPositionPercent =>
-        Clock.GetUtcNow() is var now && now > From && now < From + TotalDuration ? FormatPositionPercent(now) : null;
+        Clock.GetUtcNow() is var now && now > StartTime && now < StartTime + TotalDuration
+            ? FormatPositionPercent(now)
+            : null;
 
     private IEnumerable<(string Left, string Words)> AxisLabels
     {
         get
         {
             // Align labels to round times in the viewer's time zone.
-            var past = TimeZoneInfo.ConvertTime(From, Viewer.TimeZone).TimeOfDay.Ticks % LabelInterval.Ticks;
-            var first = From.AddTicks(past == 0 ? 0 : LabelInterval.Ticks - past);
+            var past = TimeZoneInfo.ConvertTime(StartTime, Viewer.TimeZone).TimeOfDay.Ticks % LabelInterval.Ticks;
+            var first = StartTime.AddTicks(past == 0 ? 0 : LabelInterval.Ticks - past);
             var seconds = LabelInterval < TimeSpan.FromMinutes(1);
-            for (var at = first; at < From + TotalDuration; at += LabelInterval)
-                yield return (FormatPositionPercent(at), Times.FormatTimeOfDay(at, Viewer, seconds));
+            for (var at = first; at < StartTime + TotalDuration; at += LabelInterval)
+                yield return (FormatPositionPercent(at), TimeFormatter.FormatTimeOfDay(at, Viewer, seconds));
         }
     }
 
-    protected override void OnParametersSet() => maxCount = BarPaths.GetScaleMaximum(Steps);
+    protected override void OnParametersSet() => scaleMaximum = BarPaths.GetScaleMaximum(Steps);
 
     protected override bool ShouldRender()
     {
@@ -65,5 +67,5 @@ public sealed partial class Bars
     }
 
     private string FormatPositionPercent(DateTimeOffset at) =>
-        (100 * ((at - From) / TotalDuration)).ToString("0.###", CultureInfo.InvariantCulture);
+        (100 * ((at - StartTime) / TotalDuration)).ToString("0.###", CultureInfo.InvariantCulture);
 }

@@ -23,13 +23,13 @@ internal static class HeatPaths
         for (var i = 0; i < minutes.Count; i++)
         {
             var past = minutes[i].PastExecutions;
-            var count = minutes[i].PastExecutions.Total + minutes[i].FutureDueTimeCount;
+            var count = minutes[i].PastExecutions.TotalCount + minutes[i].FutureDueTimeCount;
             if (count == 0)
                 continue;
             var failed = FailureOutcomes.Sum(outcome => past.Outcomes.GetValueOrDefault(outcome));
             var red = failed == 0 ? 0 : Math.Max(MinFailureHeight, CellHeight * failed / count);
             if (red < CellHeight)
-                Add($"{(past.Total > 0 ? "ran" : "planned")} d{GetShade(count, most)}", i, 0, CellHeight - red);
+                Add($"{(past.TotalCount > 0 ? "ran" : "planned")} d{GetShade(count, most)}", i, 0, CellHeight - red);
             if (red > 0)
                 Add("bad", i, CellHeight - red, red);
         }

@@ -26,8 +26,8 @@ internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
             var one = await QueryAsync(window, job);
             leftOut += one.OmittedJobCount;
             foreach (var (i, step) in one.Steps.Index())
-                if (step.PastExecutions.Total + step.FutureDueTimeCount > 0)
-                    steps[i] = StepWords.Merge(steps[i], step);
+                if (step.PastExecutions.TotalCount + step.FutureDueTimeCount > 0)
+                    steps[i] = TimelineStepFormatter.Merge(steps[i], step);
         }
 
         return new TimelineView(window.StepDuration, [.. steps], leftOut);

@@ -10,7 +10,7 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
 {
     private const string DayFormat = "yyyy-MM-dd";
 
-    public TimeSpan Length => To - From;
+    public TimeSpan Duration => To - From;
 
     /// <summary>Parses the URL's parameters. Defaults to today, and returns null for an invalid time.</summary>
     public static TimeWindow? Parse(string? day, string? hour, string? minute, DateTimeOffset now, Viewer viewer)
@@ -31,7 +31,7 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     public string Url => Date is { } date ? BuildDayUrl(date) : BuildUrl(From, StepDuration);
 
     public string PreviousUrl =>
-        Date is { } date ? BuildDayUrl(date.AddDays(-1)) : BuildUrl(From - Length, StepDuration);
+        Date is { } date ? BuildDayUrl(date.AddDays(-1)) : BuildUrl(From - Duration, StepDuration);
 
     public string NextUrl => Date is { } date ? BuildDayUrl(date.AddDays(1)) : BuildUrl(To, StepDuration);
 
@@ -39,8 +39,8 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     public static string GetZoomInUrl(DateTimeOffset from, TimeSpan width, Viewer viewer)
     {
         if (width <= TimeSpan.FromMinutes(1))
-            return "timeline?minute=" + Times.FormatForUrl(from);
-        return "timeline?hour=" + Times.FormatForUrl(StartOfHour(from, viewer));
+            return "timeline?minute=" + TimeFormatter.FormatForUrl(from);
+        return "timeline?hour=" + TimeFormatter.FormatForUrl(StartOfHour(from, viewer));
     }
 
     /// <summary>The link from a minute to its hour, or from an hour to its day. Null for a day.</summary>
@@ -49,7 +49,7 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
         if (Date is not null)
             return null;
         if (StepDuration < TimeSpan.FromMinutes(1))
-            return "timeline?hour=" + Times.FormatForUrl(StartOfHour(From, viewer));
+            return "timeline?hour=" + TimeFormatter.FormatForUrl(StartOfHour(From, viewer));
         return BuildDayUrl(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
     }
 
@@ -61,8 +61,10 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     {
         if (Date is { } date)
             return date.ToString("dddd d MMMM yyyy", CultureInfo.InvariantCulture);
-        var start = $"{Times.FormatDate(From, viewer)}, {Times.FormatTimeOfDay(From, viewer)}";
-        return StepDuration < TimeSpan.FromMinutes(1) ? start : $"{start} to {Times.FormatTimeOfDay(To, viewer)}";
+        var start = $"{TimeFormatter.FormatDate(From, viewer)}, {TimeFormatter.FormatTimeOfDay(From, viewer)}";
+        return StepDuration < TimeSpan.FromMinutes(1)
+            ? start
+            : $"{start} to {TimeFormatter.FormatTimeOfDay(To, viewer)}";
     }
 
     /// <summary>The running executions due in this window, newest first. A null job selects all jobs.</summary>
@@ -78,7 +80,7 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     }
 
     private static string BuildUrl(DateTimeOffset from, TimeSpan step) =>
-        $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.FormatForUrl(from)}";
+        $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={TimeFormatter.FormatForUrl(from)}";
 
     private static string BuildDayUrl(DateOnly date) =>
         "timeline?day=" + date.ToString(DayFormat, CultureInfo.InvariantCulture);

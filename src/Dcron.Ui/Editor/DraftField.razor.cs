@@ -36,7 +36,7 @@ public sealed partial class DraftField
 
     /// <summary>The field's path in the document, such as <c>retry.attempts</c>.</summary>
     [Parameter, EditorRequired]
-    public string Path { get; set; } = "";
+    public string FieldPath { get; set; } = "";
 
     [Parameter, EditorRequired]
     public string Label { get; set; } = "";
@@ -48,14 +48,14 @@ public sealed partial class DraftField
     public string? Placeholder { get; set; }
 
     [Parameter]
-    public string? Help { get; set; }
+    public string? HelpText { get; set; }
 
     /// <summary>A warning about the value that does not prevent saving.</summary>
     [Parameter]
     public string? Warning { get; set; }
 
     [Parameter]
-    public int Lines { get; set; } = 1;
+    public int VisibleLineCount { get; set; } = 1;
 
     /// <summary>Uses a monospace font and disables spell checking.</summary>
     [Parameter]
@@ -82,17 +82,17 @@ public sealed partial class DraftField
             return;
         text = lastDocumentText = now;
         pendingText = null;
-        Draft.ClearPendingWrite(Path);
+        Draft.ClearPendingWrite(FieldPath);
     }
 
     // The input is written to the document after the debounce interval, or on a flush.
     internal void HandleInput(string typed)
     {
         pendingText = typed;
-        Draft.SetPendingWrite(Path, () => WriteToDraft(typed));
+        Draft.SetPendingWrite(FieldPath, () => WriteToDraft(typed));
     }
 
-    private Task WritePendingAsync() => pendingText is null ? Task.CompletedTask : WriteAndNotifyAsync(pendingText);
+    private Task WritePendingTextAsync() => pendingText is null ? Task.CompletedTask : WriteAndNotifyAsync(pendingText);
 
     private Task WriteAndNotifyAsync(string? typed)
     {
@@ -102,38 +102,38 @@ public sealed partial class DraftField
 
     private void WriteToDraft(string? typed)
     {
-        Draft.ClearPendingWrite(Path);
+        Draft.ClearPendingWrite(FieldPath);
         text = typed ?? "";
         pendingText = null;
         const StringSplitOptions trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
         switch (Kind)
         {
             case FieldKind.Number:
-                Draft.SetNumber(Path, text.Trim());
+                Draft.SetNumber(FieldPath, text.Trim());
                 break;
             case FieldKind.Items:
-                Draft.Set(Path, text.Split([',', '\n'], trimmed));
+                Draft.Set(FieldPath, text.Split([',', '\n'], trimmed));
                 break;
             case FieldKind.Pairs:
-                Draft.SetPairs(Path, text);
+                Draft.SetPairs(FieldPath, text);
                 break;
             case FieldKind.Numbers:
-                Draft.SetNumbers(Path, text.Split([',', ' '], trimmed));
+                Draft.SetNumbers(FieldPath, text.Split([',', ' '], trimmed));
                 break;
             default:
-                Draft.Set(Path, text);
+                Draft.Set(FieldPath, text);
                 break;
         }
 
-        Draft.MarkTouched(Path);
+        Draft.MarkTouched(FieldPath);
         lastDocumentText = ReadFromDraft();
     }
 
     private string ReadFromDraft() =>
         Kind switch
         {
-            FieldKind.Items or FieldKind.Numbers => string.Join(", ", Draft.GetItems(Path)),
-            FieldKind.Pairs => Draft.GetPairsAsText(Path),
-            _ => Draft.GetText(Path),
+            FieldKind.Items or FieldKind.Numbers => string.Join(", ", Draft.GetItems(FieldPath)),
+            FieldKind.Pairs => Draft.GetPairsAsText(FieldPath),
+            _ => Draft.GetText(FieldPath),
         };
 }

@@ -49,26 +49,26 @@ public sealed partial class DraftForm
             .Select(tag => $"{tag.Key}={tag.Value}")
             .Distinct();
 
-    private IEnumerable<string> OtherJobs =>
+    private IEnumerable<string> OtherJobNames =>
         Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.GetText("name")]);
 
     private string? MissingUpstreamWarning =>
-        Jobs.Current is { IsComplete: true } readModel
+        Jobs.Current is { IsFullyLoaded: true } readModel
         && Draft.FindMissingUpstreamJobs(job => readModel.Find(job) is not null) is { Count: > 0 } missing
             ? $"Upstream job not found: {string.Join(", ", missing)}. This job is not triggered until it exists"
             : null;
 
     private string SelectedWorkKind => Draft.GetText("work.kind");
 
-    private string Zone => Draft.GetText("timezone") is { Length: > 0 } zone ? zone : "UTC";
+    private string TimeZoneId => Draft.GetText("timezone") is { Length: > 0 } zone ? zone : "UTC";
 
-    private bool IsDependent => Draft.HasField("after");
+    private bool IsDependentJob => Draft.HasField("after");
 
     private bool HasYamlError => Draft.YamlError is not null;
 
     // Loads suggestions after the first render, so the form works if no scheduler responds.
     protected override Task OnAfterRenderAsync(bool firstRender) =>
-        firstRender ? new PendingRequest().RunAsync(LoadSuggestionsAsync) : Task.CompletedTask;
+        firstRender ? new RequestTracker().RunAsync(LoadSuggestionsAsync) : Task.CompletedTask;
 
     private async Task LoadSuggestionsAsync()
     {
@@ -82,10 +82,10 @@ public sealed partial class DraftForm
     private static string AriaPressed(bool pressed) => pressed ? "true" : "false";
 
     private Task SelectScheduleTriggerAsync() =>
-        IsDependent ? SwitchTriggerAsync(["after"], ScheduleFields) : Task.CompletedTask;
+        IsDependentJob ? SwitchTriggerAsync(["after"], ScheduleFields) : Task.CompletedTask;
 
     private Task SelectUpstreamTriggerAsync() =>
-        IsDependent ? Task.CompletedTask : SwitchTriggerAsync(ScheduleFields, ["after"]);
+        IsDependentJob ? Task.CompletedTask : SwitchTriggerAsync(ScheduleFields, ["after"]);
 
     private Task SwitchTriggerAsync(string[] from, string[] to)
     {

@@ -33,7 +33,7 @@ public sealed class JobDraft
     }
 
     /// <param name="timeZone">The author's time zone, so that times mean their local time.</param>
-    public static JobDraft New(
+    public static JobDraft ForNewJob(
         string timeZone = "UTC",
         Func<JobId, bool>? isTaken = null,
         params IEnumerable<JobLabel> labels
@@ -118,7 +118,7 @@ public sealed class JobDraft
             ? [.. map.Select(m => KeyValuePair.Create(m.Key, FormatValue(m.Value)))]
             : [];
 
-    public string GetPairsAsText(string path) => PairLines.Format(FindAtPath(path));
+    public string GetPairsAsText(string path) => KeyValueLines.Format(FindAtPath(path));
 
     public void Set(string path, string text) => SetAtPath(path, text.Length == 0 ? null : JsonValue.Create(text));
 
@@ -136,7 +136,7 @@ public sealed class JobDraft
         SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(i => (JsonNode)JsonValue.Create(i))]));
 
     public void SetPairs(string path, string lines) =>
-        SetAtPath(path, PairLines.Parse(lines, FindAtPath(path)) is { Count: > 0 } map ? map : null);
+        SetAtPath(path, KeyValueLines.Parse(lines, FindAtPath(path)) is { Count: > 0 } map ? map : null);
 
     /// <summary>A null value removes the field.</summary>
     public void SetTopLevelFields(JsonObject members)
@@ -287,8 +287,8 @@ public sealed class JobDraft
         else
         {
             // Insert in the server's field order, so that the field appears where users expect it.
-            var place = JobDocument.Members.IndexOf(name);
-            var before = document.TakeWhile(m => JobDocument.Members.IndexOf(m.Key) < place).Count();
+            var place = JobDocument.FieldNames.IndexOf(name);
+            var before = document.TakeWhile(m => JobDocument.FieldNames.IndexOf(m.Key) < place).Count();
             document.Insert(before, name, value);
         }
     }
@@ -307,7 +307,7 @@ public sealed class JobDraft
         if (YamlError is not null)
             return;
         JobDocument.TryRead(ToJsonElement(), existingJobName, out var definition, out var problems);
-        Problems = [.. problems, .. PairLines.FindMissingValues(FindAtPath)];
+        Problems = [.. problems, .. KeyValueLines.FindMissingValues(FindAtPath)];
         if (Problems.Count == 0)
             Definition = definition;
         if (isNameTaken is not null && JobId.TryParse(GetText("name"), out var name) && isNameTaken(name))

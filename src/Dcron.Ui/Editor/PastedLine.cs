@@ -16,7 +16,7 @@ public sealed record PastedLine(JobDefinition? Job, int JobLineCount, string? Me
         var read = CrontabReader.Read(text, options);
         // Count invalid lines too, because one job cannot represent several lines.
         var errors = read.Notes.Where(note => note.Severity == CrontabSeverity.Error);
-        var lines = read.Jobs.Select(job => job.Line).Union(errors.Select(note => note.Line)).Count();
+        var lines = read.Jobs.Select(job => job.LineNumber).Union(errors.Select(note => note.LineNumber)).Count();
         if (lines > 1)
             return new PastedLine(null, lines, null);
 

@@ -12,8 +12,8 @@ public sealed partial class CrontabImport
     private const string ExampleCrontab =
         "*/5 * * * *  /usr/local/bin/invoices\n0 3 * * *    /usr/local/bin/backup --all";
 
-    private string text = "";
-    private string zone = "UTC";
+    private string crontabText = "";
+    private string sourceTimeZone = "UTC";
     private string jobNamePrefix = "";
     private string? zoneError;
     private bool isZoneSetByUser;
@@ -26,7 +26,7 @@ public sealed partial class CrontabImport
     // Picks up multiline text that was pasted into the job editor.
     protected override void OnInitialized()
     {
-        zone = Viewer.TimeZoneId;
+        sourceTimeZone = Viewer.TimeZoneId;
         if (Navigation.HistoryEntryState is { Length: > 0 } pasted)
             ParseCrontab(pasted);
     }
@@ -44,7 +44,7 @@ public sealed partial class CrontabImport
 
     private void ParseCrontab(string? typed)
     {
-        text = typed ?? "";
+        crontabText = typed ?? "";
         zoneError = null;
         try
         {
@@ -53,10 +53,10 @@ public sealed partial class CrontabImport
             {
                 JobExists = name => Projection.Current.Find(name) is not null,
             };
-            var given = zone.Trim() is "" ? null : zone.Trim();
+            var given = sourceTimeZone.Trim() is "" ? null : sourceTimeZone.Trim();
             // The viewer's time zone is only a default for new jobs. It must not change existing jobs.
             options = isZoneSetByUser ? options with { TimeZone = given } : options with { MachineZone = given };
-            parsedCrontab = CrontabReader.Read(text, options);
+            parsedCrontab = CrontabReader.Read(crontabText, options);
         }
         catch (ArgumentException)
         {
@@ -67,15 +67,15 @@ public sealed partial class CrontabImport
 
     private void SetTimeZone(string? typed)
     {
-        zone = typed ?? "";
+        sourceTimeZone = typed ?? "";
         isZoneSetByUser = true;
-        ParseCrontab(text);
+        ParseCrontab(crontabText);
     }
 
     private void SetPrefix(string? typed)
     {
         jobNamePrefix = typed ?? "";
-        ParseCrontab(text);
+        ParseCrontab(crontabText);
     }
 
     private bool UpdatesExistingJob(CrontabJob line) =>
@@ -85,7 +85,7 @@ public sealed partial class CrontabImport
     private void SetHasUserField(bool names)
     {
         hasUserField = names;
-        ParseCrontab(text);
+        ParseCrontab(crontabText);
     }
 
     private async Task ImportAsync()

@@ -13,7 +13,7 @@ public sealed partial class DkronImport
     private string dkronUrl = "";
     private string? error;
     private bool isLoading;
-    private bool pauseCopies = true;
+    private bool pauseImportedJobs = true;
     private IReadOnlyList<DkronImporter.JobPreview>? previewedJobs;
 
     private IReadOnlyList<DkronJob> ImportableJobs =>
@@ -36,9 +36,9 @@ public sealed partial class DkronImport
         isLoading = false;
     }
 
-    private async Task CopyAsync()
+    private async Task ImportJobsAsync()
     {
-        var run = Dkron.ImportAll(ImportableJobs, pauseCopies);
+        var run = Dkron.ImportAll(ImportableJobs, pauseImportedJobs);
         var parameters = new DialogParameters<ImportDialog> { { d => d.Run, run } };
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy jobs", parameters);
         await dialog.Result;

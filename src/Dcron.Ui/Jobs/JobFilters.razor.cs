@@ -28,12 +28,12 @@ public sealed partial class JobFilters
     {
         get
         {
-            if (Query.State is { } state and not (ShownJobs.FailingStateName or "running" or "paused"))
+            if (Query.State is { } state and not (JobListViewModel.FailingStateName or "running" or "paused"))
                 yield return (state.Capitalize(), Query with { State = null });
             if (Query.LastOutcome is { } outcome)
             {
                 var word = Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var known)
-                    ? OutcomeWords.GetDisplayName(known).ToLowerInvariant()
+                    ? OutcomeFormatter.GetDisplayName(known).ToLowerInvariant()
                     : outcome;
                 yield return ($"Last outcome: {word}", Query with { LastOutcome = null });
             }

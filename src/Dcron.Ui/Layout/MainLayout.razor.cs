@@ -23,7 +23,7 @@ public sealed partial class MainLayout : IDisposable
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Default;
 
-    private string Path => Navigation.ToBaseRelativePath(Navigation.Uri).Split('?', '#')[0];
+    private string CurrentPath => Navigation.ToBaseRelativePath(Navigation.Uri).Split('?', '#')[0];
 
     private string ZoneLabel =>
         Viewer.TimeZoneId == "UTC"

@@ -33,7 +33,7 @@ internal sealed class ClusterWatch(
     public string? SchedulerError { get; private set; }
 
     public JobBlockers GetBlockers(JobReadModel readModel, DateTimeOffset now) =>
-        readModel.IsComplete
+        readModel.IsFullyLoaded
             ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || readModel.Find(job) is not null, now)
             : JobBlockers.None;
 

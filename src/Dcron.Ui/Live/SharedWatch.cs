@@ -33,10 +33,10 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
 
     protected void NotifyWatchers()
     {
-        Func<Task>[] told;
+        Func<Task>[] callbacks;
         lock (gate)
-            told = [.. watchers];
-        foreach (var changed in told)
+            callbacks = [.. watchers];
+        foreach (var changed in callbacks)
             _ = changed();
     }
 

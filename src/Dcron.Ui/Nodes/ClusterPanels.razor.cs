@@ -13,7 +13,7 @@ public sealed partial class ClusterPanels
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
-    private ImmutableArray<MembersSeen> memberViews = [];
+    private ImmutableArray<ObservedMemberStatuses> memberViews = [];
     private ClusterView? fetchedCluster;
     private DateTimeOffset lastRefreshAt;
 
@@ -51,9 +51,9 @@ public sealed partial class ClusterPanels
             _ => ListChange.FormatKind(kind),
         };
 
-    private async Task HandOverAsync()
+    private async Task HandOverSchedulingAsync()
     {
-        var request = new PendingRequest();
+        var request = new RequestTracker();
         await request.RunAsync(async () =>
         {
             var node = (await Service.CheckHandOverAsync(force: false, CancellationToken.None)).SchedulerNode;

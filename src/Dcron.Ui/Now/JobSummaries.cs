@@ -9,7 +9,7 @@ namespace Dcron.Ui.Now;
 /// <param name="RecoveredJobs">Jobs that are healthy after a failure within the last day.</param>
 internal sealed record JobSummary(
     JobsHealth Health,
-    NowView Activity,
+    CurrentActivity Activity,
     IReadOnlyDictionary<string, int> JobCountByState,
     IReadOnlyList<JobView> RecoveredJobs
 )
@@ -42,17 +42,17 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
     public (string Kind, string Words) GetOverallStatus(JobLabel? label) =>
         (GetSummary(label).Health, cluster.Health?.GetNonJobProblems(label is not null)) switch
         {
-            _ when projection.Current is not { IsComplete: true, StaleSince: null }
+            _ when projection.Current is not { IsFullyLoaded: true, StaleSince: null }
                     || cluster.SchedulerError is not null => ("warn", "No scheduler is reachable"),
             (_, [{ Severity: Severity.Critical }, ..]) => ("bad", "Jobs are stalled"),
             ({ FailingJobs: [{ IsOutcomeUnreported: true }, ..] }, _) => ("warn", "Crontab lines are unreported"),
             ({ FailingJobs: [_, ..] failing }, _) when failing.All(one => one.StatusText == "cannot run") => (
                 "bad",
-                $"{BulkWords.FormatJobCount(failing.Length)} cannot run"
+                $"{BulkActionFormatter.FormatJobCount(failing.Length)} cannot run"
             ),
             ({ FailingJobs.Length: > 0 and var count }, _) => (
                 "bad",
-                $"{BulkWords.FormatJobCount(count)} {(count == 1 ? "is" : "are")} failing"
+                $"{BulkActionFormatter.FormatJobCount(count)} {(count == 1 ? "is" : "are")} failing"
             ),
             (_, [_, ..]) => ("warn", "The cluster is degraded"),
             ({ TotalCount: 0 }, _) => ("warn", label is null ? "No jobs" : "No jobs have this label"),
@@ -73,7 +73,7 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
             )
             && JobFindings.Evaluate(job, blockers.FindBlockingProblem(job)) is null
         );
-        var view = NowView.Create(jobs, label is null ? model.OpenExecutionsOfDeletedJobs : [], now);
+        var view = CurrentActivity.Create(jobs, label is null ? model.OpenExecutionsOfDeletedJobs : [], now);
         var health = JobsHealth.Evaluate(jobs, blockers);
         return new JobSummary(health, view, jobs.CountBy(job => job.State).ToDictionary(), [.. recovered]);
     }

@@ -11,8 +11,8 @@ namespace Dcron.Ui.Pages;
 public sealed partial class EditorPage
 {
     private JobDraft? draft;
-    private JobView? baseVersion;
-    private JobView? latestVersion;
+    private JobView? baseJobVersion;
+    private JobView? latestJobVersion;
     private bool isJobDeleted;
     private string initialYaml = "";
     private string? missingJobName;
@@ -35,14 +35,14 @@ public sealed partial class EditorPage
     private long? Revision { get; set; }
 
     private Proposal? EditProposal =>
-        baseVersion is not null && draft?.Definition is { } job && IsDirty && !HasConflict
-            ? Proposal.Edit(baseVersion, job)
+        baseJobVersion is not null && draft?.Definition is { } job && IsDirty && !HasConflict
+            ? Proposal.EditJob(baseJobVersion, job)
             : null;
 
     private bool IsDirty => draft is not null && !isSaved && draft.Yaml != initialYaml;
 
     // The error is shown only until the next edit, which may fix it.
-    private string? VisibleSaveError => lastSaveError is { } told && told.Yaml == draft?.Yaml ? told.Why : null;
+    private string? VisibleSaveError => lastSaveError is { } error && error.Yaml == draft?.Yaml ? error.Why : null;
 
     // Only a newer version is a conflict, because a lagging read model may still hold an older one. No conflict is
     // reported during a save, when the read model may already contain this page's own change.
@@ -50,11 +50,11 @@ public sealed partial class EditorPage
     {
         get
         {
-            if (baseVersion is null || isSaving || isSaved)
+            if (baseJobVersion is null || isSaving || isSaved)
                 return false;
             return isJobDeleted
-                || latestVersion?.CreatedAt > baseVersion.CreatedAt
-                || latestVersion?.Revision > baseVersion.Revision;
+                || latestJobVersion?.CreatedAt > baseJobVersion.CreatedAt
+                || latestJobVersion?.Revision > baseJobVersion.Revision;
         }
     }
 
@@ -62,9 +62,9 @@ public sealed partial class EditorPage
     {
         get
         {
-            if (baseVersion is null || draft!.YamlError is not null)
+            if (baseJobVersion is null || draft!.YamlError is not null)
                 return "";
-            var count = DocumentChanges.Between(JobDraft.ToJsonObject(baseVersion.Definition), draft.Document).Count;
+            var count = DocumentChanges.Between(JobDraft.ToJsonObject(baseJobVersion.Definition), draft.Document).Count;
             return count == 0 ? "No changes yet"
                 : count == 1 ? "1 change"
                 : $"{count} changes";
@@ -78,7 +78,7 @@ public sealed partial class EditorPage
         crontabSource = null;
         if ((Name ?? From) is not { Length: > 0 } wanted)
         {
-            SetDraft(JobDraft.New(Viewer.TimeZoneId, IsNameTaken, LabelsOfNewJob));
+            SetDraft(JobDraft.ForNewJob(Viewer.TimeZoneId, IsNameTaken, LabelsOfNewJob));
             return;
         }
 
@@ -109,7 +109,7 @@ public sealed partial class EditorPage
         var kept = await Script.InvokeAsync<SavedDraft?>("dcron.kept", "dcron-draft");
         if (kept is null || kept.Text == draft.Yaml)
             return;
-        if (baseVersion is { } now && kept.Revision < now.Revision)
+        if (baseJobVersion is { } now && kept.Revision < now.Revision)
             await LoadBaseRevisionAsync(now, kept.Revision.Value);
         draft.SetYaml(kept.Text);
         Snackbar.Add("Your unsaved draft was restored.", MudBlazor.Severity.Info);
@@ -125,8 +125,8 @@ public sealed partial class EditorPage
         using var document = earlier is null ? null : JsonDocument.Parse(earlier.Document.AsMemory());
         if (document is not null && JobDocument.TryRead(document.RootElement, name, out var definition, out _))
         {
-            baseVersion = now with { Definition = definition, Revision = revision };
-            latestVersion = now;
+            baseJobVersion = now with { Definition = definition, Revision = revision };
+            latestJobVersion = now;
         }
         else
             ShowWarning("Someone else changed this job. Compare the versions before you save.");
@@ -137,18 +137,18 @@ public sealed partial class EditorPage
 
     protected override Task RefreshAsync()
     {
-        if (baseVersion is null)
+        if (baseJobVersion is null)
             return Task.CompletedTask;
-        var latest = Jobs.Current.Find(baseVersion.Definition.Name);
+        var latest = Jobs.Current.Find(baseJobVersion.Definition.Name);
         // A job that the read model has never contained is newly created, not deleted.
-        isJobDeleted = latest is null && latestVersion is not null && Jobs.Current.IsComplete;
-        latestVersion = latest ?? latestVersion;
+        isJobDeleted = latest is null && latestJobVersion is not null && Jobs.Current.IsFullyLoaded;
+        latestJobVersion = latest ?? latestJobVersion;
         return Task.CompletedTask;
     }
 
     private void StartEditing(JobView view)
     {
-        baseVersion = view;
+        baseJobVersion = view;
         lastSaveError = null;
         SetDraft(JobDraft.ForEdit(view.Definition));
     }
@@ -176,16 +176,16 @@ public sealed partial class EditorPage
     private void RebaseDraft()
     {
         draft!.FlushPendingWrites();
-        var mine = DocumentChanges.Between(JobDraft.ToJsonObject(baseVersion!.Definition), draft!.Document);
-        StartEditing(latestVersion!);
-        draft = new JobDraft(DocumentChanges.Apply(draft!.Document, mine), latestVersion!.Definition.Name);
+        var mine = DocumentChanges.Between(JobDraft.ToJsonObject(baseJobVersion!.Definition), draft!.Document);
+        StartEditing(latestJobVersion!);
+        draft = new JobDraft(DocumentChanges.Apply(draft!.Document, mine), latestJobVersion!.Definition.Name);
     }
 
     private void RecreateFromDraft()
     {
         draft = new JobDraft(draft!.Document, null);
-        baseVersion = null;
-        latestVersion = null;
+        baseJobVersion = null;
+        latestJobVersion = null;
         isJobDeleted = false;
     }
 
@@ -204,9 +204,11 @@ public sealed partial class EditorPage
         }
 
         isSaving = true;
-        if (baseVersion is null)
+        if (baseJobVersion is null)
             await CreateAsync(job);
-        else if (await ChangePrompt.ApplyAsync(Proposal.Edit(baseVersion, job), $"{job.Name} saved") is { } whyNot)
+        else if (
+            await ChangePrompt.ApplyAsync(Proposal.EditJob(baseJobVersion, job), $"{job.Name} saved") is { } whyNot
+        )
             ShowSaveError($"{whyNot.TrimEnd('.')}.");
         else
             OpenSavedJob(job);

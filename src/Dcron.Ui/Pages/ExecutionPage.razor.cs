@@ -15,14 +15,14 @@ public sealed partial class ExecutionPage
     private ExecutionView? execution;
     private JobView? job;
     private string? loadError;
-    private string? loadedName;
+    private string? loadedExecutionName;
     private string? lastAttemptStates;
     private bool hasLoaded;
     private bool isSkipped;
 
     // Stays true once set, so that the failure cause remains visible while a repaired workflow step reruns under the
     // same ID.
-    private bool hasFailed;
+    private bool hasEverFailed;
     private int expectedAttemptCount;
     private DateTimeOffset lastSeenUnfinishedAt;
     private AttemptId selectedAttemptId;
@@ -35,7 +35,7 @@ public sealed partial class ExecutionPage
     private string? Asked { get; set; }
 
     private string Title =>
-        $"{(job is null ? execution!.Id.Job.Value : JobWords.GetDisplayName(job.Definition))} at {Times.FormatShort(execution!.Id.Due, Clock.GetUtcNow(), Viewer)}";
+        $"{(job is null ? execution!.Id.Job.Value : JobFormatter.GetDisplayName(job.Definition))} at {TimeFormatter.FormatShort(execution!.Id.Due, Clock.GetUtcNow(), Viewer)}";
 
     private ExecutionId OriginalExecutionId => execution!.InPlaceOf ?? execution.Id;
 
@@ -59,7 +59,7 @@ public sealed partial class ExecutionPage
     protected override async Task OnParametersSetAsync()
     {
         // Blazor reuses the component when the user navigates to another execution.
-        if (Name != loadedName)
+        if (Name != loadedExecutionName)
         {
             execution = null;
             job = null;
@@ -67,10 +67,10 @@ public sealed partial class ExecutionPage
             loadError = null;
             hasLoaded = false;
             expectedAttemptCount = 0;
-            hasFailed = false;
+            hasEverFailed = false;
             isSkipped = false;
         }
-        loadedName = Name;
+        loadedExecutionName = Name;
         await LoadExecutionAsync();
         hasLoaded = true;
     }
@@ -106,11 +106,11 @@ public sealed partial class ExecutionPage
             if (Name != asked)
                 return;
             if (found is not null && CallerContext.Caller is { IsLimitedToLabels: true })
-                found = new JobChains(Jobs.Current.Find).RedactHiddenUpstreamJob(found);
+                found = new VisibleJobGraph(Jobs.Current.Find).RedactHiddenUpstreamJob(found);
             execution = found ?? execution;
             if (execution is not null)
                 SelectAttempt();
-            hasFailed |= execution is { Outcome: not (null or Outcome.Succeeded) };
+            hasEverFailed |= execution is { Outcome: not (null or Outcome.Succeeded) };
             job = Jobs.Current.Find(id.Job);
             loadError = null;
         }

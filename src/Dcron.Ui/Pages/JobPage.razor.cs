@@ -57,7 +57,7 @@ public sealed partial class JobPage
 
     private string SelectedTabKey => VisibleTabs.Any(t => t.Key == AskedTab) ? AskedTab! : "";
 
-    private JobId Id { get; set; }
+    private JobId ParsedJobId { get; set; }
 
     private string EscapedName => Uri.EscapeDataString(Name);
 
@@ -68,13 +68,13 @@ public sealed partial class JobPage
     {
         if (!JobId.TryParse(Name, out var id))
         {
-            Id = default;
+            ParsedJobId = default;
             job = null;
             hasLoaded = true;
             return;
         }
 
-        Id = id;
+        ParsedJobId = id;
         job = Jobs.Current.Find(id);
         if (job is null)
         {
@@ -100,13 +100,13 @@ public sealed partial class JobPage
 
     protected override Task RefreshAsync()
     {
-        if (Id.Value is null)
+        if (ParsedJobId.Value is null)
             return Task.CompletedTask;
         // A job that was just created may not be in the read model yet.
         var isSettled = job?.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10);
-        if (Jobs.Current.Find(Id) is { } found)
+        if (Jobs.Current.Find(ParsedJobId) is { } found)
             job = found;
-        else if (isSettled && Jobs.Current is { IsComplete: true, StaleSince: null })
+        else if (isSettled && Jobs.Current is { IsFullyLoaded: true, StaleSince: null })
             job = null;
         UpdateBlockers();
         return Task.CompletedTask;
@@ -124,7 +124,7 @@ public sealed partial class JobPage
     private async Task ShowActionDialogAsync(BulkKind kind)
     {
         var parameters = new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } };
-        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.GetDialogTitle(kind, 1), parameters);
+        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkActionFormatter.GetDialogTitle(kind, 1), parameters);
         if (kind == BulkKind.Delete && await dialog.Result is { Data: true })
             Navigation.NavigateInScope("jobs");
     }

@@ -13,13 +13,13 @@ public sealed partial class JobsPage
 {
     private readonly HashSet<JobId> selectedJobIds = [];
     private readonly Queue<string> pendingUrls = new();
-    private ShownJobs jobList = null!;
+    private JobListViewModel jobList = null!;
     private Virtualize<JobListRow>? virtualizedRows;
     private DateTimeOffset now;
     private bool isPointerOverList;
     private JobBlockers blockers = JobBlockers.None;
 
-    // Makes the page render on any change of the query string, which JobsAddress parses.
+    // Makes the page render on any change of the query string, which JobListUrl parses.
     [SupplyParameterFromQuery]
     private string? Label { get; set; }
 
@@ -29,7 +29,7 @@ public sealed partial class JobsPage
         Enum.GetValues<BulkKind>()
             .Where(kind => kind is not (BulkKind.Edit or BulkKind.Delete) || CallerContext.HasPermission(Right.Edit));
 
-    private bool HasNoJobs => Jobs.Current is { IsComplete: true, Count: 0 };
+    private bool HasNoJobs => Jobs.Current is { IsFullyLoaded: true, Count: 0 };
 
     private (string? State, int Count)[] JobCountsByState
     {
@@ -40,7 +40,7 @@ public sealed partial class JobsPage
             return
             [
                 (null, summary.Health.TotalCount),
-                (ShownJobs.FailingStateName, summary.FailingJobNames.Count),
+                (JobListViewModel.FailingStateName, summary.FailingJobNames.Count),
                 ("running", running),
                 ("paused", summary.PausedCount),
             ];
@@ -54,7 +54,7 @@ public sealed partial class JobsPage
 
     protected override void OnInitialized()
     {
-        jobList = new ShownJobs(Jobs, Summaries, Clock);
+        jobList = new JobListViewModel(Jobs, Summaries, Clock);
         blockers = Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow());
         now = GetNowTruncatedToSeconds();
     }
@@ -69,7 +69,7 @@ public sealed partial class JobsPage
         }
 
         if (!mine)
-            ApplyQuery(JobsAddress.Parse(Navigation.Uri));
+            ApplyQuery(JobListUrl.Parse(Navigation.Uri));
         return virtualizedRows?.RefreshDataAsync() ?? Task.CompletedTask;
     }
 
@@ -89,7 +89,7 @@ public sealed partial class JobsPage
         // Typing replaces the history entry instead of adding one per keystroke.
         var typing = query with { SearchText = null } == jobList.Query with { SearchText = null };
         ApplyQuery(query);
-        var address = Navigation.ToAbsoluteUri(JobsAddress.FromQuery(query)).AbsoluteUri;
+        var address = Navigation.ToAbsoluteUri(JobListUrl.FromQuery(query)).AbsoluteUri;
         if (address == Navigation.Uri)
             return;
         pendingUrls.Enqueue(address);
@@ -137,7 +137,10 @@ public sealed partial class JobsPage
         var readModel = Jobs.Current;
         var jobs = selectedJobIds.Order().Select(readModel.Find).OfType<JobView>().ToList();
         var parameters = new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, jobs } };
-        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.GetDialogTitle(kind, jobs.Count), parameters);
+        var dialog = await Dialogs.ShowAsync<BulkDialog>(
+            BulkActionFormatter.GetDialogTitle(kind, jobs.Count),
+            parameters
+        );
         if (await dialog.Result is { Canceled: false })
             selectedJobIds.Clear();
     }

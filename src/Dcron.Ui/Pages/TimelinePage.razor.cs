@@ -47,7 +47,7 @@ public sealed partial class TimelinePage
 
     private TimeWindow Window => parsedWindow ?? TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer)!;
 
-    private TimeSpan BarWidth => Window.Date is null ? Window.StepDuration : TimeSpan.FromMinutes(15);
+    private TimeSpan BarDuration => Window.Date is null ? Window.StepDuration : TimeSpan.FromMinutes(15);
 
     private TimeSpan AxisLabelInterval => Window.Date is not null ? TimeSpan.FromHours(3) : Window.StepDuration * 15;
 
@@ -99,7 +99,7 @@ public sealed partial class TimelinePage
             var (ran, comes) = ShowsRunList ? await ListFinishedAndDueRunsAsync(asked, of, only.Outcome) : ([], []);
             if (asked != Window || only != filter)
                 return;
-            windowTotals = StepWords.Merge([.. read.Steps]);
+            windowTotals = TimelineStepFormatter.Merge([.. read.Steps]);
             timelineView = read with { Steps = [.. read.Steps.Select(only.FilterByOutcome)] };
             finishedExecutions = ran;
             dueJobs = comes;
@@ -110,7 +110,7 @@ public sealed partial class TimelinePage
                 : [];
             chartBars = asked.Date is null
                 ? timelineView.Steps
-                : timelineView.Steps.MergeEvery((int)(BarWidth / read.StepDuration));
+                : timelineView.Steps.MergeInGroupsOf((int)(BarDuration / read.StepDuration));
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
@@ -140,7 +140,9 @@ public sealed partial class TimelinePage
                 To = asked.To.AddSeconds(-1),
                 Outcomes = outcome is { } one ? [one] : [],
             };
-            ran.AddRange((await Client.FindExecutionsAsync(query, null, MaxListedRuns, CancellationToken.None)).Items);
+            ran.AddRange(
+                (await Client.SearchExecutionsAsync(query, null, MaxListedRuns, CancellationToken.None)).Items
+            );
             if (outcome is null)
                 comes.AddRange(
                     await Timeline.ListDueJobsAsync(asked.From, asked.To, job, MaxListedRuns, CancellationToken.None)

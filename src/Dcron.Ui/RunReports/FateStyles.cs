@@ -6,7 +6,7 @@ namespace Dcron.Ui.RunReports;
 /// <summary>The colour and icon of a due time's outcome. Null means no outcome yet.</summary>
 internal static class FateStyles
 {
-    public static string Kind(Fate? fate) =>
+    public static string GetCssClass(Fate? fate) =>
         fate switch
         {
             Fate.Ran => "ok",

@@ -26,7 +26,7 @@ public sealed partial class RunReportPage
     private DateTimeOffset nextRefreshAt = DateTimeOffset.MaxValue,
         lastRepairAt;
     private int latestRequestId;
-    private bool isCustomFormOpen;
+    private bool isCustomRangeFormOpen;
 
     [SupplyParameterFromQuery(Name = "when")]
     private string? AskedWhen { get; set; }
@@ -61,8 +61,8 @@ public sealed partial class RunReportPage
             errorMessage = $"'{AskedLabel}' is not a valid label. Use name=value, such as team=billing.";
         else
             reportQuery = new RunReportQuery(window) { Label = label, Owner = owner };
-        if (reportQuery is null && !isCustomFormOpen)
-            ToggleCustomForm();
+        if (reportQuery is null && !isCustomRangeFormOpen)
+            ToggleCustomRangeForm();
         // Skip prerendering, which would load the report twice.
         if (RendererInfo.IsInteractive)
             await RefreshAsync();
@@ -121,14 +121,14 @@ public sealed partial class RunReportPage
         return RefreshAsync();
     }
 
-    private void ToggleCustomForm()
+    private void ToggleCustomRangeForm()
     {
-        isCustomFormOpen = !isCustomFormOpen;
+        isCustomRangeFormOpen = !isCustomRangeFormOpen;
         var owners = Projection.Current.Jobs.Select(job => job.Definition.Owner);
         var names = owners.Select(who => who.Name == "" ? who.Email : who.Name);
         suggestedOwners = [.. names.Except([""]).Take(MaxSuggestedOwners)];
     }
 
-    private void SubmitCustomForm() =>
+    private void SubmitCustomRangeForm() =>
         Navigation.NavigateTo(RunReportDigest.GetPagePath(timeRangeInput?.Trim(), AskedLabel, ownerInput?.Trim()));
 }

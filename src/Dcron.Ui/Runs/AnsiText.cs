@@ -139,8 +139,8 @@ internal sealed class AnsiText
         bool Faint,
         bool Italic,
         bool Underlined,
-        string? Colour,
-        string? Background
+        string? ForegroundColour,
+        string? BackgroundColour
     )
     {
         public string CssClasses
@@ -153,8 +153,8 @@ internal sealed class AnsiText
                     Faint ? "faint" : null,
                     Italic ? "italic" : null,
                     Underlined ? "underlined" : null,
-                    Colour is null ? null : "ansi-" + Colour,
-                    Background is null ? null : "on-" + Background,
+                    ForegroundColour is null ? null : "ansi-" + ForegroundColour,
+                    BackgroundColour is null ? null : "on-" + BackgroundColour,
                 ];
                 return string.Join(' ', classes.OfType<string>());
             }
@@ -168,7 +168,16 @@ internal sealed class AnsiText
                 if (codes[i] is 38 or 48)
                 {
                     var (colour, used) = ParseExtendedColour(codes.AsSpan(i + 1));
-                    next = codes[i] == 38 ? next with { Colour = colour } : next with { Background = colour };
+                    next =
+                        codes[i] == 38
+                            ? next with
+                            {
+                                ForegroundColour = colour,
+                            }
+                            : next with
+                            {
+                                BackgroundColour = colour,
+                            };
                     i += used;
                     continue;
                 }
@@ -190,12 +199,12 @@ internal sealed class AnsiText
                 22 => this with { Bold = false, Faint = false },
                 23 => this with { Italic = false },
                 24 => this with { Underlined = false },
-                >= 30 and <= 37 => this with { Colour = ColourNames[code - 30] },
-                39 => this with { Colour = null },
-                >= 40 and <= 47 => this with { Background = ColourNames[code - 40] },
-                49 => this with { Background = null },
-                >= 90 and <= 97 => this with { Colour = "bright-" + ColourNames[code - 90] },
-                >= 100 and <= 107 => this with { Background = ColourNames[code - 100] },
+                >= 30 and <= 37 => this with { ForegroundColour = ColourNames[code - 30] },
+                39 => this with { ForegroundColour = null },
+                >= 40 and <= 47 => this with { BackgroundColour = ColourNames[code - 40] },
+                49 => this with { BackgroundColour = null },
+                >= 90 and <= 97 => this with { ForegroundColour = "bright-" + ColourNames[code - 90] },
+                >= 100 and <= 107 => this with { BackgroundColour = ColourNames[code - 100] },
                 _ => this,
             };
 

@@ -15,7 +15,7 @@ public sealed partial class OutputView
     private int maxVisibleLines = 500;
     private string? filterText;
     private string? streamError;
-    private bool isFollowing = true;
+    private bool isFollowingOutput = true;
     private bool hasStreamEnded;
     private bool hasNewOutput;
 
@@ -31,11 +31,11 @@ public sealed partial class OutputView
             ? outputText.LineCountText
             : $"{matchingLines.Count.ToString("N0", CultureInfo.InvariantCulture)} found in {outputText.LineCountText}";
 
-    protected override void OnParametersSet() => UpdateVisibleLines();
+    protected override void OnParametersSet() => UpdateMatchingLines();
 
     protected override bool ShouldRender()
     {
-        UpdateVisibleLines();
+        UpdateMatchingLines();
         return true;
     }
 
@@ -43,7 +43,7 @@ public sealed partial class OutputView
     {
         if (firstRender)
             _ = StreamOutputAsync();
-        if (!hasNewOutput || !isFollowing)
+        if (!hasNewOutput || !isFollowingOutput)
             return;
         hasNewOutput = false;
         await Script.InvokeVoidAsync("dcron.scrollToEnd", outputElement);
@@ -51,17 +51,17 @@ public sealed partial class OutputView
 
     private async Task ResumeFollowingAsync()
     {
-        if (isFollowing)
+        if (isFollowingOutput)
             await Script.InvokeVoidAsync("dcron.scrollToEnd", outputElement, true);
     }
 
     private void ShowEarlierLines()
     {
         maxVisibleLines = maxVisibleLines * 5;
-        isFollowing = false;
+        isFollowingOutput = false;
     }
 
-    private void UpdateVisibleLines() =>
+    private void UpdateMatchingLines() =>
         matchingLines = IsExcerpt ? [.. outputText.FilterLines(null).TakeLast(5)] : outputText.FilterLines(filterText);
 
     // Renders at most a few times per second, however fast output arrives.

@@ -37,7 +37,7 @@ public sealed partial class RunDialog
     [Parameter]
     public ExecutionId? ExecutionToRerun { get; set; }
 
-    private bool MayOverride =>
+    private bool MaySetOverrides =>
         Job.Definition is { Work: ShellWork, Crontab: null } && CallerContext.HasPermission(Right.Edit);
 
     protected override void OnInitialized()
@@ -48,7 +48,7 @@ public sealed partial class RunDialog
             var value = InitialOverrides.Environment.GetValueOrDefault(input.Variable, input.Default ?? "");
             inputs[input.Variable] = value is SecretNames.Mask ? "" : value;
         }
-        if (!MayOverride)
+        if (!MaySetOverrides)
             return;
         showsOverrideFields = inputs.Count == 0 || InitialOverrides != InitialOverrides.WithOnlyInputVariables();
         var others = InitialOverrides.Environment.Where(v => !JobInput.IsInputVariableName(v.Key)).ToList();

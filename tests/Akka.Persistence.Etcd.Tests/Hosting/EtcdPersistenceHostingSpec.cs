@@ -12,7 +12,7 @@ namespace Akka.Persistence.Etcd.Tests.Hosting;
 public sealed class EtcdPersistenceHostingSpec(SharedEtcd etcd)
 {
     [Fact]
-    public async Task Persists_through_event_adapters_and_is_healthy()
+    public async Task Persists_events_through_event_adapters_and_passes_the_health_check()
     {
         using var host = await StartAsync(etcd.Endpoint, TimeSpan.FromSeconds(20));
         var actor = host.Services.GetRequiredService<ActorRegistry>().Get<WordListActor>();

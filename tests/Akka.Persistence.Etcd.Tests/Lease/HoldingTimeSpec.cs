@@ -32,7 +32,7 @@ public sealed class HoldingTimeSpec
     [Theory]
     [InlineData(1, 60)]
     [InlineData(9, -300)]
-    public void Counts_suspended_time_and_ignores_a_wall_clock_set_back(int monotonic, int wall)
+    public void A_lease_expires_during_a_suspend_and_is_not_extended_by_setting_the_clock_back(int monotonic, int wall)
     {
         var clocks = new TwoClocks();
         var time = new LeaseValidity(clocks, TimeSpan.FromSeconds(10), LeaseValidity.GetCurrentInstant(clocks));

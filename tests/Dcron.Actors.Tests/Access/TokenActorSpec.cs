@@ -72,7 +72,7 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
         Assert.Equal(clock.GetUtcNow(), (await SendAndConfirmAsync(actor, Revoke)).LastUsedAt);
 
         await WaitForMailboxAsync(Start(term: 2));
-        var copy = new TokenCopy(clock);
+        var copy = new TokenReplica(clock);
         copy.TryApply(await PollAsApiNodeAsync(Start(term: 3), 0));
 
         Assert.False(copy.TryApply(old));
@@ -80,7 +80,7 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
             (first, clock.GetUtcNow()),
             (copy.Tokens.Find("t1")!.LastUsedAt, copy.Tokens.Find("t1")!.RevokedAt)
         );
-        clock.Advance(TokenCopy.MaxAge);
+        clock.Advance(TokenReplica.MaxAge);
         Assert.True(copy.TryApply(old));
     }
 

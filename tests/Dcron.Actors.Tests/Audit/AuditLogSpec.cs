@@ -23,7 +23,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     public AuditLogSpec()
     {
         audit = new AuditLog(
-            new AuditLink(new[] { Start(new FakeAuditStore { IsDown = true }), Start(store) }.AsReadOnly, Patience),
+            new AuditClient(new[] { Start(new FakeAuditStore { IsDown = true }), Start(store) }.AsReadOnly, Patience),
             "a",
             clock,
             Sys.Log
@@ -112,7 +112,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
         await audit.CloseAsync(Patience);
 
         Assert.Equal(
-            [1, 960, .. Enumerable.Repeat(2, AuditTally.MaxEntriesPerCaller)],
+            [1, 960, .. Enumerable.Repeat(2, AuditAggregator.MaxEntriesPerCaller)],
             store.All.Select(entry => entry.Count)
         );
         Assert.Equal((PauseRequest.Who, "a  "), (store.All[0].Who, store.All[^1].Thing));

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Tests.Channels;
 /// <summary>The managed channel actor, with probes for two nodes, and a node's local copy of the channels.</summary>
 public sealed class ChannelActorSpec(ITestOutputHelper output)
     : TestKit(Store.Settings, "channels", output),
-        IFormatMark
+        IStoreFormatMarker
 {
     private static readonly ChannelKey Key = ChannelKey.Create();
     private static readonly ManagedChannel Ops = Key.EncryptCredentials(
@@ -83,7 +83,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output)
         var copy = CreateChannelCopy();
         var seen = TestActor;
         copy.Apply(new ChannelsUpdate(0, Term: 1, 1, [], []));
-        var gate = Sys.ActorOf(Props.Create(() => new ChannelGate(2, ForwardActor.Props(seen), copy)));
+        var gate = Sys.ActorOf(Props.Create(() => new AlertStartupGate(2, ForwardActor.Props(seen), copy)));
 
         gate.Tell("early");
         Assert.Null(
@@ -126,7 +126,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Accepts_an_earlier_terms_update_only_after_the_later_term_goes_silent()
+    public void Accepts_an_update_from_an_earlier_term_only_after_updates_from_the_later_term_have_stopped()
     {
         var copy = CreateChannelCopy();
         var earlier = new ChannelsUpdate(0, Term: 1, 3, [], []);
@@ -139,9 +139,10 @@ public sealed class ChannelActorSpec(ITestOutputHelper output)
         Assert.Empty(CreateChannelCopy().Current.Value.Channels);
     }
 
-    Task<StoreFormat> IFormatMark.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
+    Task<StoreFormat> IStoreFormatMarker.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
 
-    Task IFormatMark.RaiseFormatAsync(StoreFormat raised, CancellationToken cancel) => Task.FromResult(format = raised);
+    Task IStoreFormatMarker.RaiseFormatAsync(StoreFormat raised, CancellationToken cancel) =>
+        Task.FromResult(format = raised);
 
     protected override void AfterAll()
     {
@@ -153,7 +154,7 @@ public sealed class ChannelActorSpec(ITestOutputHelper output)
     private static Task<BackupPage> WaitForMailboxAsync(IActorRef actor) =>
         actor.Ask<BackupPage>(new ReadBackup(BackupPart.Channels), Until.Patience);
 
-    private ChannelCopy CreateChannelCopy() =>
+    private ChannelReplica CreateChannelCopy() =>
         new(new ChannelFiles(directory, () => Path.Combine(directory, "keys"), NullLogger.Instance), clock);
 
     private IActorRef Start(long term, bool otherIsCurrent = true)

@@ -179,7 +179,7 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Finds_and_counts_executions_across_jobs_without_the_scheduler()
     {
-        var finding = CreateClient().FindExecutionsAsync(ExecutionQuery.All, "a cursor", 10, CancellationToken.None);
+        var finding = CreateClient().SearchExecutionsAsync(ExecutionQuery.All, "a cursor", 10, CancellationToken.None);
         Assert.Equal(
             new SearchExecutions(ExecutionQuery.All, "a cursor", 10),
             await history1.ExpectMsgAsync<SearchExecutions>()
@@ -202,7 +202,7 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Asks_the_scheduler_whether_a_recently_recorded_execution_has_finished()
     {
-        var finding = CreateClient().FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
+        var finding = CreateClient().SearchExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<SearchExecutions>();
         history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon)], null)));
         await scheduler.ExpectMsgAsync<AskOpen>();
@@ -217,7 +217,7 @@ public sealed class DcronClientSpec : TestKit
     {
         var recorded = SucceededExecution(Noon.AddHours(-1));
         var finding = CreateClientWithOpenExecutions(OpenExecution(recorded.Id.Due))
-            .FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
+            .SearchExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<SearchExecutions>();
         history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([recorded], null)));
         await scheduler.ExpectMsgAsync<AskOpen>();
@@ -272,7 +272,7 @@ public sealed class DcronClientSpec : TestKit
     public async Task Refills_a_filtered_page_after_dropping_an_unfinished_execution()
     {
         var wanted = ExecutionQuery.All with { Outcomes = [Outcome.Succeeded] };
-        var finding = CreateClient().FindExecutionsAsync(wanted, null, 2, CancellationToken.None);
+        var finding = CreateClient().SearchExecutionsAsync(wanted, null, 2, CancellationToken.None);
         await history1.ExpectMsgAsync(new SearchExecutions(wanted, null, 2));
         history1.Reply(
             new ExecutionsListed(
@@ -353,7 +353,7 @@ public sealed class DcronClientSpec : TestKit
         );
 
     [Fact]
-    public async Task Returns_no_due_time_accounting_for_an_unknown_job()
+    public async Task Listing_due_time_outcomes_returns_null_for_an_unknown_job()
     {
         var finding = CreateClient().ListDueTimeOutcomesAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
         await scheduler.ExpectMsgAsync<FindJob>();
@@ -363,7 +363,7 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task The_why_query_combines_data_from_the_job_roster_nodes_history_and_queue()
+    public async Task Explaining_a_jobs_runs_combines_data_from_the_scheduler_the_node_list_and_the_history()
     {
         var open = OpenExecution(Noon);
         SetAutoReply(

@@ -118,7 +118,7 @@ public sealed class LocalStoreSpec : IDisposable
             outbox.Add(Result(i, outputBytes: 250_000));
 
         var first = outbox.ReadOldestBatch();
-        outbox.RemoveThrough(first.LastEntryNumber);
+        outbox.RemoveEntriesThrough(first.LastEntryNumber);
 
         Assert.Equal([1, 2], AttemptNumbers(first));
         Assert.Equal((false, true), (first.IncludesAllEntries, outbox.ReadOldestBatch().IncludesAllEntries));
@@ -155,5 +155,5 @@ public sealed class LocalStoreSpec : IDisposable
     }
 
     private LocalStore Open() =>
-        new(directory, new FallbackFolder(directory) { Parent = MemoryDirectory }, warnings.Add);
+        new(directory, new FallbackFolder(directory) { ParentDirectory = MemoryDirectory }, warnings.Add);
 }

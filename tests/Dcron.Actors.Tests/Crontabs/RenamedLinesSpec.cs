@@ -82,7 +82,7 @@ public sealed class RenamedLinesSpec : IDisposable
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public void A_rename_repeats_no_due_time_when_the_nodes_clock_is_ahead(bool wasOnce, bool isOnce)
+    public void A_rename_does_not_run_a_due_time_twice_when_the_nodes_clock_is_ahead(bool wasOnce, bool isOnce)
     {
         var (before, after) = Lines(wasOnce, isOnce);
         var a = world.AddMachine("a", before);

@@ -12,7 +12,7 @@ public sealed class ExecutionLeaseSpec
         C = CreateAddress("c"),
         D = CreateAddress("d");
 
-    private readonly ManualClock clock = new() { Milliseconds = 100_000 };
+    private readonly ManualClock clock = new() { ElapsedMilliseconds = 100_000 };
     private readonly ExecutionLease lease;
 
     public ExecutionLeaseSpec() => lease = new ExecutionLease(TimeSpan.FromSeconds(3), clock);
@@ -36,7 +36,7 @@ public sealed class ExecutionLeaseSpec
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void Requires_confirmations_from_enough_schedulers_to_survive_a_split(
+    public void Requires_confirmation_from_a_group_of_schedulers_that_would_survive_a_network_partition(
         string schedulers,
         string confirming,
         bool valid
@@ -53,18 +53,18 @@ public sealed class ExecutionLeaseSpec
     {
         var first = lease.BeginRequest([A, B, C]);
         lease.RecordConfirmation(A, first);
-        clock.Milliseconds += 1000;
+        clock.ElapsedMilliseconds += 1000;
         var second = lease.BeginRequest([A, B, C]);
         lease.RecordConfirmation(B, second);
 
-        clock.Milliseconds = first + 2999;
+        clock.ElapsedMilliseconds = first + 2999;
         Assert.True(lease.IsValid);
-        clock.Milliseconds++;
+        clock.ElapsedMilliseconds++;
         Assert.False(lease.IsValid);
 
         lease.RecordConfirmation(C, second);
         Assert.True(lease.IsValid);
-        clock.Milliseconds = second + 3000;
+        clock.ElapsedMilliseconds = second + 3000;
         Assert.False(lease.IsValid);
     }
 
@@ -75,7 +75,7 @@ public sealed class ExecutionLeaseSpec
     {
         foreach (var by in (Address[])[A, B, C])
             lease.RecordConfirmation(by, lease.BeginRequest([A, B, C]));
-        clock.Milliseconds += 25_000;
+        clock.ElapsedMilliseconds += 25_000;
 
         lease.RecordConfirmation(A, lease.BeginRequest([A, B, C]));
         Assert.False(lease.IsValid);
@@ -100,9 +100,9 @@ public sealed class ExecutionLeaseSpec
         lease.RecordConfirmation(A, stamp + 1);
         Assert.False(lease.IsValid);
         lease.RecordConfirmation(A, stamp);
-        clock.Milliseconds += 10;
+        clock.ElapsedMilliseconds += 10;
         lease.RecordConfirmation(A, stamp - 500);
-        clock.Milliseconds = stamp + 2999;
+        clock.ElapsedMilliseconds = stamp + 2999;
         Assert.True(lease.IsValid);
     }
 
@@ -111,9 +111,9 @@ public sealed class ExecutionLeaseSpec
     {
         Assert.False(lease.IsRenewalOverdue);
         lease.BeginRequest([A]);
-        clock.Milliseconds += 2999;
+        clock.ElapsedMilliseconds += 2999;
         Assert.False(lease.IsRenewalOverdue);
-        clock.Milliseconds++;
+        clock.ElapsedMilliseconds++;
         Assert.True(lease.IsRenewalOverdue);
         lease.RecordConfirmation(A, lease.BeginRequest([A]));
         Assert.False(lease.IsRenewalOverdue);
@@ -155,13 +155,13 @@ public sealed class ExecutionLeaseSpec
     }
 
     [Fact]
-    public void The_lease_starts_at_the_membership_table_read_or_else_needs_joining_schedulers_to_confirm()
+    public void The_lease_starts_at_the_membership_table_read_and_without_one_joining_schedulers_must_also_confirm()
     {
         var stamp = lease.BeginRequest([A], [B]);
         lease.RecordConfirmation(A, stamp, new MembershipVerdict(true, true, TimeSpan.FromSeconds(1)));
-        clock.Milliseconds = stamp + 1999;
+        clock.ElapsedMilliseconds = stamp + 1999;
         Assert.True(lease.IsValid);
-        clock.Milliseconds++;
+        clock.ElapsedMilliseconds++;
         Assert.False(lease.IsValid);
 
         stamp = lease.BeginRequest([A], [B]);
@@ -188,6 +188,6 @@ public sealed class ExecutionLeaseSpec
 
     private sealed class ManualClock : IBootClock
     {
-        public long Milliseconds { get; set; }
+        public long ElapsedMilliseconds { get; set; }
     }
 }

@@ -42,7 +42,7 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     }
 
     [Fact]
-    public async Task A_restart_leaves_commands_running_if_the_scheduler_awaits_the_node()
+    public async Task A_restart_leaves_commands_running_if_the_scheduler_will_wait_for_the_node_to_return()
     {
         var shim = CreateShimWithCommands(NonExclusive, Exclusive);
         var executor = await StartAdoptingExecutorAsync();
@@ -105,7 +105,7 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
             ShimCommandLine = ["/usr/bin/false"],
         };
         using var ledger = OpenLedger(Owner);
-        ledger.TryRecordStarts([.. commands.Select(command => new DueStart(command, Noon))]);
+        ledger.TryRecordStarts([.. commands.Select(command => new DueAttemptStart(command, Noon))]);
         return new ScriptedShim(Settings.ShimFolder!, Owner, commands);
     }
 

@@ -38,7 +38,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_draining_node_starts_per_node_lines_until_its_running_attempt_ends_or_the_timeout_nears(
+    public async Task A_draining_node_keeps_starting_per_node_lines_until_its_attempt_ends_or_the_drain_nearly_times_out(
         bool ends
     )
     {

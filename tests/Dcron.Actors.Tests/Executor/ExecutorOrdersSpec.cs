@@ -25,7 +25,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
-    public async Task Reports_its_ledger_and_previous_term_to_a_new_scheduler()
+    public async Task Reports_its_running_and_armed_attempts_and_the_previous_term_to_a_new_scheduler()
     {
         var executor = await StartConnectedAsync();
         await StartAttemptAsync(executor, Attempt("a", Noon));

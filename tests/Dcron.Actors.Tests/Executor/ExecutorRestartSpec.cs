@@ -37,7 +37,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
         var record = Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
         Assert.Equal(
             (running.Id, Outcome.Lost, running.Revision, running.History),
-            (record.Id, record.Result.Outcome, record.Revision, record.RetentionPolicy)
+            (record.Id, record.Result.Outcome, record.JobRevision, record.RetentionPolicy)
         );
     }
 
@@ -81,7 +81,7 @@ public sealed class ExecutorRestartSpec : ExecutorTest
         var next = await RestartAsync(executor);
         await SendHelloToNextProcessAsync(next);
         await ExpectResultAsync();
-        next.Tell(new Pulse(1, Next, BootClock.Milliseconds));
+        next.Tell(new Pulse(1, Next, BootClock.ElapsedMilliseconds));
         next.Tell(new OrderBatch(2, Next, 1, [new Order.Arm(attempt)]), Scheduler.Ref);
         await Scheduler.ExpectMsgAsync<OrdersTaken>();
         await WaitUntilIdleAsync(next);

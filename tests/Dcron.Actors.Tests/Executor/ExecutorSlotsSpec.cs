@@ -109,7 +109,7 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Limits_slots_to_the_current_open_file_limit_and_reports_it()
     {
         long limit = 1024;
-        Settings = Settings with { MaxRunningAttempts = 1500, MaxRunningIsConfigured = true };
+        Settings = Settings with { MaxRunningAttempts = 1500, IsMaxRunningConfigured = true };
         MeasureOpenFiles = _ => new OpenFiles(Volatile.Read(ref limit), 866);
         var executor = await StartConnectedAsync();
         await GrantLeaseAsync(executor);

@@ -63,7 +63,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
-    public async Task Sends_a_long_ledger_in_parts()
+    public async Task Splits_a_long_list_of_armed_attempts_into_several_reports()
     {
         var executor = await StartConnectedAsync();
         await SendOrdersAsync(
@@ -99,8 +99,8 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
         var executor = await StartConnectedAsync();
         await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon)));
 
-        executor.Tell(new Pulse(1, new Incarnation(8), BootClock.Milliseconds));
-        executor.Tell(new Pulse(1, Self, BootClock.Milliseconds + 1));
+        executor.Tell(new Pulse(1, new Incarnation(8), BootClock.ElapsedMilliseconds));
+        executor.Tell(new Pulse(1, Self, BootClock.ElapsedMilliseconds + 1));
         await WaitUntilIdleAsync(executor);
 
         Assert.Equal(0, Runner.StartedCount);
@@ -135,7 +135,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
         var expected = new PulseRequest(
             "n1",
             Self,
-            BootClock.Milliseconds,
+            BootClock.ElapsedMilliseconds,
             Noon.AddSeconds(1),
             Armed: 2,
             Running: 0,

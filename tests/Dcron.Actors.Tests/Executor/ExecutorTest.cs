@@ -87,7 +87,7 @@ public abstract class ExecutorTest(ITestOutputHelper output)
     /// <summary>Grants the execution lease for one lease period from now.</summary>
     private protected async Task GrantLeaseAsync(IActorRef executor)
     {
-        executor.Tell(new Pulse(1, Self, BootClock.Milliseconds));
+        executor.Tell(new Pulse(1, Self, BootClock.ElapsedMilliseconds));
         await WaitUntilIdleAsync(executor);
     }
 
@@ -200,7 +200,7 @@ internal sealed class SteppedBootClock(FakeTimeProvider clock) : IBootClock
 {
     private long suspended;
 
-    public long Milliseconds =>
+    public long ElapsedMilliseconds =>
         (clock.GetTimestamp() / (clock.TimestampFrequency / 1000)) + Volatile.Read(ref suspended);
 
     public void Suspend(TimeSpan length) => Interlocked.Add(ref suspended, (long)length.TotalMilliseconds);

@@ -91,7 +91,7 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_link_drops_and_logs_results_from_another_process_of_its_node()
+    public async Task An_executor_link_drops_and_logs_results_from_a_different_process_of_the_same_node()
     {
         var partition = CreateTestProbe();
         var executor = CreateTestProbe();

@@ -9,7 +9,7 @@ public sealed class RoundTripsSpec
     private static readonly Address One = new("akka.tcp", "dcron", "n1", 4053);
     private static readonly Address Other = new("akka.tcp", "dcron", "n2", 4053);
 
-    private readonly ManualClock clock = new() { Milliseconds = 10_000 };
+    private readonly ManualClock clock = new() { ElapsedMilliseconds = 10_000 };
     private readonly RoundTrips trips;
 
     public RoundTripsSpec() => trips = new RoundTrips(clock);
@@ -34,13 +34,13 @@ public sealed class RoundTripsSpec
     public void Forgets_samples_older_than_the_measurement_window()
     {
         trips.Record(One, 9_998);
-        clock.Milliseconds = 12_000;
+        clock.ElapsedMilliseconds = 12_000;
         trips.Record(One, 11_980);
-        clock.Milliseconds = 9_998 + 4_499;
+        clock.ElapsedMilliseconds = 9_998 + 4_499;
         Assert.Equal(TimeSpan.FromMilliseconds(3), trips.GetShortestRoundTrip(One));
-        clock.Milliseconds++;
+        clock.ElapsedMilliseconds++;
         Assert.Equal(TimeSpan.FromMilliseconds(21), trips.GetShortestRoundTrip(One));
-        clock.Milliseconds = 16_480;
+        clock.ElapsedMilliseconds = 16_480;
         Assert.Null(trips.GetShortestRoundTrip(One));
     }
 
@@ -55,6 +55,6 @@ public sealed class RoundTripsSpec
 
     private sealed class ManualClock : IBootClock
     {
-        public long Milliseconds { get; set; }
+        public long ElapsedMilliseconds { get; set; }
     }
 }

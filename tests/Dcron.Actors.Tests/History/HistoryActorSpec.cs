@@ -207,7 +207,7 @@ public sealed class HistoryActorSpec : TestKit
         history.Tell(new ReadRange(Backup, Noon, Noon.AddDays(1)), sender);
         Assert.Equal([found], (await ExpectAsync<RangeRead>()).Range.Executions);
         history.Tell(new ReadChart(Noon.AddDays(-1), Noon.AddDays(1), TimeSpan.FromDays(2), null), sender);
-        Assert.Equal(1, (await ExpectAsync<ChartRead>()).Chart.Steps.Single().Total);
+        Assert.Equal(1, (await ExpectAsync<ChartRead>()).Chart.Steps.Single().TotalCount);
     }
 
     [Fact]
@@ -254,7 +254,7 @@ public sealed class HistoryActorSpec : TestKit
     }
 
     [Fact]
-    public async Task Reports_for_a_day_that_the_size_limit_removed_history()
+    public async Task Health_reports_history_removed_by_the_size_limit_for_24_hours()
     {
         Assert.Equal("", (await GetHealthAsync()).Eviction);
 

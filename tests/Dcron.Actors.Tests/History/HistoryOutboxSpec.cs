@@ -90,7 +90,7 @@ public sealed class HistoryOutboxSpec
     [Fact]
     public void Drops_the_oldest_output_with_a_reason_but_keeps_the_records()
     {
-        var small = new HistoryOutbox(outputBound: 5_000);
+        var small = new HistoryOutbox(dropOutputAboveBytes: 5_000);
         for (var i = 0; i < 4; i++)
             small.Add(
                 Attempt(i, output: new string('é', 1_000), outcome: Outcome.Failed, reason: i == 0 ? "" : "exit code 1")
@@ -109,7 +109,7 @@ public sealed class HistoryOutboxSpec
     [Fact]
     public void Drops_the_oldest_records_as_a_last_resort_and_returns_their_ids()
     {
-        var small = new HistoryOutbox(outputBound: 500, recordBound: 1_000);
+        var small = new HistoryOutbox(dropOutputAboveBytes: 500, dropRecordsAboveBytes: 1_000);
         var givenUp = Enumerable.Range(0, 20).SelectMany(i => small.Add(Attempt(i))).ToList();
         var kept = small.TakeBatchesToSend(Noon).SelectMany(s => s.Batch.Attempts).Select(a => a.Id).ToList();
         Assert.NotEmpty(kept);

@@ -21,11 +21,11 @@ public sealed class HistoryRepliesSpec
             .ToImmutableArray();
 
         var page = HistoryReplies
-            .ForPage(new Page<RecordedExecution>(items, null), id => ExecutionCursor.After(id).ToString())
+            .ForPage(new Page<RecordedExecution>(items, null), id => ExecutionCursor.AfterExecution(id).ToString())
             .Page;
 
         Assert.Equal(items.Take(3), page.Items);
-        Assert.Equal(ExecutionCursor.After(items[2].Id), ExecutionCursor.Parse(page.Next!));
+        Assert.Equal(ExecutionCursor.AfterExecution(items[2].Id), ExecutionCursor.Parse(page.Next!));
     }
 
     [Fact]
@@ -75,7 +75,9 @@ public sealed class HistoryRepliesSpec
             Overrides = RunOverrides.None with { Arguments = [new string('x', argumentLength)] },
         };
         var reason = new string('x', reasonLength);
-        var attempts = Enumerable.Range(0, 100).Select(i => Attempt(i, reason: reason) with { Request = request });
+        var attempts = Enumerable
+            .Range(0, 100)
+            .Select(i => Attempt(i, reason: reason) with { ManualRunRequest = request });
         var execution = new RecordedExecution(Attempt(0).Id.Execution, [.. attempts]);
 
         var found = HistoryReplies.ForExecution(execution);
@@ -84,7 +86,7 @@ public sealed class HistoryRepliesSpec
         Assert.All<object>([found, listed], answer =>
             Assert.InRange(MessageSize.OfMessage(answer), 1, MessageSize.MaxBytes)
         );
-        Assert.Equal((100, request), (found.Execution!.Attempts.Length, found.Execution.Attempts[0].Request));
+        Assert.Equal((100, request), (found.Execution!.Attempts.Length, found.Execution.Attempts[0].ManualRunRequest));
     }
 
     [Fact]

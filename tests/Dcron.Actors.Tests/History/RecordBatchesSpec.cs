@@ -33,7 +33,7 @@ public sealed class RecordBatchesSpec
         {
             PlannedAt = Noon,
             ExpectedStartAt = Noon.AddSeconds(1),
-            Request = new RunRequest(true, RunOverrides.None),
+            ManualRunRequest = new RunRequest(true, RunOverrides.None),
         };
         var zero = DateTimeOffset.UnixEpoch;
         var bare = new AttemptRecord(

@@ -116,12 +116,12 @@ public sealed class TrimPlanSpec
         plan.QueueJobsDueForTrim(Noon, shouldPostpone: job => job.Value == "job-7", hasPacks: true);
         var steps = new List<Dictionary<JobId, HistoryPolicy>>();
         while (plan.HasQueuedJobs)
-            steps.Add(plan.DequeueNextStep(20));
+            steps.Add(plan.DequeueJobBatch(20));
 
         Assert.Equal(1_999, steps.Sum(step => step.Count));
-        Assert.Distinct(steps.SelectMany(step => step.Keys.Select(Shelves.BucketOf).Distinct()));
+        Assert.Distinct(steps.SelectMany(step => step.Keys.Select(PackGroups.BucketOf).Distinct()));
         plan.QueueJobsDueForTrim(Noon.AddMinutes(1));
-        Assert.Equal([JobId.Parse("job-7")], plan.DequeueNextStep(20).Keys);
+        Assert.Equal([JobId.Parse("job-7")], plan.DequeueJobBatch(20).Keys);
     }
 
     [Fact]
@@ -131,8 +131,8 @@ public sealed class TrimPlanSpec
             plan.RecordAttempt(CreateRecord("job-" + i, second: i % 2), Noon);
         plan.QueueJobsDueForTrim(Noon);
 
-        Assert.Equal(["job-0", "job-2", "job-4"], plan.DequeueNextStep(3).Keys.Select(job => job.Value));
-        Assert.Equal(["job-1", "job-3", "job-5"], plan.DequeueNextStep(3).Keys.Select(job => job.Value));
+        Assert.Equal(["job-0", "job-2", "job-4"], plan.DequeueJobBatch(3).Keys.Select(job => job.Value));
+        Assert.Equal(["job-1", "job-3", "job-5"], plan.DequeueJobBatch(3).Keys.Select(job => job.Value));
     }
 
     private bool PlansTrimAt(DateTimeOffset now)

@@ -139,10 +139,10 @@ public sealed class UplinkSpec : IAsyncDisposable
     {
         Start();
         var line = await AcceptConnectionAsync(0, LinkOffer.Open);
-        line.PulseIntervalSeconds = pace;
+        line.LeaseRenewalSeconds = pace;
         for (var second = 0; second < 7; second++)
             line.CheckLivenessAndSendHeartbeat(brokenAfter: 9);
-        Assert.Equal(quiet, line.SilentSeconds);
+        Assert.Equal(quiet, line.HeartbeatOverdueSeconds);
     }
 
     [Fact]
@@ -193,7 +193,7 @@ public sealed class UplinkSpec : IAsyncDisposable
         var executor = new ForwardingRef(system, new RootActorPath(Address.AllSystems), (message, _) =>
             received.Writer.TryWrite(message)
         );
-        var uplink = new Uplink(
+        var uplink = new UplinkDependencies(
             executor,
             new LinkedPeers(),
             () => { },

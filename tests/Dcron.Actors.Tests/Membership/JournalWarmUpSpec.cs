@@ -27,7 +27,7 @@ public sealed class JournalWarmUpSpec(ITestOutputHelper output)
         await warmUp.Ask<ActorIdentity>(new Identify(null));
         Assert.Null(await FindJournalAsync());
 
-        clock.Advance(JournalWarmUp.DelayAfterFounding);
+        clock.Advance(JournalWarmUp.DelayAfterClusterFormation);
 
         await ExpectTerminatedAsync(warmUp);
         Assert.NotNull(await FindJournalAsync());

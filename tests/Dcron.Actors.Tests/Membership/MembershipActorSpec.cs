@@ -92,13 +92,13 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
         var directory = Sys.ActorOf(
             Props.Create(() => new NodeDirectoryActor(TimeProvider.System, membership)),
-            ClusterPeers.DirectoryName
+            ClusterPeers.NodeDirectoryName
         );
         await AwaitBothNodesListedAsync(directory);
         Sys.EventStream.Publish(new MembershipMode(IsTableAuthoritative: true));
         var asked = other.ActorOf(
             Props.Create(() => new NodeDirectoryActor(TimeProvider.System, null)),
-            ClusterPeers.DirectoryName
+            ClusterPeers.NodeDirectoryName
         );
         await AwaitBothNodesListedAsync(asked);
 

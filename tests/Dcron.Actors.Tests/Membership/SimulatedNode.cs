@@ -178,7 +178,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         evictedSince = isStranger ? evictedSince ?? world.Now : null;
         if (
             evictedSince is { } since
-            && world.Now - since > EvictionDetector.RequiredEvictedRounds * SimulatedWorld.Second
+            && world.Now - since > EvictionDetector.RequiredEvictionConfirmations * SimulatedWorld.Second
         )
             world.Terminate(this, "a stranger here");
     }
@@ -191,17 +191,17 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         if (!IsMember)
             return GossipView.None;
         var view = View;
-        ImmutableArray<SeenNode> nodes =
+        ImmutableArray<GossipMember> nodes =
         [
-            .. view.Select(m => new SeenNode(
+            .. view.Select(m => new GossipMember(
                 world.GetListedNode(m.Key),
                 world.IsSchedulerNode(m.Key),
                 true,
                 m.Value switch
                 {
-                    SimulatedStatus.Joining => SeenStatus.Joining,
-                    SimulatedStatus.Up => SeenStatus.Up,
-                    _ => SeenStatus.Down,
+                    SimulatedStatus.Joining => GossipMemberStatus.Joining,
+                    SimulatedStatus.Up => GossipMemberStatus.Up,
+                    _ => GossipMemberStatus.Down,
                 }
             )),
         ];

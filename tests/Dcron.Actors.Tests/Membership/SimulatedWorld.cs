@@ -62,7 +62,7 @@ internal sealed class SimulatedWorld : IBootClock
     /// <summary>If true, membership table writes succeed but their responses are lost.</summary>
     public bool LosesWriteResponses { get; set; }
 
-    long IBootClock.Milliseconds => (long)Now.TotalMilliseconds;
+    long IBootClock.ElapsedMilliseconds => (long)Now.TotalMilliseconds;
 
     public void Advance(TimeSpan time)
     {

@@ -18,7 +18,7 @@ public sealed class UnreachableTrackerSpec
     [InlineData("ba ca xa", "cy", "a")] // even then, one report is not enough
     [InlineData("cx", "", "c")] // only c cannot reach x, so c is at fault
     [InlineData("cx", "xc", "x")] // x's report confirms the broken link
-    public void Finds_lost_members_from_lasting_unreachability_reports_and_recent_ones_that_confirm_them(
+    public void Finds_lost_members_from_stable_unreachability_reports_and_uses_recent_reports_only_as_confirmation(
         string lasting,
         string young,
         string silent

@@ -30,7 +30,9 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
 
         // The last heartbeat showed the node's clock a minute ahead, with a 3 ms round trip.
-        Sys.EventStream.Publish(new NodeClock(OtherIncarnation, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(3)));
+        Sys.EventStream.Publish(
+            new ClockOffsetMeasured(OtherIncarnation, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(3))
+        );
         PublishDisassociation();
 
         var died = new NodeDied(OtherIncarnation, Noon + TimeSpan.FromMinutes(1) + TimeSpan.FromMilliseconds(8));
@@ -49,10 +51,13 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
         await StartAsync(new FakePortProbe(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
 
-        Sys.EventStream.Publish(new NodeClock(OtherIncarnation, TimeSpan.FromSeconds(-9), RoundTrip: null));
+        Sys.EventStream.Publish(new ClockOffsetMeasured(OtherIncarnation, TimeSpan.FromSeconds(-9), RoundTrip: null));
         PublishDisassociation();
 
-        Assert.Equal(Noon + TimeSpan.FromMilliseconds(105), (await ExpectMsgAsync<NodeDied>(Patience)).StoppedBy);
+        Assert.Equal(
+            Noon + TimeSpan.FromMilliseconds(105),
+            (await ExpectMsgAsync<NodeDied>(Patience)).StoppedNoLaterThan
+        );
     }
 
     [Fact]

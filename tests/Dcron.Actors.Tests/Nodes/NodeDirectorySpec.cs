@@ -246,7 +246,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
         using var timeout = new CancellationTokenSource(Patience);
         await Cluster.Get(Sys).JoinAsync(Cluster.Get(Sys).SelfAddress, timeout.Token);
         var time = clock;
-        var directory = Sys.ActorOf(Props.Create(() => new NodeDirectoryActor(time)), ClusterPeers.DirectoryName);
+        var directory = Sys.ActorOf(Props.Create(() => new NodeDirectoryActor(time)), ClusterPeers.NodeDirectoryName);
         await AwaitAssertAsync(async () => Assert.Equal(NodeStatus.Up, await GetStatusAsync(directory)), Patience);
         return directory;
     }

@@ -10,7 +10,7 @@ public sealed class NodeProblemsSpec
         var many = NodeProblems.Join([
             "a:1: bad minute; fix it",
             "a:2: bad hour",
-            new string('x', NodeProblems.MaxLength),
+            new string('x', NodeProblems.MaxTextLength),
         ]);
 
         var listed = NodeProblems.GroupNodesByProblem([
@@ -33,7 +33,7 @@ public sealed class NodeProblemsSpec
         ];
 
         Assert.Matches(@"\Aa  \[2Jx+\.\.\.\z", cause);
-        Assert.Equal(NodeProblems.MaxLength, cause.Length);
+        Assert.Equal(NodeProblems.MaxTextLength, cause.Length);
     }
 
     [Fact]

@@ -63,7 +63,7 @@ public sealed class SurvivorsSpec
     ) => Assert.Equal(survivors, GetSurvivors(EightNodes, complaints));
 
     [Fact]
-    public void Trusts_any_unreachability_report_when_members_monitor_only_some_others()
+    public void Downs_a_node_reported_by_two_members_when_only_two_members_monitor_it()
     {
         var members = ParseMembers(EightNodes);
         Assert.DoesNotContain(

@@ -41,11 +41,11 @@ public sealed class ProjectionActorSpec : TestKit
         var first = JobsInPartition(0);
         var second = JobsInPartition(1);
         SendUpdate(1, second, partition: 1, partitions: 2);
-        await AwaitReadModelAsync(p => p.Count == second.Length && !p.IsComplete);
+        await AwaitReadModelAsync(p => p.Count == second.Length && !p.IsFullyLoaded);
         SendUpdate(1, first[..1], partition: 0, partitions: 2, whole: false);
         SendUpdate(2, first[1..], partition: 0, partitions: 2);
 
-        Assert.Equal("a b c d e f", Names((await AwaitReadModelAsync(p => p.IsComplete)).Jobs));
+        Assert.Equal("a b c d e f", Names((await AwaitReadModelAsync(p => p.IsFullyLoaded)).Jobs));
 
         static JobView[] JobsInPartition(int partition) =>
             [.. "abcdef".Select(c => Job($"{c}")).Where(j => j.Definition.Name.GetPartition(2) == partition)];
@@ -102,7 +102,7 @@ public sealed class ProjectionActorSpec : TestKit
         Assert.NotEqual(PartitionOf(mine), PartitionOf(others));
         SendUpdate(1, [mine], partition: PartitionOf(mine), partitions: 2);
         SendUpdate(1, [others], partition: PartitionOf(others), partitions: 2);
-        await AwaitReadModelAsync(p => p is { IsComplete: true, Count: 2 });
+        await AwaitReadModelAsync(p => p is { IsFullyLoaded: true, Count: 2 });
 
         SendUpdate(2, [], gone: ["a", "b"], partition: PartitionOf(mine), partitions: 2);
 
@@ -255,7 +255,7 @@ public sealed class ProjectionActorSpec : TestKit
     private async Task LoadJobsAsync(params JobView[] jobs)
     {
         SendUpdate(updateNumber = 1, jobs);
-        await AwaitReadModelAsync(p => p.IsComplete && p.Count == jobs.Length);
+        await AwaitReadModelAsync(p => p.IsFullyLoaded && p.Count == jobs.Length);
     }
 
     /// <summary>Advances the clock until the read model satisfies the condition.</summary>

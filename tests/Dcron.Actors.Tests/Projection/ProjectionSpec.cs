@@ -49,7 +49,7 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : SingleNodeTest(ou
         Assert.IsType<JobReply.Accepted>(await client.SendAsync(new JobCommand.Delete(JobId.Parse("j3")), Cancel));
         await AdvanceUntilAsync(
             scheduler,
-            () => Task.FromResult(projection.Current is { IsComplete: true, StaleSince: null, Count: 9 }),
+            () => Task.FromResult(projection.Current is { IsFullyLoaded: true, StaleSince: null, Count: 9 }),
             "the picture is that of the new term"
         );
         Assert.Equal("j0 j1 j2 j4 j5 j6 j7 j8 j9", Names(projection.Current.Jobs));

@@ -122,10 +122,12 @@ public sealed class SendersSpec
     public void Rejects_a_node_that_claims_two_names_or_another_members_address_or_incarnation()
     {
         Assert.NotNull(GetContentRefusal("api", new Content.Join(Web, ["name:web", "name:payroll"])));
-        Assert.Null(CreateAuthorization("executor", Web).CheckMembers(Members));
-        Assert.NotNull(CreateAuthorization("executor", Web with { Address = Payroll.Address }).CheckMembers(Members));
+        Assert.Null(CreateAuthorization("executor", Web).FindMemberMismatch(Members));
         Assert.NotNull(
-            CreateAuthorization("executor", Web with { Incarnation = Payroll.Incarnation }).CheckMembers(Members)
+            CreateAuthorization("executor", Web with { Address = Payroll.Address }).FindMemberMismatch(Members)
+        );
+        Assert.NotNull(
+            CreateAuthorization("executor", Web with { Incarnation = Payroll.Incarnation }).FindMemberMismatch(Members)
         );
     }
 
@@ -136,10 +138,10 @@ public sealed class SendersSpec
             gossiped =>
             {
                 Assert.Null(
-                    CreateAuthorization("executor", Web).CheckMembers([new(gossiped, ["executor", "name:web"])])
+                    CreateAuthorization("executor", Web).FindMemberMismatch([new(gossiped, ["executor", "name:web"])])
                 );
                 Assert.NotNull(
-                    CreateAuthorization("executor", Web).CheckMembers([new(gossiped, ["scheduler", "name:web"])])
+                    CreateAuthorization("executor", Web).FindMemberMismatch([new(gossiped, ["scheduler", "name:web"])])
                 );
             }
         );
@@ -153,7 +155,7 @@ public sealed class SendersSpec
         new(new NodeIdentity("c1", "web", [role]), process);
 
     private static string? GetContentRefusal(string role, Content content) =>
-        CreateAuthorization(role, Web).CheckDelivery(new Frame.Delivery(null, content), Members);
+        CreateAuthorization(role, Web).FindDeliveryViolation(new Frame.Delivery(null, content), Members);
 
     private static string? GetMessageRefusal(string role, object message)
     {

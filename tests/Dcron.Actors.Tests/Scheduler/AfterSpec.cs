@@ -180,7 +180,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
     // The test keeps one partition down by blocking its journal writes, so that it cannot write the first entry of the
     // new term.
     [Fact]
-    public async Task Dependencies_run_while_a_partition_is_down_and_it_catches_up_later()
+    public async Task Dependent_jobs_run_while_another_partition_is_down_and_that_partition_catches_up_later()
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Parse(Names[0]))));

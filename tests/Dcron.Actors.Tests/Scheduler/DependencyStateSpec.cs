@@ -24,13 +24,13 @@ public sealed class DependencyStateSpec
         Assert.False(dependencies.HandlePartitionUp(Up(0, Child, Parent), 2));
         Assert.Equal(
             (false, null, null),
-            (dependencies.IsComplete, dependencies.AllDependents, dependencies.TakeUnpublishedChanges())
+            (dependencies.HaveAllPartitionsReported, dependencies.AllDependents, dependencies.TakeUnpublishedChanges())
         );
 
         Assert.True(dependencies.HandlePartitionUp(Up(1), 2));
-        journaled.RemoveObsolete(dependencies.ParentsByJob);
+        journaled.RemoveObsoleteEdges(dependencies.ParentsByJob);
 
-        Assert.Equal([Child], dependencies.TakeUnpublishedChanges()!.Dependents[Parent]);
+        Assert.Equal([Child], dependencies.TakeUnpublishedChanges()!.DependentsByParent[Parent]);
         Assert.Null(dependencies.TakeUnpublishedChanges());
         Assert.False(dependencies.HandlePartitionUp(Up(1), 2));
     }
@@ -41,8 +41,8 @@ public sealed class DependencyStateSpec
         journaled.Recover([new ParentsNoted(Child, [Parent])]);
         dependencies.BeginTerm();
 
-        Assert.Equal([Child], dependencies.AllDependents!.Dependents[Parent]);
-        Assert.False(dependencies.IsComplete);
+        Assert.Equal([Child], dependencies.AllDependents!.DependentsByParent[Parent]);
+        Assert.False(dependencies.HaveAllPartitionsReported);
         Assert.Null(dependencies.TakeUnpublishedChanges());
     }
 
@@ -57,7 +57,7 @@ public sealed class DependencyStateSpec
 
         var news = dependencies.TakeUnpublishedChanges()!;
         Assert.Equal([Parent], news.ChangedParents!);
-        Assert.Empty(news.Dependents);
+        Assert.Empty(news.DependentsByParent);
     }
 
     [Fact]
@@ -78,9 +78,9 @@ public sealed class DependencyStateSpec
         Assert.True(journaled.ContainsAllParents(Child, [Parent]));
         Assert.False(journaled.ContainsAllParents(Parent, [Child]));
 
-        journaled.RemoveObsolete([KeyValuePair.Create(Child, ImmutableArray.Create(Parent))]);
+        journaled.RemoveObsoleteEdges([KeyValuePair.Create(Child, ImmutableArray.Create(Parent))]);
 
-        Assert.Equal([Parent], Assert.Single(journaled.All!.Value).Parents);
+        Assert.Equal([Parent], Assert.Single(journaled.Snapshot!.Value).Parents);
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class DependencyStateSpec
     {
         journaled.Add(new ParentsNoted(Child, [Parent]));
 
-        Assert.Null(journaled.All);
+        Assert.Null(journaled.Snapshot);
         Assert.False(journaled.ContainsAllParents(Child, [Parent]));
     }
 
@@ -100,7 +100,7 @@ public sealed class DependencyStateSpec
             journaled.Add(new ParentsNoted(JobId.Parse($"j{i}"), [Parent]));
         Assert.True(journaled.IsSnapshotDue);
 
-        journaled.RemoveObsolete([]);
+        journaled.RemoveObsoleteEdges([]);
 
         Assert.False(journaled.IsSnapshotDue);
     }

@@ -285,7 +285,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Announces_a_leaving_node_once_and_again_after_each_ledger()
+    public async Task Tells_partitions_once_that_a_node_is_leaving_and_repeats_it_after_each_ledger_report()
     {
         await ConnectAsync();
         link.Tell(new DrainNotice(Term, Node.Incarnation));
@@ -364,7 +364,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task Waits_for_all_ledger_parts_and_restarts_if_the_first_is_resent()
+    public async Task Waits_for_all_ledger_parts_and_starts_collecting_again_if_the_first_part_is_resent()
     {
         await ExpectHelloAsync();
         link.Tell(Ledger([Entry(0)]) with { More = true });

@@ -205,7 +205,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
             Work = new ConnectorWork { Connector = connector }.With(field, value),
         };
 
-    private sealed class BlockingFormatMarker : IFormatMark
+    private sealed class BlockingFormatMarker : IStoreFormatMarker
     {
         public TaskCompletionSource Upgrade { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

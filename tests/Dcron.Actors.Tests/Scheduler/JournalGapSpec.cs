@@ -32,7 +32,7 @@ public sealed class JournalGapSpec
     {
         partition.Recover(Entry, followsGap: true);
 
-        Assert.Equal(Kept, Assert.Single(partition.Jobs.All).Name);
+        Assert.Equal(Kept, Assert.Single(partition.Jobs.AllJobs).Name);
     }
 
     [Fact]

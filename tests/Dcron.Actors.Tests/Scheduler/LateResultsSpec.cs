@@ -117,7 +117,7 @@ public sealed class LateResultsSpec
         Assert.Empty(RunRound(Due.AddSeconds(1), r => r.TryHandleMessage(Finished(Old))));
         Assert.Empty(RunRound(Due.AddSeconds(2), r => r.TryHandleMessage(Finished(Old))));
 
-        Assert.False(partition.HasStarted(Attempt));
+        Assert.False(partition.IsAttemptStarted(Attempt));
         var line = Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text;
         Assert.Equal(
             $"Ignoring a result for attempt {Attempt} from a process of node n1 that does not own it (incarnation a1; "
@@ -177,7 +177,7 @@ public sealed class LateResultsSpec
         );
 
         Assert.False(partition.Jobs.Find(Job)!.IsRevoking);
-        Assert.True(partition.HasStarted(Attempt));
+        Assert.True(partition.IsAttemptStarted(Attempt));
     }
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class LateResultsSpec
 
         Assert.Equal(
             (Newer, Newer),
-            (partition.Nodes.GetResponsibleProcess(Old), partition.Nodes.GetResponsibleProcess(Newer))
+            (partition.Nodes.GetSuccessorOrSelf(Old), partition.Nodes.GetSuccessorOrSelf(Newer))
         );
     }
 

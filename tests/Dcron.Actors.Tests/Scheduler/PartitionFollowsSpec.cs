@@ -134,7 +134,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
 
     // The parent ran manually in the same second as its due time, and the history must show both outcomes.
     [Fact]
-    public async Task Records_a_skipped_dependent_execution_under_its_suffix()
+    public async Task Records_a_skipped_dependent_execution_with_the_ID_suffix_of_the_manual_upstream_run()
     {
         var partition = await StartAsync();
         ConnectNode1(partition);

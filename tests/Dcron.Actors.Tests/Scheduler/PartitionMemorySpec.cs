@@ -56,7 +56,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
 
         Assert.Equal(Outcome.Failed, Assert.Single(closed!.Attempts).Result!.Outcome);
         Assert.Equal(attempt.Id, Assert.Single(Assert.Single(after.Closed).Attempts).Id);
-        Clock.Advance(ExecutionFacts.RecordingGracePeriod + TimeSpan.FromMinutes(1));
+        Clock.Advance(ExecutionMerger.RecordingGracePeriod + TimeSpan.FromMinutes(1));
         Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).Evaluate)).Closed);
     }
 

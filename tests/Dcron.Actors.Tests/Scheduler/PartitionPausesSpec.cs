@@ -26,7 +26,7 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
         SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
 
         var followed = await keeper.ExpectMsgAsync<PausesApplied>();
-        Assert.Equal((0, 1, 0), (followed.PartitionIndex, followed.Version, followed.UnresponsiveNodes.Count));
+        Assert.Equal((0, 1, 0), (followed.PartitionIndex, followed.RulesVersion, followed.UnresponsiveNodes.Count));
         Assert.Equal(ClusterPause.Version, Entries.OfType<PauseRules>().Single().Version);
     }
 

@@ -20,8 +20,9 @@ public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest
         ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
         await AdvanceToAsync(partition, Due);
-        var waiting = (SlotsReported)await Owner.FishForMessageAsync(m => m is SlotsReported { Jobs.IsEmpty: false });
-        var attempt = Assert.Single(Assert.Single(waiting.Jobs).WaitingRequests).Attempt;
+        var waiting = (SlotsReported)
+            await Owner.FishForMessageAsync(m => m is SlotsReported { JobSlotUsage.IsEmpty: false });
+        var attempt = Assert.Single(Assert.Single(waiting.JobSlotUsage).WaitingRequests).Attempt;
 
         partition.Tell(new SlotsGranted(first.StartSequenceNr!.Value - 1, 1, [attempt]));
         await DrainMailboxAsync(partition);

@@ -80,7 +80,13 @@ public sealed class QuarantineSpec
     [Fact]
     public void An_exception_during_planning_quarantines_the_job()
     {
-        partition.Jobs.Set(Good, partition.Jobs.Find(Good)! with { Definition = Job(Good) with { Target = null! } });
+        partition.Jobs.SetJobState(
+            Good,
+            partition.Jobs.Find(Good)! with
+            {
+                Definition = Job(Good) with { Target = null! },
+            }
+        );
         var round = new PartitionRound(partition, Noon.AddHours(1));
         partition.Nodes.MarkReady(
             new Core.Nodes.NodeInfo(

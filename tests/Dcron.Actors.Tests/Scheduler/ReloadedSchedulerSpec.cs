@@ -25,14 +25,14 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
             await PutAsync(scheduler, Job($"a{i}", "0 * * * * *"));
         await UntilLimitAsync(scheduler, new LimitView("cluster", 1, 1, 4));
 
-        Reloaded.Limits.Set(new SlotLimits(3, []));
+        Reloaded.ConcurrencyLimits.Set(new SlotLimits(3, []));
         await UntilLimitAsync(scheduler, new LimitView("cluster", 3, 3, 2));
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 3), "three run");
-        Reloaded.Limits.Set(new SlotLimits(2, []));
+        Reloaded.ConcurrencyLimits.Set(new SlotLimits(2, []));
         (await Runner.WaitForStartAsync()).Complete(RunEnd.Succeeded(0));
         await UntilLimitAsync(scheduler, new LimitView("cluster", 2, 2, 2));
         Assert.Equal(3, Runner.StartedCount);
-        Reloaded.Limits.Set(SlotLimits.None);
+        Reloaded.ConcurrencyLimits.Set(SlotLimits.None);
 
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 5), "the rest run");
         Assert.Equal(1, (await GetSchedulerStatusAsync(scheduler)).Term);
@@ -48,7 +48,7 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
 
         // Do not advance the clock until the armed attempts are revoked. Otherwise they could become due before the
         // revocation.
-        Reloaded.Limits.Set(new SlotLimits(1, []));
+        Reloaded.ConcurrencyLimits.Set(new SlotLimits(1, []));
         var started = Assert
             .Single(
                 await Until.SeenAsync(

@@ -53,7 +53,7 @@ public sealed class ReturnGraceSpec
 
         story.RemoveProcess(A);
 
-        Assert.Equal([Idle], story.Events.OfType<JobEvent.AttemptMoved>().Select(e => e.To!.On));
+        Assert.Equal([Idle], story.Events.OfType<JobEvent.AttemptMoved>().Select(e => e.Replacement!.On));
         Assert.Null(story.Outcome);
     }
 

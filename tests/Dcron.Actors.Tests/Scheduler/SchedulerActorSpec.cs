@@ -283,7 +283,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
         Clock.Advance(TimeSpan.FromSeconds(3));
         var self = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
         if (reportsStop)
-            await Draining.ReportStopAsync(
+            await ShutdownDrain.ReportStopAsync(
                 Sys,
                 self,
                 await executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience)

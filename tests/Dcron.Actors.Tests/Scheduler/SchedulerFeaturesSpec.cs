@@ -83,7 +83,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
     public async Task Starts_no_token_actor_if_there_are_no_tokens()
     {
         var silent = new Reloadable<AlertPolicy>(new AlertPolicy([], TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 0));
-        var alerting = new Alerting(
+        var alerting = new AlertDependencies(
             silent,
             () => throw new InvalidOperationException("no channel"),
             () => throw new InvalidOperationException("no channel")

@@ -18,7 +18,7 @@ public sealed class SchedulerStateSpec
         Assert.True(state.Apply(new TermBegan(1, "n1", Noon)));
         Assert.True(state.Apply(new TermBegan(2, "n2", Noon.AddHours(1))));
         Assert.True(state.Apply(Drains.None.With(new Drain("n1", "", "", Noon))));
-        state.JobParents.RemoveObsolete([]);
+        state.JobParents.RemoveObsoleteEdges([]);
         Assert.True(state.Apply(new ParentsNoted(JobId.Parse("a"), [JobId.Parse("b")])));
 
         var next = new SchedulerState();

@@ -72,7 +72,10 @@ public abstract class SingleNodeTest : TestKit
     private protected async Task<IActorRef> StartDirectoryAsync()
     {
         var clock = Clock;
-        var directory = await StartAsync(Props.Create(() => new NodeDirectoryActor(clock)), ClusterPeers.DirectoryName);
+        var directory = await StartAsync(
+            Props.Create(() => new NodeDirectoryActor(clock)),
+            ClusterPeers.NodeDirectoryName
+        );
         await AwaitAssertAsync(
             async () =>
                 Assert.Equal(
@@ -178,7 +181,7 @@ public abstract class SingleNodeTest : TestKit
             Clock.Advance(TimeSpan.FromMilliseconds(100));
             // Wait for a lease renewal: the executor's request, the directory's grant, and its receipt.
             await IdentifyAsync(ClusterPeers.ExecutorName);
-            await IdentifyAsync(ClusterPeers.DirectoryName);
+            await IdentifyAsync(ClusterPeers.NodeDirectoryName);
             await IdentifyAsync(ClusterPeers.ExecutorName);
             // A list query passes through the scheduler and every partition, so it waits for all of them.
             if (syncJob is null)

@@ -15,10 +15,10 @@ namespace Dcron.Actors.Tests.Simulation;
 /// drive them.</summary>
 internal sealed class HealthObserver(DateTimeOffset since)
 {
-    private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallThreshold);
+    private static readonly StallThresholds Times = new(SimulatedScheduler.Settings.StallThreshold);
 
     private readonly AlertState alertState = new("simulation");
-    private readonly ClusterIncidents incidents = new();
+    private readonly ClusterIncidentDetector incidents = new();
     private (Partition Partition, StallDetector Detector)? term;
     private ImmutableArray<NodeView> nodes = [];
     private DateTimeOffset lastEvaluatedAt;
@@ -52,20 +52,25 @@ internal sealed class HealthObserver(DateTimeOffset since)
             detector.RecordProbe(node, new ExecutorProbe(now, probe(node)));
         var report = detector.Evaluate(now);
         Stalls = report.Stalls;
-        ApplyAlerts(ClusterIncidents.EvaluateStalls(alertState.StatesBySubject, report, now));
+        ApplyAlerts(ClusterIncidentDetector.EvaluateStalls(alertState.StatesBySubject, report, now));
         ApplyAlerts(incidents.EvaluateNodes(alertState.StatesBySubject, nodes, Times.StallAfter, now));
 
         var news = journal.Skip(eventsSeen).ToList();
         eventsSeen += news.Count;
         var setbacks = (JobsToEvaluate.FromEvents(news)?.Jobs ?? []).ToLookup(one => one.Job, one => one.Setback);
-        foreach (var job in partition.Jobs.All.Where(job => !job.Deleted))
+        foreach (var job in partition.Jobs.AllJobs.Where(job => !job.Deleted))
         {
-            var facts = PartitionAlertFacts.CreateFacts(job, partition, now) with
+            var facts = AlertFactsReader.CreateFacts(job, partition, now) with
             {
                 RecentFailures = [.. setbacks[job.Name].OfType<RunFailure>()],
             };
             ApplyAlerts(
-                JobIncidents.Evaluate(facts, alertState.StatesBySubject.GetValueOrDefault(job.Name.Value), since, now)
+                JobIncidentDetector.Evaluate(
+                    facts,
+                    alertState.StatesBySubject.GetValueOrDefault(job.Name.Value),
+                    since,
+                    now
+                )
             );
         }
 
@@ -74,7 +79,7 @@ internal sealed class HealthObserver(DateTimeOffset since)
                 watch.IsOfJob && partition.Jobs.Find(JobId.Parse(watch.Key)) is not { Deleted: false }
             )
         )
-            ApplyAlerts(JobIncidents.CloseForDeletedJob(watch, now));
+            ApplyAlerts(JobIncidentDetector.CloseForDeletedJob(watch, now));
         new FiringAlerts(alertState.StatesBySubject, null).ApplyTo(partition);
     }
 

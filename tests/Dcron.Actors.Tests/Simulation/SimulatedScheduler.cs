@@ -50,13 +50,13 @@ internal sealed class SimulatedScheduler
         foreach (var entry in calendars)
             Partition.Recover(entry);
         Partition.PauseRules = pauses.LastOrDefault(PauseRules.None);
-        Partition.Dependents = dependencies.Dependents;
+        Partition.DependentsByParent = dependencies.DependentsByJob;
         Partition.BeginTerm(now);
         queue.ResetPartition(0);
-        var context = Partition.CreateContext(now);
+        var context = Partition.CreatePlanningContext(now);
         UpdateSlotQueue(
             0,
-            Partition.Jobs.All.Select(j => Partition.SlotState.UpdateUsage(j.Name, j, context)).OfType<JobSlots>(),
+            Partition.Jobs.AllJobs.Select(j => Partition.SlotState.UpdateUsage(j.Name, j, context)).OfType<JobSlots>(),
             now
         );
     }
@@ -112,7 +112,7 @@ internal sealed class SimulatedScheduler
             return;
         round.SendOrdersAndReplies(self);
         if (round.SlotReport is { } slots)
-            UpdateSlotQueue(slots.LastAppliedGrant, slots.Jobs, now);
+            UpdateSlotQueue(slots.LastAppliedGrantNumber, slots.JobSlotUsage, now);
         // The real scheduler routes dependency messages between partitions. The simulation has only one partition, so
         // it sends them all back to that partition.
         var outgoing = round
@@ -133,7 +133,7 @@ internal sealed class SimulatedScheduler
 
     /// <summary>The state of all jobs as text, for comparison with another partition.</summary>
     public static string Describe(Partition partition) =>
-        string.Join('\n', partition.Jobs.All.OrderBy(j => j.Name).Select(Describe));
+        string.Join('\n', partition.Jobs.AllJobs.OrderBy(j => j.Name).Select(Describe));
 
     private static string Describe(JobState job) =>
         $"{job.Name} r{job.Revision} {job.Definition.Schedule} {job.CreatedAt:O} {job.UpdatedAt:O} paused {job.Pause} deleted {job.Deleted} cursor {job.Cursor:O} {job.StartedThrough:O} "

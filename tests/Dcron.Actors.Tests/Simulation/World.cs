@@ -398,7 +398,7 @@ internal sealed class World
             if (i == 20)
                 ChangePauses(selector: 2);
             if (i == 20)
-                foreach (var job in Partition.Jobs.All.ToList())
+                foreach (var job in Partition.Jobs.AllJobs.ToList())
                     SendCommand(new JobCommand.Resume(job.Name));
             if (i % 4 == 0)
                 ResendUnacknowledged();
@@ -413,7 +413,7 @@ internal sealed class World
     public void CheckSettled()
     {
         Guarantees.CheckJournal(Partition.Jobs);
-        foreach (var attempt in Partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts))
+        foreach (var attempt in Partition.Jobs.AllJobs.SelectMany(j => j.Open).SelectMany(o => o.Attempts))
         {
             if (attempt.IsFinished || attempt.StartAt > Now - TimeSpan.FromSeconds(6))
                 continue;

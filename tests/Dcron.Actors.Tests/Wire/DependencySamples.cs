@@ -157,7 +157,7 @@ internal static class DependencySamples
                 "rat.inPlaceOf",
                 FailedRecord with
                 {
-                    Request = new RunRequest(false, RunOverrides.None) { InPlaceOf = "" },
+                    ManualRunRequest = new RunRequest(false, RunOverrides.None) { InPlaceOf = "" },
                 }
             ),
             ("pn", new ParentsNoted(BackupId, [CaféId, JobId.Parse("other")])),

@@ -75,7 +75,7 @@ internal static class DiagnosticSamples
             ),
             ("of.by", new OpenFound(ActiveView.OpenExecutions[0] with { Request = RunRequestWithUser })),
             ("vx.by", TimedOutExecution with { Request = RunRequestWithUser }),
-            ("rat.by", FailedRecord with { Request = RunRequestWithUser }),
+            ("rat.by", FailedRecord with { ManualRunRequest = RunRequestWithUser }),
             (
                 "js.planned",
                 BusyJobState with
@@ -179,8 +179,8 @@ internal static class DiagnosticSamples
                     ToStartAt = BeforeNoon,
                 }
             ),
-            ("rat.planned", FailedRecord with { PlannedAt = BeforeNoon, Request = ForcedRunRequest }),
-            ("rat.forced", FailedRecord with { Request = new RunRequest(true, RunOverrides.None) }),
+            ("rat.planned", FailedRecord with { PlannedAt = BeforeNoon, ManualRunRequest = ForcedRunRequest }),
+            ("rat.forced", FailedRecord with { ManualRunRequest = new RunRequest(true, RunOverrides.None) }),
             ("fj.roster", new FindJob(BackupId) { WithRoster = true }),
             ("jf.roster", new JobFound(ActiveView) { Roster = Roster }),
             (

@@ -74,7 +74,7 @@ public sealed class FormatGateSpec
         return new FormatGate(mark, () => members, NullLogger.Instance, TimeProvider.System);
     }
 
-    private sealed class InMemoryFormatMarker : IFormatMark
+    private sealed class InMemoryFormatMarker : IStoreFormatMarker
     {
         public StoreFormat Format { get; private set; } = StoreFormat.V1;
 

@@ -102,8 +102,8 @@ public sealed class PartitionEntriesSpec
             Assert.Equal(
                 (both, both),
                 (
-                    Entries.Serialize(entry.WithAllowedFormat(gate))[0] == 0,
-                    Snapshots.Serialize(snapshot.WithAllowedFormat(gate))[0] == 0
+                    Entries.Serialize(entry.WithCompressionIfAllowed(gate))[0] == 0,
+                    Snapshots.Serialize(snapshot.WithCompressionIfAllowed(gate))[0] == 0
                 )
             );
     }
@@ -168,7 +168,7 @@ public sealed class PartitionEntriesSpec
         ];
     }
 
-    private sealed class BlockingFormatMarker : IFormatMark
+    private sealed class BlockingFormatMarker : IStoreFormatMarker
     {
         public TaskCompletionSource Written { get; } = new();
 

@@ -79,7 +79,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
 
     [Fact]
     public void Arbitrary_bytes_either_deserialize_or_fail_with_the_type_name() =>
-        Gen.Select(Gen.OneOf([.. WireTable.Rows]), Gen.Byte.Array[0, 100])
+        Gen.Select(Gen.OneOf([.. WireTable.WireTypes]), Gen.Byte.Array[0, 100])
             .Seeded()
             .Sample(
                 (row, bytes) =>

@@ -33,7 +33,7 @@ internal static class ThirdReleaseSamples
             FirstAttempt.Execution,
             Trigger.Schedule,
             1,
-            [new OpenAttempt(FirstAttempt, Incarnation.Local, Noon, AttemptPhase.Armed, null)]
+            [new OpenAttempt(FirstAttempt, Incarnation.LocalPlanner, Noon, AttemptPhase.Armed, null)]
         );
 
     private static CrontabSource CrontabLineSource =>
@@ -165,7 +165,7 @@ internal static class ThirdReleaseSamples
                 new PartitionEvents([
                     new JobEvent.ExecutionEnded(BackupId, BeforeNoon, ManualRun, Outcome.Failed, "")
                     {
-                        IsOrphan = true,
+                        BelongsToDeletedJob = true,
                     },
                 ])
             ),

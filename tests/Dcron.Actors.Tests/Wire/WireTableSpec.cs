@@ -65,11 +65,11 @@ public sealed class WireTableSpec
 
     [Fact]
     public void Has_a_sample_for_every_registered_message_type() =>
-        Assert.Empty(WireTable.Rows.Select(row => row.Manifest).Except(Samples.All.Select(sample => sample.Name)));
+        Assert.Empty(WireTable.WireTypes.Select(row => row.Manifest).Except(Samples.All.Select(sample => sample.Name)));
 
     [Fact]
     public void Every_manifest_has_two_or_three_letters() =>
-        Assert.All(WireTable.Rows, row => Assert.Matches("^[a-z]{2,3}$", row.Manifest));
+        Assert.All(WireTable.WireTypes, row => Assert.Matches("^[a-z]{2,3}$", row.Manifest));
 
     [Theory, MemberData(nameof(MessageBaseTypes))]
     public void Has_a_sample_for_every_subtype(Type family)

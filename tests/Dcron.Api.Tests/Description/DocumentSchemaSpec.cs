@@ -104,7 +104,7 @@ public sealed class DocumentSchemaSpec : ApiSpec
 
     [Fact]
     public void The_job_schema_lists_fields_in_serialization_order() =>
-        Assert.Equal(JobDocument.Members, SchemaOf("JobDocument")["properties"]!.AsObject().Select(p => p.Key));
+        Assert.Equal(JobDocument.FieldNames, SchemaOf("JobDocument")["properties"]!.AsObject().Select(p => p.Key));
 
     [Theory]
     [MemberData(nameof(Documents))]

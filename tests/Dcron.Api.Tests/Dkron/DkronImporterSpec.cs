@@ -11,7 +11,7 @@ public sealed class DkronImporterSpec
 
     public DkronImporterSpec() =>
         importer = new DkronImporter(
-            new DkronJobs(client.CreateGuardedClient(), client.Projection, client.Tokens.Clock),
+            new DkronJobService(client.CreateGuardedClient(), client.Projection, client.Tokens.Clock),
             client.AnonymousCaller()
         );
 

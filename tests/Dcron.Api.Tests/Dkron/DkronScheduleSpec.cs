@@ -33,7 +33,7 @@ public sealed class DkronScheduleSpec
     [InlineData("@at 2030-01-02T03:04:05+06:00", "@at 2030-01-01T21:04:05Z")]
     public void Converts_a_Dkron_schedule_to_native_syntax(string text, string native)
     {
-        Assert.Equal(native, DkronSchedule.Read(text, "", Job, parent: "").Text);
+        Assert.Equal(native, DkronSchedule.ToSchedule(text, "", Job, parent: "").Text);
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class DkronScheduleSpec
     [InlineData("CRON_TZ=Asia/Tokyo @daily", "@daily", "Asia/Tokyo")]
     public void A_time_zone_prefix_overrides_the_time_zone_field(string text, string native, string zone)
     {
-        var schedule = DkronSchedule.Read(text, "America/New_York", Job, parent: "");
+        var schedule = DkronSchedule.ToSchedule(text, "America/New_York", Job, parent: "");
 
         Assert.Equal((native, zone), (schedule.Text, schedule.TimeZone));
     }
@@ -65,7 +65,7 @@ public sealed class DkronScheduleSpec
     [InlineData("0 0 0 30 2 *", "never due")]
     public void Rejects_schedules_that_are_invalid_in_Dkron_or_never_due(string text, string message)
     {
-        var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(text, "", Job, parent: ""));
+        var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.ToSchedule(text, "", Job, parent: ""));
 
         Assert.StartsWith(
             "Job validation failed: can't parse job schedule: ",
@@ -78,7 +78,7 @@ public sealed class DkronScheduleSpec
     [Fact]
     public void Rejects_the_Local_time_zone()
     {
-        var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.Read("@daily", "Local", Job, parent: ""));
+        var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.ToSchedule("@daily", "Local", Job, parent: ""));
 
         Assert.Contains("name the zone", refusal.Message, StringComparison.Ordinal);
     }
@@ -88,7 +88,7 @@ public sealed class DkronScheduleSpec
     [InlineData("0 0 3 * * *")]
     public void Ignores_the_schedule_of_a_child_job(string text)
     {
-        Assert.Equal("after parent", DkronSchedule.Read(text, "", Job, parent: "parent").Text);
+        Assert.Equal("after parent", DkronSchedule.ToSchedule(text, "", Job, parent: "parent").Text);
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class DkronScheduleSpec
             .Seeded()
             .Sample(items =>
             {
-                var schedule = DkronSchedule.Read($"{string.Join(',', items)} * * * * *", "", Job, parent: "");
+                var schedule = DkronSchedule.ToSchedule($"{string.Join(',', items)} * * * * *", "", Job, parent: "");
                 var at = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddSeconds(-1);
                 var due = new List<int>();
                 while (schedule.GetNextDueTime(at) is { } next && next.Minute == 0)

@@ -93,7 +93,7 @@ public sealed class DkronTermsSpec
     [Fact]
     public void Parses_the_Go_zero_time_as_null()
     {
-        Assert.True(GoTime.TryParse(GoTime.Zero, out var time));
+        Assert.True(GoTime.TryParse(GoTime.ZeroTimeText, out var time));
         Assert.Null(time);
     }
 

@@ -29,7 +29,7 @@ public sealed class SignInSettingsSpec : IDisposable
                 "repo:a/b Operator team=web,stage=test",
             ],
             config
-                .SignIn.UserOidc!.Roles.Grants.Select(g => $"{g.Group} {g.Role} {string.Join(',', g.Labels)}")
+                .SignIn.UserOidc!.RoleMap.Grants.Select(g => $"{g.Group} {g.Role} {string.Join(',', g.Labels)}")
                 .Order(StringComparer.Ordinal)
         );
         Assert.DoesNotContain("hunter22", config.MaskedHocon, StringComparison.Ordinal);

@@ -148,7 +148,7 @@ public sealed class RestrictionsSpec
 
         Assert.False(
             await IsAllowedAsync(Editor, ProtectAdminPausesSetting, client =>
-                new DkronJobs(client, unguarded.Projection, unguarded.Tokens.Clock).SaveAsync(
+                new DkronJobService(client, unguarded.Projection, unguarded.Tokens.Clock).SaveAsync(
                     sent,
                     dryRun: false,
                     default

@@ -45,7 +45,7 @@ public sealed class SkipEventsSpec
             .. own,
         ];
 
-        var seen = await new VisibleUpdates(
+        var seen = await new UpdateVisibilityFilter(
             client,
             client.Projection,
             new FakeTimeProvider(created.AddSeconds(2))

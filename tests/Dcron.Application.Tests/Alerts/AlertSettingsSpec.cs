@@ -153,9 +153,12 @@ public sealed class AlertSettingsSpec : IDisposable
 
         Assert.Equal(
             ("/start", "{\"job\": \"JobName\"}"),
-            (before!.Url.AbsolutePath, before.Payload.Render(name => name))
+            (before!.Url.AbsolutePath, before.PayloadTemplate.Render(name => name))
         );
-        Assert.Equal(("/end", "key\nJobName\nSuccess"), (after!.Url.AbsolutePath, after.Payload.Render(name => name)));
+        Assert.Equal(
+            ("/end", "key\nJobName\nSuccess"),
+            (after!.Url.AbsolutePath, after.PayloadTemplate.Render(name => name))
+        );
         Assert.Equal(("X-A", "b, \"c\""), Assert.Single(after.Headers));
     }
 }

@@ -58,7 +58,7 @@ public sealed class ChannelsSpec : IDisposable
         )
         {
             MaxFieldLength = maxFact,
-        }.Text;
+        }.PlainTextBody;
 
         Assert.Contains("Description: Loads orders", text);
         Assert.Equal((hasRunbook, hasRunbook), (text.Contains("Runbook"), text.Contains(alert.Runbook)));
@@ -170,10 +170,10 @@ public sealed class ChannelsSpec : IDisposable
         Assert.Contains($"href=\"{Link}\"", mail.HtmlBody);
     }
 
-    private Task<Receipt> PostAsync(string keys, Alert[]? alerts = null) =>
+    private Task<DeliveryResult> PostAsync(string keys, Alert[]? alerts = null) =>
         SendAsync(alerts ?? [Failed], $"dcron.alerts.channels.c {{ url = \"{receiver.Address}hush\", {keys} }}");
 
-    private static async Task<Receipt> SendAsync(Alert[] alerts, params string[] files)
+    private static async Task<DeliveryResult> SendAsync(Alert[] alerts, params string[] files)
     {
         using var channel = new TestChannel(files);
         return await channel.SendAsync(alerts);

@@ -74,7 +74,7 @@ public sealed class HttpDeliverySpec : IDisposable
         Assert.Contains("failed: job5, job6", server.Received.Single());
     }
 
-    private async Task<Receipt> SendAsync(string keys, params Alert[] alerts)
+    private async Task<DeliveryResult> SendAsync(string keys, params Alert[] alerts)
     {
         using var channel = new TestChannel(
             $"dcron.alerts.channels.c {{ url = \"http://127.0.0.1:{server.Port}/hush_hush\", {keys} }}"

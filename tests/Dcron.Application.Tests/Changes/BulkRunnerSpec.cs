@@ -43,7 +43,7 @@ public sealed class BulkRunnerSpec
         answer.SetResult();
         await room;
         await waves.AddAsync(PutAsync, bytes);
-        await waves.FinishAsync();
+        await waves.WaitForAllRepliesAsync();
         Assert.Equal((2 * wave) + 1, sent);
 
         Task PutAsync()

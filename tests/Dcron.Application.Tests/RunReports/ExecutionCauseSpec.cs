@@ -29,20 +29,20 @@ public sealed class ExecutionCauseSpec
         Assert.Equal(title, $"{group.FormatTitle()}: {group.Cause}");
         Assert.Equal(
             ["top succeeded", "left failed", "right timed out", "join did not run"],
-            group.WorkflowSteps.Select(step => $"{step.Job} {step.State}")
+            group.WorkflowSteps.Select(step => $"{step.Job} {step.DisplayState}")
         );
-        Assert.Equal(["left", "right"], group.Repairs.Select(id => id.Job.Value).Order());
+        Assert.Equal(["left", "right"], group.AllRerunTargets.Select(id => id.Job.Value).Order());
     }
 
     [Fact]
-    public async Task A_repaired_branch_shows_its_rerun_and_offers_the_other_failed_branch()
+    public async Task A_successfully_rerun_branch_shows_its_rerun_and_offers_to_rerun_the_other_failed_branch()
     {
         FailBothBranches().AddRun("left", Succeeded, suffix: "r");
 
         var (own, group) = (await ReadAsync(FakeRunHistory.Id("left", 3)))!;
 
         Assert.Equal((Fate.Ran, true, "r"), (own.Fate, own.IsRerun, own.Entry.Execution!.Value.Suffix));
-        Assert.Equal([FakeRunHistory.Id("right", 3)], group!.Repairs);
+        Assert.Equal([FakeRunHistory.Id("right", 3)], group!.AllRerunTargets);
     }
 
     [Fact]
@@ -51,13 +51,13 @@ public sealed class ExecutionCauseSpec
         var manual = FakeRunHistory.Id("top", 5) with { Suffix = "m1" };
         history.FinishExecution(manual, Failed, Trigger.Manual);
         var failed = (await ReadAsync(manual))!.RootCauseGroup!;
-        Assert.Equal([manual], failed.Repairs);
+        Assert.Equal([manual], failed.AllRerunTargets);
         Assert.Equal(
             ["failed", "not reached", "not reached", "not reached"],
-            failed.WorkflowSteps.Select(step => step.State)
+            failed.WorkflowSteps.Select(step => step.DisplayState)
         );
 
-        var rerun = Assert.Single(await history.Repair.RunAsync(failed.Repairs, "", default)).Execution!.Value;
+        var rerun = Assert.Single(await history.Repair.RunAsync(failed.AllRerunTargets, "", default)).Execution!.Value;
         history.FinishExecution(rerun, Succeeded, inPlaceOf: "m1");
 
         Assert.Equal(rerun, (await ReadAsync(manual))!.DueTimeState.Entry.Execution);
@@ -71,7 +71,7 @@ public sealed class ExecutionCauseSpec
 
         Assert.Equal(
             [FakeRunHistory.Id("top", 3)],
-            (await ReadAsync(FakeRunHistory.Id("top", 3)))!.RootCauseGroup!.Repairs
+            (await ReadAsync(FakeRunHistory.Id("top", 3)))!.RootCauseGroup!.AllRerunTargets
         );
         Assert.Null(await ReadAsync(FakeRunHistory.Id("top", 4)));
     }

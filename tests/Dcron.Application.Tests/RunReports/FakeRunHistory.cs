@@ -175,7 +175,10 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         jobs[id] = jobs[id] with { Definition = jobs[id].Definition with { Inputs = [declared] } };
         for (var i = 0; i < runs.Count; i++)
             if (runs[i].Id.Job == id)
-                runs[i] = new(runs[i].Id, [.. runs[i].Attempts.Select(attempt => attempt with { Request = request })]);
+                runs[i] = new(
+                    runs[i].Id,
+                    [.. runs[i].Attempts.Select(attempt => attempt with { ManualRunRequest = request })]
+                );
         return this;
     }
 
@@ -192,7 +195,10 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         var request = RunRequest.None with { InPlaceOf = inPlaceOf };
         runs.RemoveAll(run => run.Id == id);
         runs.Add(
-            new(id, [new(new(id, "n1", 1), trigger, 1, result, "", 0, HistoryPolicy.Default) { Request = request }])
+            new(
+                id,
+                [new(new(id, "n1", 1), trigger, 1, result, "", 0, HistoryPolicy.Default) { ManualRunRequest = request }]
+            )
         );
         jobs[id.Job] = jobs[id.Job] with
         {
@@ -239,7 +245,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     public Task<RunReport> ReadAsync(RunReportQuery? question = null, int timeoutSeconds = 600) =>
         new RunReportReader(Client, null, TimeProvider.System)
         {
-            CountTimeout = TimeSpan.FromSeconds(timeoutSeconds),
+            DueTimeCountTimeout = TimeSpan.FromSeconds(timeoutSeconds),
         }.ReadAsync(question ?? AllJobsQuery, ReadModel, default);
 
     Task<JobReadModel> IJobProjection.GetWithLocalChangesAsync(CancellationToken cancel) => Task.FromResult(ReadModel);
@@ -265,7 +271,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     private ImmutableArray<JobSummary> Summarize(SummaryBuilder summary)
     {
         foreach (
-            var same in runs.Where(run => run.Id.Due > summary.After && run.Id.Due <= summary.Through)
+            var same in runs.Where(run => run.Id.Due > summary.StartExclusive && run.Id.Due <= summary.EndInclusive)
                 .GroupBy(run => (run.Id.Job, run.Id.Due))
         )
         {
@@ -303,7 +309,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
                 return Task.FromResult<ImmutableArray<JobSummary>?>(
                     SupportsSummaries ? Summarize(new SummaryBuilder(after, through)) : null
                 );
-            case (nameof(IDcronClient.FindExecutionsAsync), [ExecutionQuery query, ..]):
+            case (nameof(IDcronClient.SearchExecutionsAsync), [ExecutionQuery query, ..]):
                 return Task.FromResult(
                     new Page<ExecutionView>(
                         [.. runs.Where(query.Matches).Reverse().Select(run => ExecutionViews.FromRecord(run))],
@@ -313,7 +319,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
             case (nameof(IDcronClient.FindExecutionAsync), [ExecutionId id, _]):
                 var found = ExecutionViews.FromRecord(runs.Single(run => run.Id == id));
                 return Task.FromResult(
-                    JustTrimmed.Contains(id) ? ExecutionFacts.Merge(recorded: null, open: null, closed: found) : found
+                    JustTrimmed.Contains(id) ? ExecutionMerger.Merge(recorded: null, open: null, closed: found) : found
                 );
             case (nameof(IDcronClient.FindJobAsync), [JobId job, _]):
                 return Task.FromResult(jobs.GetValueOrDefault(job));

@@ -113,11 +113,11 @@ public sealed class RepairQueueSpec
             .Range(0, RerunQueue.MaxQueued + 2)
             .Select(i => first with { Due = first.Due.AddSeconds(i) });
         var reruns = places
-            .Select(place => new QueuedRerun(place, place, _ => Task.FromResult<string?>(null)) { Owner = "a" })
+            .Select(place => new QueuedRerun(place, place, _ => Task.FromResult<string?>(null)) { QuotaSubject = "a" })
             .ToList();
 
         var ofOne = await history.Queue.SubmitAsync(reruns[..^1], default);
-        var ofAnother = await history.Queue.SubmitAsync([reruns[^1] with { Owner = "b" }], default);
+        var ofAnother = await history.Queue.SubmitAsync([reruns[^1] with { QuotaSubject = "b" }], default);
 
         Assert.Equal(
             (RerunQueue.MaxQueued / 2, true),

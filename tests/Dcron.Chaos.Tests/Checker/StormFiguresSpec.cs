@@ -12,7 +12,11 @@ public sealed class StormFiguresSpec
     [InlineData("a", "b", nameof(FaultImpact.OnLiving))]
     [InlineData("b", "b", nameof(FaultImpact.Moved))]
     [InlineData("a", "a", nameof(FaultImpact.OnStruck))]
-    public void Classifies_a_launch_by_the_faults_on_its_nodes(string handedTo, string struck, string way)
+    public void Classifies_a_launch_by_whether_a_fault_hit_the_node_that_armed_or_ran_it(
+        string handedTo,
+        string struck,
+        string way
+    )
     {
         var evidence = Clean().WithoutDueTime(30).WithRun(30, 34, 35).Build() with
         {

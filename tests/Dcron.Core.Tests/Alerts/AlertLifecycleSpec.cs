@@ -91,7 +91,7 @@ public sealed class AlertLifecycleSpec
         Assert.Equal("marked as succeeded by ada: loaded manually", recovery.Cause);
         Assert.Equal(
             2,
-            AlertWords.GroupByReason([recovery, recovery with { Subject = "other", Cause = "after 1m" }]).Count
+            AlertFormatter.GroupByReason([recovery, recovery with { Subject = "other", Cause = "after 1m" }]).Count
         );
     }
 
@@ -184,7 +184,7 @@ public sealed class AlertLifecycleSpec
     [Fact]
     public void A_channel_gets_the_recovery_of_a_job_that_no_longer_matches_it()
     {
-        var story = new AlertStory(Channel("c") with { Labels = [new JobLabel("team", "a")] })
+        var story = new AlertStory(Channel("c") with { RequiredLabels = [new JobLabel("team", "a")] })
             .Edit(job => job with { Labels = job.Labels.Add("team", "a") })
             .Play("F")
             .Edit(job => job with { Labels = job.Labels.SetItem("team", "b") })
@@ -257,11 +257,11 @@ public sealed class AlertLifecycleSpec
         var story = new AlertStory(
             Channel("a") with
             {
-                Labels = [new("team", "a")],
+                RequiredLabels = [new("team", "a")],
             },
             Channel("b") with
             {
-                Labels = [new("team", "b")],
+                RequiredLabels = [new("team", "b")],
             }
         );
         story.Edit(job => job with { Labels = job.Labels.SetItem("team", "a") }).Play("F");
@@ -328,7 +328,7 @@ public sealed class AlertLifecycleSpec
         story.Job = story.Job! with
         {
             DurationStatistics = new Durations(null, TimeSpan.FromSeconds(4), 5),
-            OpenExecutionIds = [hung],
+            UnfinishedExecutionIds = [hung],
             RunTimings = [new RunTimes(hung, null, TimeSpan.Zero, TimeSpan.FromMinutes(6), Story.Noon)],
         };
         story.Play(".S");
@@ -336,7 +336,7 @@ public sealed class AlertLifecycleSpec
         // Simulate a failover: the new scheduler does not know yet that the attempt has started.
         story.Job = story.Job with { RunTimings = [] };
         story.Play("S");
-        story.Job = story.Job with { OpenExecutionIds = [] };
+        story.Job = story.Job with { UnfinishedExecutionIds = [] };
 
         Assert.Equal(["1 c: j is taking too long", "4 c: j is back to its expected duration"], story.Play("S").Sent);
         Assert.Equal(

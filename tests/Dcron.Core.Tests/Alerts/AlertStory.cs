@@ -70,9 +70,9 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     {
         var watch = State.StatesBySubject.GetValueOrDefault("j");
         if (Job is not null)
-            return JobIncidents.Evaluate(Job, watch, Story.Noon, Now);
+            return JobIncidentDetector.Evaluate(Job, watch, Story.Noon, Now);
 
-        return watch is null ? new AlertEntry() : JobIncidents.CloseForDeletedJob(watch, Now);
+        return watch is null ? new AlertEntry() : JobIncidentDetector.CloseForDeletedJob(watch, Now);
     }
 
     /// <summary>Applies the entry, then simulates a failover by rebuilding the state from a snapshot.</summary>
@@ -101,12 +101,20 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     private bool SendNext()
     {
         Store(NotificationQueue.ConsolidatePendingDeliveries(State, Policy, NoneInFlight, Now));
-        var due = Dispatch.StartDueDeliveries(State, Policy, NoneInFlight, Now);
+        var due = DeliveryScheduler.StartDueDeliveries(State, Policy, NoneInFlight, Now);
         Store(due);
         foreach (var delivery in due.Deliveries)
         {
             Messages.Add(State.GetMessage(delivery));
-            Store(Dispatch.RecordResult(State, delivery, new Receipt(DeliveryState.Delivered, ""), Policy, Now));
+            Store(
+                DeliveryScheduler.RecordDeliveryResult(
+                    State,
+                    delivery,
+                    new DeliveryResult(DeliveryState.Delivered, ""),
+                    Policy,
+                    Now
+                )
+            );
         }
 
         return !due.IsEmpty;

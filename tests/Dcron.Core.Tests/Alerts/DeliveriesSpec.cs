@@ -45,13 +45,21 @@ public sealed class DeliveriesSpec
             (DefaultChannel, true, true),
             (DefaultChannel with { JobNamePatterns = ["x", "payroll-*"] }, true, false),
             (DefaultChannel with { JobNamePatterns = ["payroll"] }, false, false),
-            (DefaultChannel with { Labels = [new("team", "hr")] }, true, false),
-            (DefaultChannel with { Labels = [new("team", "hr"), new("dc", "eu")] }, false, false),
+            (DefaultChannel with { RequiredLabels = [new("team", "hr")] }, true, false),
+            (DefaultChannel with { RequiredLabels = [new("team", "hr"), new("dc", "eu")] }, false, false),
             (DefaultChannel with { ExcludedLabels = [new("team", "hr")] }, false, true),
-            (DefaultChannel with { Owners = ["B@example.org"] }, true, false),
-            (DefaultChannel with { Owners = ["Ops"] }, false, false),
-            (DefaultChannel with { Kinds = [AlertKind.Lost] }, false, false),
-            (DefaultChannel with { Owners = ["hr"], Kinds = [AlertKind.Failed, AlertKind.NodeGone] }, true, true),
+            (DefaultChannel with { OwnerFilter = ["B@example.org"] }, true, false),
+            (DefaultChannel with { OwnerFilter = ["Ops"] }, false, false),
+            (DefaultChannel with { KindFilter = [AlertKind.Lost] }, false, false),
+            (
+                DefaultChannel with
+                {
+                    OwnerFilter = ["hr"],
+                    KindFilter = [AlertKind.Failed, AlertKind.NodeGone],
+                },
+                true,
+                true
+            ),
         ];
 
         Assert.All(rows, row =>
@@ -105,7 +113,7 @@ public sealed class DeliveriesSpec
         Raise(Failed("other", "disk full"));
         RunUntilSecond(30);
         Assert.Equal(["17 301 jobs failed"], Sent);
-        Assert.Equal([300, 1], AlertWords.GroupByReason(sent[0].Message.Alerts).Select(same => same.Count));
+        Assert.Equal([300, 1], AlertFormatter.GroupByReason(sent[0].Message.Alerts).Select(same => same.Count));
     }
 
     [Fact]
@@ -217,7 +225,7 @@ public sealed class DeliveriesSpec
         string expected
     )
     {
-        channel = DefaultChannel with { Kinds = getsFailures ? [] : [AlertKind.Late] };
+        channel = DefaultChannel with { KindFilter = getsFailures ? [] : [AlertKind.Late] };
         var failed = Failed("a");
         var late = Failed("a") with { Kind = AlertKind.Late };
         (Alert News, ImmutableArray<Alert> Open)[] steps =
@@ -286,7 +294,9 @@ public sealed class DeliveriesSpec
     public void Takes_the_alert_cause_from_the_job_output_unless_output_lines_are_disabled(int lines, string cause) =>
         Assert.Equal(
             cause,
-            AlertWords.WithOutput(Failed("a"), "KeyError: 'CHF'\nclosing the connection", lines, findsCause: true).Cause
+            AlertFormatter
+                .WithOutput(Failed("a"), "KeyError: 'CHF'\nclosing the connection", lines, findsCause: true)
+                .Cause
         );
 
     [Fact]
@@ -307,7 +317,7 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Alerts_for_a_node_that_stays_down_unless_it_was_drained()
     {
-        var incidents = new ClusterIncidents();
+        var incidents = new ClusterIncidentDetector();
         var a = Node("a");
         var b = Node("b");
         var c = Node("c");
@@ -344,13 +354,14 @@ public sealed class DeliveriesSpec
     [InlineData("start\n10 %\r50 %\r90 %\r\nfailed\n", 3, "start\n90 %\nfailed")]
     [InlineData("a\nb", 0, "")]
     public void An_alert_includes_the_last_output_lines_as_plain_text(string output, int lines, string kept) =>
-        Assert.Equal(kept, AlertWords.GetLastLines(output, lines));
+        Assert.Equal(kept, AlertFormatter.GetLastLines(output, lines));
 
     private static Alert RecoveryFrom(Alert alert) => alert with { Kind = AlertKind.Recovered, Was = [alert.Kind] };
 
     private Alert Failed(string job) => new(AlertKind.Failed, job, Now, "exit code 1");
 
-    private Alert Failed(string job, string output) => AlertWords.WithOutput(Failed(job), output, 10, findsCause: true);
+    private Alert Failed(string job, string output) =>
+        AlertFormatter.WithOutput(Failed(job), output, 10, findsCause: true);
 
     private AlertsShown ShowStatus() => AlertsShown.FromState(alertState, Policy, new ShowAlerts([], "", "", 10), Now);
 
@@ -371,20 +382,22 @@ public sealed class DeliveriesSpec
                 NotificationQueue.ConsolidatePendingDeliveries(alertState, Policy, new HashSet<string>(), Now)
             );
             foreach (
-                var tried in Dispatch.StartDueDeliveries(alertState, Policy, new HashSet<string>(), Now).Deliveries
+                var tried in DeliveryScheduler
+                    .StartDueDeliveries(alertState, Policy, new HashSet<string>(), Now)
+                    .Deliveries
             )
             {
                 sent.Add((second, alertState.GetMessage(tried)));
-                var receipt = new Receipt(receiptState, "so it said")
+                var receipt = new DeliveryResult(receiptState, "so it said")
                 {
                     RetryAfter = retryAfter,
                     DeferredRecipients = tried.To.Length == 0 ? deferredRecipients : [],
                 };
                 alertState.Apply(
-                    Dispatch.RecordResult(
+                    DeliveryScheduler.RecordDeliveryResult(
                         alertState,
                         tried,
-                        tried.To == refusedRecipient ? new Receipt(DeliveryState.Sending, "450") : receipt,
+                        tried.To == refusedRecipient ? new DeliveryResult(DeliveryState.Sending, "450") : receipt,
                         Policy,
                         Now
                     )

@@ -64,14 +64,14 @@ public sealed class NotificationSimulationSpec
             state.Apply(Routing.RouteAlerts(state, Evaluate(now), policy, now));
             state.Apply(Reminders.EnqueueDueNotifications(state, policy, now));
             state.Apply(NotificationQueue.ConsolidatePendingDeliveries(state, policy, NoneInFlight, now));
-            var due = Dispatch.StartDueDeliveries(state, policy, NoneInFlight, now);
+            var due = DeliveryScheduler.StartDueDeliveries(state, policy, NoneInFlight, now);
             state.Apply(due);
             foreach (var delivery in due.Deliveries)
             {
                 if (second >= upAt)
                     Receive(state.GetMessage(delivery));
-                var receipt = new Receipt(second >= upAt ? DeliveryState.Delivered : DeliveryState.Sending, "");
-                state.Apply(Dispatch.RecordResult(state, delivery, receipt, policy, now));
+                var receipt = new DeliveryResult(second >= upAt ? DeliveryState.Delivered : DeliveryState.Sending, "");
+                state.Apply(DeliveryScheduler.RecordDeliveryResult(state, delivery, receipt, policy, now));
             }
 
             if (random.Next(50) == 0)
@@ -145,11 +145,16 @@ public sealed class NotificationSimulationSpec
     private AlertEntry Evaluate(DateTimeOffset now) =>
         AlertEntry.Merge([
             .. jobs.Select(job =>
-                JobIncidents.Evaluate(job.Value, state.StatesBySubject.GetValueOrDefault(job.Key), Story.Noon, now)
+                JobIncidentDetector.Evaluate(
+                    job.Value,
+                    state.StatesBySubject.GetValueOrDefault(job.Key),
+                    Story.Noon,
+                    now
+                )
             ),
             .. state
                 .StatesBySubject.Values.Where(watch => !jobs.ContainsKey(watch.Key))
-                .Select(watch => JobIncidents.CloseForDeletedJob(watch, now)),
+                .Select(watch => JobIncidentDetector.CloseForDeletedJob(watch, now)),
         ]);
 
     private void Receive(AlertMessage message)

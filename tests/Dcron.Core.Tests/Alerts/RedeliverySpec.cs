@@ -126,11 +126,19 @@ public sealed class RedeliverySpec
             Store(whole)
                 .Store(Reminders.EnqueueDueNotifications(state, Policy, now))
                 .Store(NotificationQueue.ConsolidatePendingDeliveries(state, Policy, NoneInFlight, now));
-            foreach (var tried in Dispatch.StartDueDeliveries(state, Policy, NoneInFlight, now).Deliveries)
+            foreach (var tried in DeliveryScheduler.StartDueDeliveries(state, Policy, NoneInFlight, now).Deliveries)
             {
                 if (respond(tried) == DeliveryState.Delivered)
                     received.Add(tried.Title);
-                Store(Dispatch.RecordResult(state, tried, new Receipt(respond(tried), "HTTP"), Policy, now));
+                Store(
+                    DeliveryScheduler.RecordDeliveryResult(
+                        state,
+                        tried,
+                        new DeliveryResult(respond(tried), "HTTP"),
+                        Policy,
+                        now
+                    )
+                );
             }
         }
 

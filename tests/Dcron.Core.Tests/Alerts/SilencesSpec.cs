@@ -25,7 +25,7 @@ public sealed class SilencesSpec
     {
         var story = new AlertStory(Channel("c", repeat: 3)).Play(before);
         story.Store(
-            AlertControls
+            AlertCommandRules
                 .DecideAddSilence(story.State, new AddSilence(CreateSilence(story, minutes: 4)), story.Now)
                 .Entry
         );
@@ -38,7 +38,7 @@ public sealed class SilencesSpec
     {
         var story = new AlertStory(Channel("c"));
         story.Store(
-            AlertControls
+            AlertCommandRules
                 .DecideAddSilence(story.State, new AddSilence(CreateSilence(story, minutes: 60)), story.Now)
                 .Entry
         );
@@ -51,11 +51,11 @@ public sealed class SilencesSpec
         Assert.Equal((1, Story.Noon.AddHours(1)), (shown.Alerts.Length, shown.Open[0].SilencedUntil));
 
         Assert.Empty(
-            AlertControls
+            AlertCommandRules
                 .DecideRemoveSilence(story.State, new RemoveSilence([new JobLabel("team", "web")], "s"), story.Now)
                 .Answer.Silences
         );
-        story.Store(AlertControls.DecideRemoveSilence(story.State, new RemoveSilence([], "s"), story.Now).Entry);
+        story.Store(AlertCommandRules.DecideRemoveSilence(story.State, new RemoveSilence([], "s"), story.Now).Entry);
 
         Assert.Equal(["2 c: j failed"], story.Play("..").Sent);
     }
@@ -65,7 +65,7 @@ public sealed class SilencesSpec
     {
         var story = new AlertStory(Channel("c", repeat: 2)).Play("F");
         story.Store(
-            AlertControls
+            AlertCommandRules
                 .DecideAcknowledgement(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement))
                 .Entry
         );
@@ -82,7 +82,7 @@ public sealed class SilencesSpec
         var story = new AlertStory(Channel("c")).Play("F");
         var stale = new AlertEntry { Watches = [story.State.StatesBySubject["j"] with { Notices = null }] };
         story.Store(
-            AlertControls
+            AlertCommandRules
                 .DecideAcknowledgement(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement))
                 .Entry
         );
@@ -110,7 +110,7 @@ public sealed class SilencesSpec
             AdaAcknowledgement
         );
 
-        Assert.True(AlertControls.DecideAcknowledgement(new AlertStory().Play("F").State, asked).Entry.IsEmpty);
+        Assert.True(AlertCommandRules.DecideAcknowledgement(new AlertStory().Play("F").State, asked).Entry.IsEmpty);
     }
 
     [Theory]
@@ -163,12 +163,12 @@ public sealed class SilencesSpec
         );
 
         Assert.Empty(
-            AlertControls
+            AlertCommandRules
                 .DecideAddSilence(story.State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now)
                 .Answer.Silences
         );
         story.Store(
-            AlertControls
+            AlertCommandRules
                 .DecideAddSilence(story.Play(".").State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now)
                 .Entry
         );
@@ -196,7 +196,7 @@ public sealed class SilencesSpec
                         Subject = $"{team}{i}",
                         Labels = scope,
                     };
-                    var (entry, answer) = AlertControls.DecideAddSilence(
+                    var (entry, answer) = AlertCommandRules.DecideAddSilence(
                         story.State,
                         new AddSilence(silence) { Scope = scope },
                         story.Now

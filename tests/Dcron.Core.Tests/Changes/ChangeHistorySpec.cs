@@ -46,7 +46,7 @@ public sealed class ChangeHistorySpec
     }
 
     [Fact]
-    public void Ignores_a_repeated_update_and_removes_a_withdrawn_one()
+    public void Ignores_a_duplicate_update_and_removes_a_change_whose_steps_are_all_withdrawn()
     {
         var update = Update("a", Ada, steps: 2);
         Apply(update, update);

@@ -30,7 +30,7 @@ public sealed class ForecastSpec
             expected,
             SummarizeForecast(
                 ClusterWith(Job("j", before), Job("other", before)),
-                Proposal.Edit(Job("j", before), Job("j", after, more).Definition)
+                Proposal.EditJob(Job("j", before), Job("j", after, more).Definition)
             )
         );
 
@@ -61,7 +61,7 @@ public sealed class ForecastSpec
                 "1 run of 1 job is on fewer nodes",
                 "About 12 runs of 1 job move to another node",
             ],
-            Forecast.Compute(present, drain, Now).Select(impact => impact.Text)
+            Forecast.Compute(present, drain, Now).Select(impact => impact.Description)
         );
         Assert.Equal(
             "GainsNode 6/6, Added 1/1, MoreNodes 1/1, OtherNode 12/1",
@@ -116,10 +116,13 @@ public sealed class ForecastSpec
         var left = Job("left", "@daily");
         var present = ClusterWith(left, Job("right", "@daily"), Job("both", "after left right"));
 
-        Assert.Equal("Dropped 1/1, Moved 1/1", SummarizeForecast(present, Proposal.Edit([left], Edit("'minute': 5"))));
+        Assert.Equal(
+            "Dropped 1/1, Moved 1/1",
+            SummarizeForecast(present, Proposal.EditJob([left], Edit("'minute': 5")))
+        );
         Assert.Equal(
             "Dropped 2/2",
-            SummarizeForecast(present, Proposal.Edit(left, Job("left", "after both").Definition))
+            SummarizeForecast(present, Proposal.EditJob(left, Job("left", "after both").Definition))
         );
     }
 

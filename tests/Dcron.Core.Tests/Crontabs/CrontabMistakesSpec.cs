@@ -15,7 +15,10 @@ public sealed class CrontabMistakesSpec
     [InlineData("HOME=/hunter2 # remark\n@daily a", "inline comments are not supported")]
     [InlineData("0 0 9 * * 2-6 /opt/hunter2", "seems to have six")]
     [InlineData("0 15 2 * * sun * echo hunter2", "'15 2 * * sun'")]
-    public void Watch_check_and_import_give_the_same_warning_and_keep_the_line(string text, string warning)
+    public void Watching_checking_and_importing_a_crontab_give_the_same_warning_and_keep_the_line(
+        string text,
+        string warning
+    )
     {
         text += "\n";
         var spool = new EditedCrontab().Read(text);
@@ -27,7 +30,7 @@ public sealed class CrontabMistakesSpec
         Assert.Contains(warning, note.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", note.Message, StringComparison.Ordinal);
         Assert.All(new[] { spool.Hints, container.Notes, imported.Notes }, notes =>
-            Assert.Equal(note, Assert.Single(notes) with { Text = note.Text })
+            Assert.Equal(note, Assert.Single(notes) with { SourceText = note.SourceText })
         );
         Assert.Equal(
             (0, 1, 1, 1),

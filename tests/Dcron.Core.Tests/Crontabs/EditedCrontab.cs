@@ -8,7 +8,10 @@ namespace Dcron.Core.Tests.Crontabs;
 /// <summary>One watched crontab that a test reads again after each edit.</summary>
 internal sealed class EditedCrontab(WatchedFile? file = null)
 {
-    public static readonly WatchedFile AliceFile = new("/var/spool/cron/crontabs/alice", "web1") { Account = "alice" };
+    public static readonly WatchedFile AliceFile = new("/var/spool/cron/crontabs/alice", "web1")
+    {
+        OwnerAccount = "alice",
+    };
     public static readonly WatchedFile SystemFile = new("/etc/cron.d/alice", "web1") { IsOwnedByRoot = true };
     public static readonly WatchedFile Standalone = AliceFile with { IsOwnedByRoot = true, IsStandalone = true };
 

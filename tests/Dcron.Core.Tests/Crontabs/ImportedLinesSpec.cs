@@ -65,7 +65,7 @@ public sealed class ImportedLinesSpec
             UpdatedAt = default,
             Cursor = default,
         };
-        var site = new LineSite(Node, "web1", isOnlyNode, hasOtherAccounts);
+        var site = new CrontabLineHost(Node, "web1", isOnlyNode, hasOtherAccounts);
 
         Assert.Equal(expected, ImportedLines.DetectDuplication(new EditedCrontab().Job(text), imported, site, default));
     }
@@ -92,7 +92,7 @@ public sealed class ImportedLinesSpec
             UpdatedAt = default,
             Cursor = default,
         };
-        var site = new LineSite(Node, "web1", IsOnlyNode: true, OtherAccountHasSameLine: false);
+        var site = new CrontabLineHost(Node, "web1", IsOnlyNode: true, OtherAccountHasSameLine: false);
 
         Assert.Equal(
             expected,

@@ -106,7 +106,7 @@ public sealed class WatchedIdentitySpec
             },
             file with
             {
-                Account = "bob",
+                OwnerAccount = "bob",
             },
         };
         var byRoot = new EditedCrontab(EditedCrontab.SystemFile).Job($"{Once}@daily alice a").Name;

@@ -121,8 +121,8 @@ public sealed class WatchedReadingSpec
 
         Assert.Equal(good, Assert.Single(reading.Lines).Job);
         var note = Assert.Single(reading.Notes);
-        Assert.Equal((2, CrontabSeverity.Error, words), (note.Line, note.Severity, note.Message.Split(':')[0]));
-        Assert.DoesNotContain("hunter2", note.Message + note.Text, StringComparison.Ordinal);
+        Assert.Equal((2, CrontabSeverity.Error, words), (note.LineNumber, note.Severity, note.Message.Split(':')[0]));
+        Assert.DoesNotContain("hunter2", note.Message + note.SourceText, StringComparison.Ordinal);
         Assert.Equal(note, Assert.Single(CrontabReader.Validate(Encoding.UTF8.GetBytes(text), isRoots: false)));
     }
 
@@ -136,7 +136,7 @@ public sealed class WatchedReadingSpec
     public void Accepts_comments_in_any_encoding_and_never_runs_a_garbled_command()
     {
         var reading = crontab.Read(Encoding.Latin1.GetBytes("# Größe\n@daily a\n@daily rm Größe\n# no line break"));
-        Assert.Equal((2, 3), (Assert.Single(reading.Lines).Job.Crontab!.Line, Assert.Single(reading.Notes).Line));
+        Assert.Equal((2, 3), (Assert.Single(reading.Lines).Job.Crontab!.Line, Assert.Single(reading.Notes).LineNumber));
     }
 
     [Fact]
@@ -146,7 +146,7 @@ public sealed class WatchedReadingSpec
         var reading = new EditedCrontab(file).Read("\uFEFFA=\r\n\r\nbroken\r\n0 0 L * * a");
 
         var line = Assert.Single(reading.Lines);
-        Assert.Equal(3, Assert.Single(reading.Notes).Line);
+        Assert.Equal(3, Assert.Single(reading.Notes).LineNumber);
         Assert.True(
             line.Job
                 is { Schedule.Text: "0 0 L * *", Work: ShellWork { Pam: false }, CopyOutput: [{ To: OutputPlace.Log }] }
@@ -311,7 +311,7 @@ public sealed class WatchedReadingSpec
     [Theory]
     [InlineData(10)]
     [InlineData(990)]
-    public void The_job_quota_cuts_large_crontabs_and_keeps_all_lines_of_root_and_small_crontabs(int commandLength)
+    public void The_job_quota_truncates_large_user_crontabs_but_not_small_ones_or_the_root_crontab(int commandLength)
     {
         (string Account, int Count)[] sizes = [("a", 1001), ("b", 1000), ("small", 5), ("root", 800)];
         var files = sizes
@@ -319,7 +319,7 @@ public sealed class WatchedReadingSpec
             {
                 var file = new WatchedFile($"/spool/{size.Account}", "web1")
                 {
-                    Account = size.Account,
+                    OwnerAccount = size.Account,
                     IsOwnedByRoot = size.Account == "root",
                 };
                 return (

@@ -98,10 +98,10 @@ public sealed class InputsSpec
     public void A_new_default_revokes_armed_attempts_but_a_new_description_does_not()
     {
         Assert.False(
-            Job.HasSameLaunches(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Default = "us" }) })
+            Job.HasSameWorkAndTiming(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Default = "us" }) })
         );
         Assert.True(
-            Job.HasSameLaunches(
+            Job.HasSameWorkAndTiming(
                 Job with
                 {
                     Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Description = "Where" }),

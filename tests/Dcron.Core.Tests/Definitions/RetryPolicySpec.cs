@@ -12,7 +12,7 @@ public sealed class RetryPolicySpec
     public void Delays_grow_up_to_the_maximum_and_end_with_the_last_attempt() =>
         Assert.Equal(
             [10, 20, 35, null],
-            Enumerable.Range(1, 4).Select(n => Policy.DelayAfter(Attempt(0, n))?.TotalSeconds)
+            Enumerable.Range(1, 4).Select(n => Policy.GetDelayAfterAttempt(Attempt(0, n))?.TotalSeconds)
         );
 
     [Fact]
@@ -20,7 +20,7 @@ public sealed class RetryPolicySpec
     {
         var delays = Enumerable
             .Range(0, 1000)
-            .Select(i => (Policy with { Jitter = 0.4 }).DelayAfter(Attempt(i, 1))!.Value.TotalSeconds)
+            .Select(i => (Policy with { Jitter = 0.4 }).GetDelayAfterAttempt(Attempt(i, 1))!.Value.TotalSeconds)
             .ToList();
 
         Assert.All(delays, d => Assert.InRange(d, 6, 14));
@@ -34,8 +34,8 @@ public sealed class RetryPolicySpec
         var policy = Policy with { Jitter = 1 };
         for (var i = 0; i < 100; i++)
         {
-            Assert.Equal(policy.DelayAfter(Attempt(i, 3)), policy.DelayAfter(Attempt(i, 3)));
-            Assert.InRange(policy.DelayAfter(Attempt(i, 3))!.Value, TimeSpan.Zero, policy.MaxDelay);
+            Assert.Equal(policy.GetDelayAfterAttempt(Attempt(i, 3)), policy.GetDelayAfterAttempt(Attempt(i, 3)));
+            Assert.InRange(policy.GetDelayAfterAttempt(Attempt(i, 3))!.Value, TimeSpan.Zero, policy.MaxDelay);
         }
     }
 

@@ -38,7 +38,7 @@ public sealed class SecretInputSpec
             new JobInput("pin", InputKind.Secret),
             Assert.Single(JobDocumentSpec.Read(JobDocument.ToJson(job)).Inputs)
         );
-        Assert.Equal("must not be empty", job.Inputs[0].WhyInvalid(""));
+        Assert.Equal("must not be empty", job.Inputs[0].WhyInvalidValue(""));
         Assert.Equal("a secret input", JobFormats.FindFeatureRequiringFormat3(job));
         Assert.Null(JobFormats.FindFeatureRequiringFormat3(job with { Inputs = [Note] }));
     }

@@ -20,7 +20,7 @@ public sealed class JobDocumentAlertsSpec
         Assert.True(JobDocument.TryRead(Document(members), null, out var job, out _));
 
         Assert.Equal(field, JobFormats.FindFeatureRequiringFormat3(job));
-        Assert.True(job.HasSameLaunches(job with { Runbook = "", Alerts = AlertOptions.None }));
+        Assert.True(job.HasSameWorkAndTiming(job with { Runbook = "", Alerts = AlertOptions.None }));
     }
 
     [Theory]

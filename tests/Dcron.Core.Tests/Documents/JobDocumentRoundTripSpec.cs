@@ -216,7 +216,7 @@ public sealed class JobDocumentRoundTripSpec
             {
                 using var json = JsonDocument.Parse(JobDocument.ToJson(job));
                 var written = json.RootElement.EnumerateObject().Select(member => member.Name).ToList();
-                Assert.Equal(JobDocument.Members.Where(written.Contains), written);
+                Assert.Equal(JobDocument.FieldNames.Where(written.Contains), written);
             });
 
     [Fact]

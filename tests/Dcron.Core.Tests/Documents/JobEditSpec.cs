@@ -41,7 +41,7 @@ public sealed class JobEditSpec
     [InlineData("after a", null)]
     public void Sets_the_minute_only_if_the_frequency_stays_the_same(string before, string? after)
     {
-        var proposal = Proposal.Edit([Job("j", before)], Edit("'minute': 15"));
+        var proposal = Proposal.EditJob([Job("j", before)], Edit("'minute': 15"));
 
         Assert.Equal(after, proposal.Steps.Cast<ChangeStep.Job>().SingleOrDefault()?.After!.Schedule.Text);
         Assert.Equal(after is null ? 1 : 0, proposal.SkippedJobs.Length);

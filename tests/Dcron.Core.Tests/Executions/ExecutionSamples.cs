@@ -51,7 +51,7 @@ internal static class ExecutionSamples
         return new AttemptRecord(
             new AttemptId(id, parts[0], int.Parse(parts[1])),
             trigger,
-            Revision: 3,
+            JobRevision: 3,
             new AttemptResult(
                 outcome,
                 null,

@@ -18,7 +18,14 @@ public sealed class ExecutionViewsSpec
         var recorded = Recorded(1, "n1/1 Failed", "n1/2 Succeeded");
         var asked = recorded with
         {
-            Attempts = [recorded.Attempts[0], recorded.Attempts[1] with { Request = new RunRequest(true, overrides) }],
+            Attempts =
+            [
+                recorded.Attempts[0],
+                recorded.Attempts[1] with
+                {
+                    ManualRunRequest = new RunRequest(true, overrides),
+                },
+            ],
         };
 
         var view = ExecutionViews.FromRecord(asked);
@@ -158,7 +165,7 @@ public sealed class ExecutionViewsSpec
     [Fact]
     public void A_paging_cursor_continues_with_older_executions_and_breaks_ties_by_ID_suffix()
     {
-        var cursor = ExecutionCursor.After(Id(1, "m1"));
+        var cursor = ExecutionCursor.AfterExecution(Id(1, "m1"));
         Assert.Equal(
             [true, true, false, false, false],
             new[] { Id(0, "zz"), Id(1), Id(1, "m1"), Id(1, "m2"), Id(2) }.Select(cursor.Precedes)

@@ -162,7 +162,7 @@ public sealed class ExecutorLedgerSpec
             ],
             ledger.GetEntries().OrderBy(e => e.Id.Execution.Due).Select(e => (e.Id, e.Phase))
         );
-        Assert.Equal(1, ledger.CountWaiting(Noon.AddSeconds(10)));
+        Assert.Equal(1, ledger.CountWaitingAttempts(Noon.AddSeconds(10)));
     }
 
     private void RunToCompletion(ArmedAttempt attempt)

@@ -58,7 +58,7 @@ public sealed class OverlapLedgerSpec
         Arm(AttemptAt(15, OverlapPolicy.Queue), AttemptAt(5, OverlapPolicy.Queue), AttemptAt(10, OverlapPolicy.Queue));
         Assert.Equal([5], StartDueAttempts(5));
         Assert.Empty(StartDueAttempts(16));
-        Assert.Equal((2, 2), (ledger.BlockedByOverlapCount, ledger.CountWaiting(Second(16))));
+        Assert.Equal((2, 2), (ledger.BlockedByOverlapCount, ledger.CountWaitingAttempts(Second(16))));
 
         Finish(5, Outcome.Succeeded);
         Assert.Equal([10], StartDueAttempts(16));
@@ -330,7 +330,7 @@ public sealed class OverlapLedgerSpec
             }
         }
 
-        private void Stop(OverlapEnd overlapped)
+        private void Stop(OverlapTermination overlapped)
         {
             if (ledger.IsRunning(overlapped.Attempt.Id))
                 Finish(overlapped.Attempt, overlapped.Outcome);

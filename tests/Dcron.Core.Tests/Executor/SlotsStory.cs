@@ -25,7 +25,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
     public ExecutorLedger Ledger { get; } = new() { Capacity = capacity };
     public DateTimeOffset Now { get; private set; } = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     public List<ArmedAttempt> Running { get; } = [];
-    public List<DueStart> Started { get; } = [];
+    public List<DueAttemptStart> Started { get; } = [];
     public List<SkippedAttempt> Skipped { get; } = [];
 
     public static string JobOf(ArmedAttempt attempt) => attempt.Id.Execution.Job.Value;

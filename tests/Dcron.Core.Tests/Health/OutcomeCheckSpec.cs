@@ -48,16 +48,16 @@ public sealed class OutcomeCheckSpec
 
         public bool IsNodeActive(string node) => true;
 
-        public bool IsWaitingInMovingSlotQueue(string node, SlotPool pool, DateTimeOffset ready) => IsQueued;
+        public bool IsInProgressingQueue(string node, SlotPool pool, DateTimeOffset ready) => IsQueued;
 
         public bool HasConcurrencyLimit(JobDefinition job) => true;
 
         public TimeSpan GetMaxWaitForEligibleNode(JobState job) => TimeSpan.Zero;
 
-        public string? WhyCrontabLineInactive(JobState job) => null;
+        public string? GetInactiveLineReason(JobState job) => null;
 
         public DateTimeOffset? GetClockSuspensionEnd(string node) => null;
 
-        public string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt) => "";
+        public string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt) => "";
     }
 }

@@ -22,7 +22,7 @@ public sealed class StallAlertsSpec
     public void A_stall_alerts_once_through_a_failover_and_resolves_once()
     {
         var alert = Assert.Single(Evaluate(isSettled: true, SlotsFull));
-        Assert.Equal(("Node n1 is stalled", false), (AlertWords.FormatHeadline(alert), alert.IsAboutJob));
+        Assert.Equal(("Node n1 is stalled", false), (AlertFormatter.FormatHeadline(alert), alert.IsAboutJob));
         Assert.Contains("2 of 2 in use. Jobs: hung. Kill", alert.Cause, StringComparison.Ordinal);
 
         Assert.Empty(Evaluate(isSettled: false));
@@ -30,7 +30,7 @@ public sealed class StallAlertsSpec
 
         Assert.Equal(
             "Node n1 is no longer stalled",
-            AlertWords.FormatHeadline(Assert.Single(Evaluate(isSettled: true)))
+            AlertFormatter.FormatHeadline(Assert.Single(Evaluate(isSettled: true)))
         );
         Assert.Empty(Evaluate(isSettled: true));
         Assert.Empty(state.StatesBySubject);
@@ -40,7 +40,11 @@ public sealed class StallAlertsSpec
     {
         var entry = Routing.RouteAlerts(
             state,
-            ClusterIncidents.EvaluateStalls(state.StatesBySubject, new StallReport([.. stalls], isSettled), Story.Noon),
+            ClusterIncidentDetector.EvaluateStalls(
+                state.StatesBySubject,
+                new StallReport([.. stalls], isSettled),
+                Story.Noon
+            ),
             Policy,
             Story.Noon
         );

@@ -10,7 +10,7 @@ namespace Dcron.Core.Tests.Health;
 /// <summary>The scheduler is on node s and has two partitions. The executor n1 has four slots.</summary>
 public sealed class StallDetectorSpec
 {
-    private static readonly StallTimes Times = new(TimeSpan.FromSeconds(30));
+    private static readonly StallThresholds Times = new(TimeSpan.FromSeconds(30));
     private static readonly DateTimeOffset LongAgo = Story.Noon.AddHours(-1);
 
     private readonly StallDetector detector = new(Times, "s", partitionCount: 2, Story.Noon);
@@ -288,7 +288,7 @@ public sealed class StallDetectorSpec
         public WorkSample SampleSecondPartition(DateTimeOffset at) =>
             new(at)
             {
-                AcceptingNodes = AcceptsWork ? ["n1"] : [],
+                NodesAcceptingWork = AcceptsWork ? ["n1"] : [],
                 ProgressingQueues = MovingPool is { } pool ? [("n1", pool)] : [],
                 LastProcessStarts = ImmutableDictionary<string, DateTimeOffset>.Empty.Add("n1", LastProcess),
             };

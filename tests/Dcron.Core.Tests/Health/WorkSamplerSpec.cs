@@ -19,7 +19,7 @@ public sealed class WorkSamplerSpec
     private static readonly JobDefinition Minutely = Story.Definition("* * * * *");
     private static readonly Incarnation Process = new(1);
 
-    private readonly WorkSampler sampler = new(new StallTimes(TimeSpan.FromSeconds(30)));
+    private readonly WorkSampler sampler = new(new StallThresholds(TimeSpan.FromSeconds(30)));
     private readonly Dictionary<AttemptId, DateTimeOffset> started = [];
 
     [Theory]

@@ -129,10 +129,10 @@ public sealed class CooldownViewsSpec
 
         facts = facts with
         {
-            RequiredDueTime = ExpectationRules.FindRequiredDueTime(facts, Noon, new Dictionary<JobId, JobAlertFacts>()),
+            SlaDueTime = SlaRules.FindRequiredDueTime(facts, Noon, new Dictionary<JobId, JobAlertFacts>()),
         };
 
-        Assert.Equal(owed, (int?)(facts.RequiredDueTime - Noon)?.TotalMinutes);
-        Assert.Equal(overdue, ExpectationRules.GetOverdueReason(facts) is not null);
+        Assert.Equal(owed, (int?)(facts.SlaDueTime - Noon)?.TotalMinutes);
+        Assert.Equal(overdue, SlaRules.GetOverdueReason(facts) is not null);
     }
 }

@@ -24,7 +24,12 @@ public sealed class HistorySharesSpec
     [Fact]
     public void Trimming_keeps_the_last_run_of_a_job_even_if_newer_skips_exist()
     {
-        HistoryEntry[] skipped = [new(9, IsRun: false, 100, 0), new(8, IsRun: false, 100, 0), .. Runs(5, output: 0)];
+        HistoryEntry[] skipped =
+        [
+            new(9, IsAttempt: false, 100, 0),
+            new(8, IsAttempt: false, 100, 0),
+            .. Runs(5, output: 0),
+        ];
 
         Assert.Equal(
             [3, 1],

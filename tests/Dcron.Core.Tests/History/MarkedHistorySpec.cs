@@ -124,7 +124,7 @@ public sealed class MarkedHistorySpec
                 record with
                 {
                     PlannedAt = Due.AddMinutes(planned),
-                    Request = RunRequest.None with { InPlaceOf = inPlaceOf },
+                    ManualRunRequest = RunRequest.None with { InPlaceOf = inPlaceOf },
                 },
             ]
         );

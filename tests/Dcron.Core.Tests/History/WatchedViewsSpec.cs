@@ -55,7 +55,7 @@ public sealed class WatchedViewsSpec
     public void The_run_report_names_each_node_that_has_not_reported_results()
     {
         JobView[] jobs = [WatchedJob("web1"), WatchedJob("web2")];
-        var chains = new JobChains(name => Array.Find(jobs, job => job.Definition.Name == name));
+        var chains = new VisibleJobGraph(name => Array.Find(jobs, job => job.Definition.Name == name));
 
         var groups = RootCauses.GroupByCause([.. jobs.Select(job => GetFates(job)[0])], chains, _ => null);
 
@@ -130,13 +130,16 @@ public sealed class WatchedViewsSpec
     public void Bulk_changes_can_pause_watched_jobs_but_not_edit_or_delete_them()
     {
         JobView[] jobs = [WatchedJob("a", once: true)];
-        var spread = Spread.Compute(ClusterWith(jobs), jobs, _ => true, Now.AddMinutes(50), Now);
+        var spread = LoadSpreadPlan.Compute(ClusterWith(jobs), jobs, _ => true, Now.AddMinutes(50), Now);
 
-        Assert.All([Proposal.Edit(jobs, Edit("'timeout': '1m'")), Proposal.Delete(jobs), spread.Proposal], proposal =>
-        {
-            Assert.Empty(proposal.Steps);
-            Assert.Contains("/etc/cron.d/php:3 on a", Assert.Single(proposal.SkippedJobs).Text);
-        });
+        Assert.All(
+            [Proposal.EditJob(jobs, Edit("'timeout': '1m'")), Proposal.Delete(jobs), spread.Proposal],
+            proposal =>
+            {
+                Assert.Empty(proposal.Steps);
+                Assert.Contains("/etc/cron.d/php:3 on a", Assert.Single(proposal.SkippedJobs).Text);
+            }
+        );
         Assert.Single(Proposal.Pause(jobs, "", "", until: null).Steps);
     }
 
@@ -144,7 +147,7 @@ public sealed class WatchedViewsSpec
     [InlineData("Failed Succeeded Failed Succeeded", true, "")]
     [InlineData("Failed Succeeded Lost Failed Cancelled", true, "failed")]
     [InlineData("Failed Succeeded Failed Failed", false, "failed recovered failed")]
-    public void Results_uploaded_after_an_outage_alert_only_on_the_last_one(
+    public void Only_the_last_of_the_results_uploaded_after_an_outage_can_raise_an_alert(
         string outcomes,
         bool isUpload,
         string expected
@@ -164,11 +167,11 @@ public sealed class WatchedViewsSpec
                 FirstUnreportedDueTime = at.AddHours(1),
             };
             var now = isUpload ? reconnected : at;
-            var found = JobIncidents.Evaluate(job, watch, now.AddHours(-1), now);
+            var found = JobIncidentDetector.Evaluate(job, watch, now.AddHours(-1), now);
             raised.AddRange(found.Alerts);
             watch = found.Watches.SingleOrDefault() ?? watch;
             Assert.True(
-                JobIncidents.Evaluate(job, watch, now.AddHours(-1), now).IsEmpty,
+                JobIncidentDetector.Evaluate(job, watch, now.AddHours(-1), now).IsEmpty,
                 "A new scheduler would repeat it."
             );
         }
@@ -184,10 +187,13 @@ public sealed class WatchedViewsSpec
             let job = WatchedJob(node.Name).Definition
             let failure = new LastOutcome(new(job.Name, Later, ""), Outcome.Failed, "exit code 1", Later)
             select Assert.Single(
-                JobIncidents.Evaluate(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts
+                JobIncidentDetector.Evaluate(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts
             );
 
-        Assert.Equal("2 jobs failed", AlertWords.FormatTitle(Assert.Single(AlertWords.GroupByReason(alerts)), 0));
+        Assert.Equal(
+            "2 jobs failed",
+            AlertFormatter.FormatTitle(Assert.Single(AlertFormatter.GroupByReason(alerts)), 0)
+        );
     }
 
     private static List<DueFate> GetFates(JobView job) =>

@@ -31,15 +31,15 @@ public sealed class ParentOutboxSpec
     {
         var story = new Story { Dependents = [JobId.Parse("x")] };
         story.Put(Story.Definition("@every 1s"));
-        for (var t = 1; t <= ParentOutbox.MaxUndelivered + 2; t++)
+        for (var t = 1; t <= ParentOutbox.MaxUndeliveredResults + 2; t++)
         {
             story.At(t).Plan();
             story.Finish(story.FirstAttempt(t), Outcome.Succeeded);
         }
 
-        Assert.Equal(ParentOutbox.MaxUndelivered, story.Job.ParentOutbox.Undelivered.Length);
+        Assert.Equal(ParentOutbox.MaxUndeliveredResults, story.Job.ParentOutbox.Undelivered.Length);
         Assert.Equal(
-            (3L, ParentOutbox.MaxUndelivered + 2L),
+            (3L, ParentOutbox.MaxUndeliveredResults + 2L),
             (story.Job.ParentOutbox.Undelivered[0].Number, story.Job.ParentOutbox.Undelivered[^1].Number)
         );
     }

@@ -148,7 +148,7 @@ public sealed class ExecutorRegistrationSpec
 
     private void FailOver()
     {
-        var whole = registration.Registry.ToFullChange();
+        var whole = registration.Registry.ToSnapshotChange();
         registration = CreateRegistration();
         registration.Apply(whole);
     }

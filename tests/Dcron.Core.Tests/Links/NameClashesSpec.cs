@@ -12,10 +12,10 @@ public sealed class NameClashesSpec
     public void Reports_a_duplicate_node_name_until_the_duplicate_stops_connecting()
     {
         Advance(30, isCalling: true);
-        Assert.Contains("10.0.0.7", clashes.Problems["web"], StringComparison.Ordinal);
+        Assert.Contains("10.0.0.7", clashes.ProblemsByNode["web"], StringComparison.Ordinal);
 
         Advance(11, isCalling: false);
-        Assert.Empty(clashes.Problems);
+        Assert.Empty(clashes.ProblemsByNode);
     }
 
     [Fact]
@@ -24,7 +24,7 @@ public sealed class NameClashesSpec
         Advance(Timeouts.CloseAfterSeconds, isCalling: true);
         Advance(5, isCalling: false);
 
-        Assert.Empty(clashes.Problems);
+        Assert.Empty(clashes.ProblemsByNode);
     }
 
     private void Advance(int seconds, bool isCalling)

@@ -18,10 +18,10 @@ public sealed class EvictionRuleSpec
     [InlineData("s1", "-s1", false, EvictionVerdict.Removed)]
     [InlineData("s1:unreachable", "-s2", false, EvictionVerdict.Removed)]
     [InlineData("s1", "", true, EvictionVerdict.Removed)]
-    [InlineData("s1:unreachable", "+s2 +s3", false, EvictionVerdict.Stranded)]
-    [InlineData("s1:unreachable", "+s2 -s3", false, EvictionVerdict.Stranded)]
-    [InlineData("s1:unreachable s2:down", "+s2", false, EvictionVerdict.Stranded)] // a new process has the address of s2
-    [InlineData("", "+s2", false, EvictionVerdict.Stranded)]
+    [InlineData("s1:unreachable", "+s2 +s3", false, EvictionVerdict.NoKnownSchedulerReachable)]
+    [InlineData("s1:unreachable", "+s2 -s3", false, EvictionVerdict.NoKnownSchedulerReachable)]
+    [InlineData("s1:unreachable s2:down", "+s2", false, EvictionVerdict.NoKnownSchedulerReachable)] // a new process has the address of s2
+    [InlineData("", "+s2", false, EvictionVerdict.NoKnownSchedulerReachable)]
     public void Decides_whether_the_node_is_still_a_member_from_the_answers_of_scheduler_nodes(
         string known,
         string answered,

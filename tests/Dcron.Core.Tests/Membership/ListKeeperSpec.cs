@@ -31,7 +31,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Soon_retries_the_join_when_another_heartbeat_starts_advancing()
+    public void Retries_the_join_promptly_when_the_heartbeat_of_another_node_resumes()
     {
         var story = new MembershipStory(A) { Table = TableWith(B, C) }
             .SetHeartbeat(B, moves: true)
@@ -60,7 +60,7 @@ public sealed class ListKeeperSpec
     [Fact]
     public void Confirms_leases_as_soon_as_it_is_in_the_membership_table()
     {
-        var joining = new SeenNode(A, IsScheduler: true, UsesMembershipTable: true, SeenStatus.Joining);
+        var joining = new GossipMember(A, IsScheduler: true, UsesMembershipTable: true, GossipMemberStatus.Joining);
         var story = new MembershipStory(A)
         {
             Table = TableWith(B),
@@ -85,7 +85,12 @@ public sealed class ListKeeperSpec
 
         story.SimulateStoreOutage(10);
         story.Gossip = story.Gossip with { PersistentlyUnreachable = [B.Process] };
-        var executor = new SeenNode(Node("e"), IsScheduler: false, UsesMembershipTable: false, SeenStatus.Joining);
+        var executor = new GossipMember(
+            Node("e"),
+            IsScheduler: false,
+            UsesMembershipTable: false,
+            GossipMemberStatus.Joining
+        );
         if (executorJoinsAfterTheCut)
             story.Gossip = story.Gossip with { Nodes = [.. story.Gossip.Nodes, executor] };
 
@@ -96,7 +101,12 @@ public sealed class ListKeeperSpec
     [Fact]
     public void Delays_downing_an_unreachable_executor_after_its_own_isolation()
     {
-        var executor = new SeenNode(Node("e"), IsScheduler: false, UsesMembershipTable: false, SeenStatus.Up);
+        var executor = new GossipMember(
+            Node("e"),
+            IsScheduler: false,
+            UsesMembershipTable: false,
+            GossipMemberStatus.Up
+        );
         var story = new MembershipStory(A)
         {
             Table = TableWith(A, B),
@@ -149,7 +159,7 @@ public sealed class ListKeeperSpec
     }
 
     [Fact]
-    public void Tries_to_join_a_cluster_without_a_table_before_founding_one()
+    public void Tries_the_seed_nodes_before_founding_a_cluster_if_a_used_store_has_no_membership_table()
     {
         var story = new MembershipStory(A, B.Address) { HasTerms = true };
 

@@ -48,7 +48,17 @@ internal sealed class MembershipStory
         );
 
     public static GossipView GossipWith(params ImmutableArray<ListedNode> up) =>
-        new([.. up.Select(n => new SeenNode(n, IsScheduler: true, UsesMembershipTable: true, SeenStatus.Up))], []);
+        new(
+            [
+                .. up.Select(n => new GossipMember(
+                    n,
+                    IsScheduler: true,
+                    UsesMembershipTable: true,
+                    GossipMemberStatus.Up
+                )),
+            ],
+            []
+        );
 
     public MembershipStory SetHeartbeat(ListedNode node, bool moves, bool belongs = true)
     {

@@ -51,7 +51,10 @@ public sealed class SecondUpgradeSpec
 
     private static GossipView GossipWithLegacyNode(ListedNode node) =>
         new(
-            [.. GossipWith(node).Nodes, new(LegacyNode, IsScheduler: true, UsesMembershipTable: false, SeenStatus.Up)],
+            [
+                .. GossipWith(node).Nodes,
+                new(LegacyNode, IsScheduler: true, UsesMembershipTable: false, GossipMemberStatus.Up),
+            ],
             []
         );
 

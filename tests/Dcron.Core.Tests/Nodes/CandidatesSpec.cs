@@ -99,7 +99,7 @@ public sealed class CandidatesSpec
     }
 
     [Fact]
-    public void Carries_settings_in_gossip_beside_roles_and_tags()
+    public void Node_settings_round_trip_through_Akka_roles_together_with_the_name_and_tags()
     {
         string[] roles =
         [

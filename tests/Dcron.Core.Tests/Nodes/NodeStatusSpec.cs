@@ -5,7 +5,7 @@ namespace Dcron.Core.Tests.Nodes;
 public sealed class NodeStatusSpec
 {
     [Fact]
-    public void Keeps_the_released_names_and_reads_them_back()
+    public void Released_status_names_round_trip_unchanged()
     {
         string[] names = ["joining", "weaklyup", "up", "leaving", "exiting", "down", "removed", "unreachable"];
 

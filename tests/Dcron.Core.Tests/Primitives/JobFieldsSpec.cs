@@ -84,7 +84,7 @@ public sealed class JobFieldsSpec
 
         Assert.Equal([("work.forgotten", "sesame")], JobFields.Secret.GetTextValues(job));
         Assert.Equal(new UnannotatedWork { Forgotten = "***" }, JobFields.Secret.ReplaceTextValues(job, "***").Work);
-        Assert.False(job.HasSameLaunches(job with { Work = new UnannotatedWork() }));
+        Assert.False(job.HasSameWorkAndTiming(job with { Work = new UnannotatedWork() }));
         Assert.False(IsSteady(job));
         Assert.False(IsSteady(job with { Work = new UnannotatedWork() }));
     }
@@ -97,7 +97,7 @@ public sealed class JobFieldsSpec
 
         Assert.Equal((true, (string?)null), (IsSteady(unset), JobFormats.FindFeatureRequiringFormat3(unset)));
         Assert.Equal((false, (string?)"work.isNew"), (IsSteady(set), JobFormats.FindFeatureRequiringFormat3(set)));
-        Assert.True(unset.HasSameLaunches(set));
+        Assert.True(unset.HasSameWorkAndTiming(set));
         Assert.NotEqual(unset, set);
     }
 
@@ -130,7 +130,7 @@ public sealed class JobFieldsSpec
         };
 
         Assert.True(
-            job.HasSameLaunches(
+            job.HasSameWorkAndTiming(
                 job with
                 {
                     Retry = job.Retry with { Attempts = 3 },
@@ -139,7 +139,7 @@ public sealed class JobFieldsSpec
             )
         );
         Assert.False(
-            job.HasSameLaunches(
+            job.HasSameWorkAndTiming(
                 job with
                 {
                     Work = (HttpWork)job.Work with { Tls = HttpTls.Default with { SkipVerify = true } },
@@ -147,10 +147,10 @@ public sealed class JobFieldsSpec
             )
         );
         Assert.False(
-            job.HasSameLaunches(job with { CopyOutput = [new OutputCopy(OutputPlace.Log) { BodyOnly = true }] })
+            job.HasSameWorkAndTiming(job with { CopyOutput = [new OutputCopy(OutputPlace.Log) { BodyOnly = true }] })
         );
-        Assert.False(job.HasSameLaunches(job with { CopyOutput = [] }));
-        Assert.False(job.HasSameLaunches(job with { Work = new NoopWork() }));
+        Assert.False(job.HasSameWorkAndTiming(job with { CopyOutput = [] }));
+        Assert.False(job.HasSameWorkAndTiming(job with { Work = new NoopWork() }));
     }
 
     private static bool IsSteady(JobDefinition job)
@@ -191,7 +191,7 @@ public sealed class JobFieldsSpec
     {
         public override string Kind => "new";
 
-        [JobField(Secrecy.Public, OnEdit.Keep, MinStorageFormat = 3)]
+        [JobField(Secrecy.Public, OnEdit.KeepArmed, MinStorageFormat = 3)]
         public bool IsNew { get; init; }
     }
 }

@@ -16,7 +16,7 @@ public sealed class StoredReasonSpec
     [InlineData("it ran longer than its timeout", "exceeded its timeout")]
     [InlineData("no eligible node: no executor is up", "no eligible node: no executor is up and undrained")]
     [InlineData(
-        SavedJobs.SkipReason,
+        JobBackupRules.RestoreSkipReason,
         "the job was restored from a backup that has no record of this due time; it may have run before the restore"
     )]
     [InlineData(
@@ -167,7 +167,7 @@ public sealed class StoredReasonSpec
             ("intended", StoredReason.IsIntendedSkip),
             ("overlap", StoredReason.IsOverlap),
             ("no-node", text => StoredReason.Classify(text) == MissReason.NoNode),
-            ("not-allowed", StoredReason.IsNotAllowed),
+            ("not-allowed", StoredReason.IsForbiddenByPolicy),
             ("node-fault", StoredReason.IsNodeFault),
             ("cut-off", StoredReason.IsLegacyNodeShutdown),
         ];
@@ -224,7 +224,7 @@ public sealed class StoredReasonSpec
             StoredReason.ToDisplayText(misfire)
         );
         Assert.Equal("no eligible node: no executor is up", Targeting.WhyNoEligibleNode(Target.AnyOneNode, []));
-        Assert.Equal("not allowed on node n1: a rule", NotAllowed.FormatReason("n1", "a rule"));
+        Assert.Equal("not allowed on node n1: a rule", NotAllowedResults.FormatReason("n1", "a rule"));
         Assert.Equal("node n1 was stopped while it ran", CutOff.FormatReason("n1"));
         Assert.Equal(
             "node n1 was shut down while the attempt was running",
@@ -243,7 +243,7 @@ public sealed class StoredReasonSpec
             "not allowed on node n1: kafka jobs require the connectors; install dcron-connectors next to dcrond, "
                 + "or set dcron.executor.connectors to its directory, and restart the node",
             StoredReason.ToDisplayText(
-                NotAllowed.FormatReason("n1", $"kafka work needs the connectors; {ConnectorTag.Remedy}")
+                NotAllowedResults.FormatReason("n1", $"kafka work needs the connectors; {ConnectorTag.InstallHint}")
             )
         );
 

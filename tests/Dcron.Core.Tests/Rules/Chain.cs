@@ -56,7 +56,7 @@ internal sealed class Chain
                 .ToList()
                 ?? []
         )
-            ApplyRule(command.Job, d => Results.HandleRevocationConfirmed(d, id));
+            ApplyRule(command.Job, d => AttemptResultRules.HandleRevocationConfirmed(d, id));
         DeliverResults();
         return decision.Reply!;
     }
@@ -87,7 +87,7 @@ internal sealed class Chain
     {
         foreach (var attempt in open.Attempts)
             ApplyRule(open.Id.Job, d =>
-                Results.FinishAttempt(
+                AttemptResultRules.FinishAttempt(
                     d,
                     attempt.Id,
                     new AttemptResult(outcome, null, "", outcome == Outcome.Skipped ? null : Now, Now)

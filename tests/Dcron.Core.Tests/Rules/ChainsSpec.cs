@@ -322,7 +322,7 @@ public sealed class ChainsSpec
     }
 
     [Fact]
-    public void Rejects_a_rerun_of_an_open_future_or_other_jobs_execution()
+    public void Rejects_a_rerun_of_an_execution_that_is_unfinished_not_yet_due_or_of_another_job()
     {
         var chain = Chain.CreateFourStepPipeline().At(60);
 

@@ -11,7 +11,7 @@ public sealed class ClusterStartSpec
     public void A_reboot_job_runs_once_when_the_cluster_starts()
     {
         var story = Story.Create("@reboot");
-        var decision = JobDecisions.ClusterStarted(
+        var decision = JobDecisions.HandleClusterStarted(
             story.Job,
             new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes),
             TimeSpan.Zero
@@ -23,7 +23,7 @@ public sealed class ClusterStartSpec
         );
         Assert.Empty(
             JobDecisions
-                .ClusterStarted(
+                .HandleClusterStarted(
                     Story.Create("@every 1s").Job,
                     new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes),
                     TimeSpan.Zero

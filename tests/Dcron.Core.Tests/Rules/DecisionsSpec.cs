@@ -97,7 +97,10 @@ public sealed class DecisionsSpec
         story.At(10.5).Put(OtherWork);
         story.ConfirmDisarmed(story.FirstAttempt(10));
 
-        Assert.Equal(AttemptPhase.Armed, story.Job.Find(story.FirstAttempt(10).Execution)!.Attempts[0].Phase);
+        Assert.Equal(
+            AttemptPhase.Armed,
+            story.Job.FindOpenExecution(story.FirstAttempt(10).Execution)!.Attempts[0].Phase
+        );
         Assert.Single(story.Events.OfType<JobEvent.AttemptMoved>());
         Assert.Empty(story.EndedExecutions);
     }
@@ -228,7 +231,7 @@ public sealed class DecisionsSpec
         story.Nodes.Add(Story.Node("b", 2));
         story.At(12).Delete();
         Assert.Null(story.State);
-        Assert.DoesNotContain(story.Events, e => e is JobEvent.AttemptMoved { To: not null });
+        Assert.DoesNotContain(story.Events, e => e is JobEvent.AttemptMoved { Replacement: not null });
     }
 
     [Fact]

@@ -14,10 +14,10 @@ public sealed class DependencyGraphSpec
         Save("c", "a", "b");
         Save("b", "a");
 
-        Assert.Equal(Ids("b", "c"), graph.Dependents[JobId.Parse("a")]);
+        Assert.Equal(Ids("b", "c"), graph.DependentsByJob[JobId.Parse("a")]);
         Save("c");
-        Assert.Equal(Ids("b"), graph.Dependents[JobId.Parse("a")]);
-        Assert.DoesNotContain(JobId.Parse("b"), graph.Dependents.Keys);
+        Assert.Equal(Ids("b"), graph.DependentsByJob[JobId.Parse("a")]);
+        Assert.DoesNotContain(JobId.Parse("b"), graph.DependentsByJob.Keys);
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class DependencyGraphSpec
         var reservation = graph.ReserveDependencies(JobId.Parse("b"), Ids("a"));
 
         Assert.NotNull(graph.FindCycle(JobId.Parse("a"), Ids("b")));
-        Assert.Equal(Ids("b"), graph.Dependents[JobId.Parse("a")]);
+        Assert.Equal(Ids("b"), graph.DependentsByJob[JobId.Parse("a")]);
         graph.CommitDependencies(JobId.Parse("b"), reservation, []);
         Assert.Null(graph.FindCycle(JobId.Parse("a"), Ids("b")));
     }
@@ -49,12 +49,12 @@ public sealed class DependencyGraphSpec
         var first = graph.ReserveDependencies(JobId.Parse("b"), Ids("x"));
         var second = graph.ReserveDependencies(JobId.Parse("b"), Ids("y"));
 
-        Assert.Equal(Ids("a", "x", "y"), graph.Dependents.Keys.Order());
-        Assert.Equal(Ids("a", "x", "y"), Assert.Single(graph.Parents).Value.Order());
+        Assert.Equal(Ids("a", "x", "y"), graph.DependentsByJob.Keys.Order());
+        Assert.Equal(Ids("a", "x", "y"), Assert.Single(graph.ParentsByJob).Value.Order());
         graph.CommitDependencies(JobId.Parse("b"), first, Ids("x"));
-        Assert.Equal(Ids("x", "y"), graph.Dependents.Keys.Order());
+        Assert.Equal(Ids("x", "y"), graph.DependentsByJob.Keys.Order());
         graph.CommitDependencies(JobId.Parse("b"), second, Ids("y"));
-        Assert.Equal(Ids("y"), graph.Dependents.Keys.Order());
+        Assert.Equal(Ids("y"), graph.DependentsByJob.Keys.Order());
     }
 
     [Fact]
@@ -69,8 +69,8 @@ public sealed class DependencyGraphSpec
             [KeyValuePair.Create(JobId.Parse("b2"), Ids("x"))]
         );
 
-        Assert.Equal(Ids("c"), graph.Dependents[JobId.Parse("a")]);
-        Assert.Equal(Ids("b2"), graph.Dependents[JobId.Parse("x")]);
+        Assert.Equal(Ids("c"), graph.DependentsByJob[JobId.Parse("a")]);
+        Assert.Equal(Ids("b2"), graph.DependentsByJob[JobId.Parse("x")]);
     }
 
     private void Save(string job, params string[] parents) =>

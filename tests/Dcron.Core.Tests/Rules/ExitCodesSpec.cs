@@ -63,8 +63,8 @@ public sealed class ExitCodesSpec
     [Fact]
     public void Editing_success_exit_codes_affects_armed_attempts_but_editing_no_retry_codes_does_not()
     {
-        Assert.True(Job.HasSameLaunches(Job with { Work = Work with { NoRetryExitCodes = [] } }));
-        Assert.False(Job.HasSameLaunches(Job with { Work = Work with { SuccessExitCodes = [] } }));
+        Assert.True(Job.HasSameWorkAndTiming(Job with { Work = Work with { NoRetryExitCodes = [] } }));
+        Assert.False(Job.HasSameWorkAndTiming(Job with { Work = Work with { SuccessExitCodes = [] } }));
     }
 
     [Fact]

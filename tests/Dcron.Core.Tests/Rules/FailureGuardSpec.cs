@@ -36,7 +36,7 @@ public sealed class FailureGuardSpec
         var decision = new Decision(story.Job, story.PlanningContext);
         Assert.Null(story.Job.Pause);
 
-        Results.FinishAttempt(
+        AttemptResultRules.FinishAttempt(
             decision,
             story.FirstAttempt(10) with
             {
@@ -157,7 +157,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void Manual_runs_count_and_do_not_resume_the_job()
+    public void Manual_runs_count_toward_the_failure_limit_and_do_not_resume_the_job()
     {
         var story = Story.Create(GuardedJob(1));
         story.Run("one");
@@ -193,7 +193,7 @@ public sealed class FailureGuardSpec
     }
 
     [Fact]
-    public void A_catch_up_and_a_burst_of_upstream_runs_stop_at_the_limit()
+    public void Catch_up_runs_and_bursts_of_dependent_runs_stop_at_the_failure_limit()
     {
         var late = Story
             .Create(GuardedJob(2) with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) })
@@ -241,7 +241,7 @@ public sealed class FailureGuardSpec
             .SanitizedJob;
         var work = (ShellWork)line.Work;
 
-        var admitted = WatchedJobs.SanitizeDeclaration(
+        var admitted = WatchedJobs.SanitizeDeclaredJob(
             line with
             {
                 PauseAfterFailures = 1,

@@ -61,7 +61,11 @@ public sealed class JitterPerNodeSpec
     [InlineData(false, null, 1800)]
     [InlineData(true, 1, 1800)]
     [InlineData(true, null, 0)]
-    public void Has_no_effect_when_disabled_on_one_node_or_without_jitter(bool perNode, int? nodes, int jitter)
+    public void Has_no_effect_if_disabled_or_if_the_job_has_no_jitter_or_targets_one_node(
+        bool perNode,
+        int? nodes,
+        int jitter
+    )
     {
         var job = Staggered with
         {
@@ -168,7 +172,7 @@ public sealed class JitterPerNodeSpec
     [Fact]
     public void Per_node_jitter_rearms_on_change_needs_storage_format_3_and_is_noted_in_crontab_exports()
     {
-        Assert.False(Staggered.HasSameLaunches(Staggered with { JitterPerNode = false }));
+        Assert.False(Staggered.HasSameWorkAndTiming(Staggered with { JitterPerNode = false }));
         Assert.Equal("jitterPerNode", JobFormats.FindFeatureRequiringFormat3(Staggered));
         Assert.Contains(
             "a crontab cannot express jitter, jitterPerNode",
@@ -178,7 +182,7 @@ public sealed class JitterPerNodeSpec
     }
 
     private static double[] ExpectedStarts(double start) =>
-        [.. Nodes.Select(node => start + Staggered.GetNodeOffset(node).TotalSeconds)];
+        [.. Nodes.Select(node => start + Staggered.GetNodeStartDelay(node).TotalSeconds)];
 
     private static double[] PlannedStarts(Story story) =>
         [

@@ -164,7 +164,7 @@ public sealed class MarksSpec
     private AlertEntry EvaluateAlerts(Watch? known)
     {
         var job = chain.Find("extract");
-        return JobIncidents.Evaluate(
+        return JobIncidentDetector.Evaluate(
             new JobAlertFacts(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last),
             known,
             Story.Noon,

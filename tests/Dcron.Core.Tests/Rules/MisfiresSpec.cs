@@ -173,7 +173,7 @@ public sealed class MisfiresSpec
             []
         )
         {
-            ActiveSince = restarted,
+            SchedulerActiveSince = restarted,
         };
 
         var waiting = new Decision(job, context);

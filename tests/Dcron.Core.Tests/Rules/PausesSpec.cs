@@ -212,7 +212,7 @@ public sealed class PausesSpec
         story.SetPauseRules(CreateRules(PauseAllRule));
         story.Put(Story.Definition("@reboot"));
 
-        Assert.Empty(JobDecisions.ClusterStarted(story.Job, story.PlanningContext, TimeSpan.Zero).Events);
+        Assert.Empty(JobDecisions.HandleClusterStarted(story.Job, story.PlanningContext, TimeSpan.Zero).Events);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class PlacementSpec
 
         Assert.Equal(Enumerable.Repeat("b", 7), story.Planned.Select(p => p.Attempts.Single().Node));
         Assert.Equal(
-            $"no eligible node: none of 3 executors has dcron-connectors=on; {ConnectorTag.Remedy}",
+            $"no eligible node: none of 3 executors has dcron-connectors=on; {ConnectorTag.InstallHint}",
             Targeting.WhyNoEligibleNode(job.EffectiveTarget, ThreeNodes)
         );
     }

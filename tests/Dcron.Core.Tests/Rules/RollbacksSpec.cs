@@ -83,7 +83,7 @@ public sealed class RollbacksSpec
     [InlineData("unknown to the next process")]
     [InlineData("revoked by a drain")]
     [InlineData("on a node that is gone")]
-    public void An_armed_attempt_is_lost_instead_of_armed_again(string how)
+    public void An_armed_attempt_in_the_missing_window_is_recorded_as_lost_instead_of_rearmed(string how)
     {
         var story = Story.Create(CatchUpAllJob);
         if (how == "revoked by a drain")
@@ -93,13 +93,13 @@ public sealed class RollbacksSpec
         var decision = new Decision(story.Job, ApplyRollback(story, at: 105).PlanningContext);
 
         if (how == "unknown to its executor")
-            Assert.False(Results.TryPrepareRearm(decision, attempt));
+            Assert.False(AttemptResultRules.TryPrepareRearm(decision, attempt));
         else if (how == "revoked by a drain")
-            Results.HandleRevocationConfirmed(decision, attempt.Id);
+            AttemptResultRules.HandleRevocationConfirmed(decision, attempt.Id);
         else if (how == "on a node that is gone")
-            Results.HandleNodeGone(decision, attempt.On, stoppedBy: null, InDoubtPolicy.KeepNoneOpen);
+            AttemptResultRules.HandleNodeGone(decision, attempt.On, stoppedBy: null, InDoubtPolicy.KeepNoneOpen);
         else
-            Results.HandleNodeRestarted(decision, attempt.On, _ => false);
+            AttemptResultRules.HandleNodeRestarted(decision, attempt.On, _ => false);
 
         Assert.Empty(decision.State!.Open);
         Assert.Equal(
@@ -109,7 +109,7 @@ public sealed class RollbacksSpec
     }
 
     [Fact]
-    public void An_attempt_that_waited_for_a_node_is_lost()
+    public void An_attempt_in_the_missing_window_that_waited_for_a_node_is_recorded_as_lost()
     {
         var story = Story.Create(CatchUpAllJob);
         story.RemoveNode("a");

@@ -72,7 +72,7 @@ public sealed class RunsSpec
             .IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { By = "ada" }))
             .Execution;
 
-        var open = story.Job.Find(run)!;
+        var open = story.Job.FindOpenExecution(run)!;
         Assert.Equal("ada", open.By);
         Assert.Equal("ada", RunRequests.FromExecution(open)!.By);
         Assert.Null(RunRequests.FromExecution(story.Job.Open.First(o => o.Id != run)));
@@ -88,7 +88,7 @@ public sealed class RunsSpec
         var forced = Assert
             .IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { Force = true }))
             .Execution;
-        var open = story.Job.Find(forced)!;
+        var open = story.Job.FindOpenExecution(forced)!;
         Assert.True(open.Forced);
         Assert.Equal(OverlapPolicy.Allow, OverlapRules.GetExecutorOverlapPolicy(story.Job.Definition, open));
         Assert.Equal(
@@ -153,7 +153,7 @@ public sealed class RunsSpec
             .Execution;
         story.At(1).Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Failed);
 
-        Assert.Equal(DebugOverrides, story.Job.Find(run)!.Overrides);
+        Assert.Equal(DebugOverrides, story.Job.FindOpenExecution(run)!.Overrides);
         var work = Assert.IsType<ShellWork>(
             DebugOverrides.Apply(
                 new ShellWork
@@ -168,7 +168,7 @@ public sealed class RunsSpec
     }
 
     [Fact]
-    public void Takes_overrides_for_shell_work_only()
+    public void Accepts_overrides_only_for_shell_jobs()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Work = new HttpWork { Url = "http://localhost" } });
 
@@ -221,9 +221,9 @@ public sealed class RunsSpec
         Kill(story, open.Id);
 
         Assert.Single(story.Events.OfType<JobEvent.ExecutionKilled>());
-        Assert.Equal("killed by ada", story.Job.Find(open.Id)!.KillReason);
+        Assert.Equal("killed by ada", story.Job.FindOpenExecution(open.Id)!.KillReason);
         story.Finish(open.Attempts[0].Id, Outcome.Failed);
-        Assert.Null(story.Job.Find(open.Id));
+        Assert.Null(story.Job.FindOpenExecution(open.Id));
         Assert.IsType<JobReply.NotFound>(Kill(story, open.Id));
     }
 

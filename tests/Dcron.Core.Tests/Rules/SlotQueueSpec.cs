@@ -51,7 +51,7 @@ public sealed class SlotQueueSpec
         Assert.All(queue.GetQueuedExecutions(Noon), q =>
             Assert.Equal("waiting for a slot under the concurrency limit cluster (2 of 2 in use)", q.Reason)
         );
-        Assert.Equal([new LimitView("cluster", 2, 2, 4)], queue.Limits);
+        Assert.Equal([new LimitView("cluster", 2, 2, 4)], queue.LimitViews);
     }
 
     [Fact]

@@ -106,7 +106,7 @@ internal sealed class Story
     }
 
     public void StartCluster(TimeSpan doubtGrace) =>
-        ApplyDecision(JobDecisions.ClusterStarted(Job, Context, doubtGrace));
+        ApplyDecision(JobDecisions.HandleClusterStarted(Job, Context, doubtGrace));
 
     /// <summary>Plans an execution directly, without the schedule or the checks of a manual run.</summary>
     public void InjectExecution(string suffix)
@@ -127,11 +127,12 @@ internal sealed class Story
     public void Finish(AttemptId id, Outcome outcome) =>
         FinishWith(id, new AttemptResult(outcome, null, $"it was {outcome}", Now.AddMilliseconds(-10), Now));
 
-    public void FinishWith(AttemptId id, AttemptResult result) => ApplyRule(d => Results.FinishAttempt(d, id, result));
+    public void FinishWith(AttemptId id, AttemptResult result) =>
+        ApplyRule(d => AttemptResultRules.FinishAttempt(d, id, result));
 
-    public void ConfirmDisarmed(AttemptId id) => ApplyRule(d => Results.HandleRevocationConfirmed(d, id));
+    public void ConfirmDisarmed(AttemptId id) => ApplyRule(d => AttemptResultRules.HandleRevocationConfirmed(d, id));
 
-    public void RefuseRevocation(AttemptId id) => ApplyRule(d => Results.HandleRevocationRefused(d, id));
+    public void RefuseRevocation(AttemptId id) => ApplyRule(d => AttemptResultRules.HandleRevocationRefused(d, id));
 
     /// <summary>Confirms every pending revocation, as the executors would.</summary>
     public void DisarmAll()
@@ -169,7 +170,9 @@ internal sealed class Story
     {
         var gone = Nodes.Single(n => n.Name == node);
         Nodes.Remove(gone);
-        ApplyRule(d => Results.HandleNodeGone(d, gone.Incarnation, stoppedBy: null, InDoubtPolicy.KeepNoneOpen));
+        ApplyRule(d =>
+            AttemptResultRules.HandleNodeGone(d, gone.Incarnation, stoppedBy: null, InDoubtPolicy.KeepNoneOpen)
+        );
     }
 
     /// <summary>The node stays alive but gets no new attempts.</summary>
@@ -177,7 +180,7 @@ internal sealed class Story
     {
         var drained = Nodes.Single(n => n.Name == node);
         Nodes.Remove(drained);
-        ApplyRule(d => Results.HandleNodeLeaving(d, drained.Incarnation));
+        ApplyRule(d => AttemptResultRules.HandleNodeLeaving(d, drained.Incarnation));
     }
 
     public AttemptId FirstAttempt(double dueSeconds, string node = "a") =>
@@ -195,7 +198,7 @@ internal sealed class Story
     {
         Calendars = CalendarCatalogue.Create(Calendars.Version + 1, calendars);
         if (State is not null)
-            ApplyDecision(JobDecisions.CalendarsChanged(State, Context));
+            ApplyDecision(JobDecisions.HandleCalendarsChanged(State, Context));
         return this;
     }
 
@@ -225,7 +228,7 @@ internal sealed class Story
             Calendars = Calendars,
             StoppedNodes = Stopped,
             PauseRules = Rules,
-            Rollback = Rollback,
+            LatestStoreRollback = Rollback,
             RunawayLimits = Runaway,
             Slots = Slots,
             Dependents = Dependents.IsEmpty

@@ -46,7 +46,7 @@ public sealed class BulkAccountingSpec
             var middle = Window.SecondBeforeStart.AddSeconds(random.Next(3_000));
             var summary = Summarize(job, recorded, Window.SecondBeforeStart, middle)
                 .Append(Summarize(job, recorded, middle, Window.LastIncludedSecond));
-            if (bulk.TryCountFromSummary(bulk.GetScheduledJob(job), summary))
+            if (bulk.TryCountFromSummary(bulk.GetJobDueTimes(job), summary))
                 counted++;
             else
                 tally.Add(job.Definition, fates);
@@ -85,7 +85,7 @@ public sealed class BulkAccountingSpec
         bool TryCount(bool isLive)
         {
             var bulk = new BulkAccounting(new RunReportTally(Question, Now), Window, Now, isLive);
-            return bulk.TryCountFromSummary(bulk.GetScheduledJob(job), JobSummary.Empty(job.Definition.Name));
+            return bulk.TryCountFromSummary(bulk.GetJobDueTimes(job), JobSummary.Empty(job.Definition.Name));
         }
     }
 
@@ -118,7 +118,7 @@ public sealed class BulkAccountingSpec
         Assert.Equal(
             isCounted,
             bulk.TryCountFromSummary(
-                bulk.GetScheduledJob(job),
+                bulk.GetJobDueTimes(job),
                 Summarize(job, recorded, Window.SecondBeforeStart, Window.LastIncludedSecond)
             )
         );
@@ -135,7 +135,10 @@ public sealed class BulkAccountingSpec
         builder.RecordSuccess("c", due);
 
         Assert.Equal("a", Assert.Single(builder.GetExecutionsToLoad()).Job.Value);
-        Assert.Equal(["b"], builder.Build().Where(summary => summary.IsOmitted).Select(summary => summary.Job.Value));
+        Assert.Equal(
+            ["b"],
+            builder.Build().Where(summary => summary.RequiresSeparateRead).Select(summary => summary.Job.Value)
+        );
     }
 
     private static JobDefinition Define(string name, string schedule, string timezone = "UTC")
@@ -289,7 +292,7 @@ public sealed class BulkAccountingSpec
             open.ToImmutable(),
             [.. last]
         );
-        var unrecorded = closed.Take(random.Next(3)).Where(e => Now - e.Id.Due < ExecutionFacts.RecordingGracePeriod);
+        var unrecorded = closed.Take(random.Next(3)).Where(e => Now - e.Id.Due < ExecutionMerger.RecordingGracePeriod);
         var known = ended
             .Where(e => !(e.Id.Due <= trimmed) || (IsRemembered(e) && open.All(other => other.Id != e.Id)))
             .ToList();
@@ -301,7 +304,7 @@ public sealed class BulkAccountingSpec
         );
 
         static bool IsRemembered(RecordedExecution e) =>
-            Now - e.Attempts[^1].Result.FinishedAt < ExecutionFacts.RecordingGracePeriod;
+            Now - e.Attempts[^1].Result.FinishedAt < ExecutionMerger.RecordingGracePeriod;
 
         static ExecutionView Open(ExecutionId id) =>
             new(id, Trigger.Schedule, 1, [new(new(id, "n1", 1), AttemptState.Running, id.Due, id.Due, null)]);

@@ -70,13 +70,13 @@ public sealed class OutputLinesSpec
     }
 
     [Fact]
-    public void Accepts_lines_that_are_empty() =>
+    public void Ignores_blank_lines_when_finding_the_failure_cause() =>
         Assert.Equal("no rates", OutputLines.FindCause(["no rates", "", " "]));
 
     [Theory]
     [InlineData("␛[1;31mred␛[0m \e[32mgreen\e[m", "red green")]
     [InlineData("␛]0;title␇a ␛]8;;http://localhost/␛\\link␛]8;;␛\\␛(B", "a link")]
-    public void Removes_real_and_stored_escape_sequences(string text, string plain) =>
+    public void Removes_escape_sequences_whether_raw_or_stored_as_control_symbols(string text, string plain) =>
         Assert.Equal(plain, OutputLines.StripControlSequences(text));
 
     [Theory]
@@ -144,7 +144,7 @@ public sealed class OutputLinesSpec
         Assert.Matches(
             "^…x{40}Needle.{1,260}$",
             Assert.Single(
-                OutputLines.FindContaining($"a\n{new string('x', 900)}Needle{new string('y', 900)}", "needle")
+                OutputLines.FindLinesContaining($"a\n{new string('x', 900)}Needle{new string('y', 900)}", "needle")
             )
         );
 }

@@ -36,7 +36,7 @@ public sealed class RunReportWindowSpec
         Assert.Equal($"{from} to {to}, Europe/Berlin", window.DisplayRange);
         Assert.True(
             RunReportWindow.TryParse(
-                window.AbsoluteRangeText,
+                window.UtcRangeText,
                 Now.AddDays(3),
                 TimeZoneInfo.Utc,
                 out var linked,

@@ -20,7 +20,7 @@ public sealed class WorkflowGraphSpec
     public void Draws_the_whole_workflow_from_any_of_its_jobs(string jobs, string from, string drawn)
     {
         var layers = WorkflowLayout.BuildLayers(
-            ParseChains(jobs).GetWorkflowAround(JobId.Parse(from), _ => false).Steps
+            ParseChains(jobs).GetSurroundingWorkflow(JobId.Parse(from), _ => false).Steps
         );
 
         Assert.Equal(drawn, string.Join(" | ", layers.Select(layer => string.Join(' ', layer.Slots.Select(Name)))));
@@ -32,7 +32,7 @@ public sealed class WorkflowGraphSpec
     public void A_diamond_workflow_is_drawn_with_edges_that_fork_and_join()
     {
         var edges = WorkflowLayout
-            .BuildLayers(ParseChains(Diamond).GetWorkflowAround(JobId.Parse("left"), _ => false).Steps)
+            .BuildLayers(ParseChains(Diamond).GetSurroundingWorkflow(JobId.Parse("left"), _ => false).Steps)
             .SelectMany(layer => layer.Edges);
 
         Assert.Equal(
@@ -53,7 +53,7 @@ public sealed class WorkflowGraphSpec
                     $"j{i}:" + string.Join(',', Enumerable.Range(0, 3).Select(_ => $"j{random.Next(i)}").Distinct())
                 );
             var steps = ParseChains("j0 " + string.Join(' ', jobs))
-                .GetWorkflowAround(JobId.Parse($"j{random.Next(40)}"), _ => false)
+                .GetSurroundingWorkflow(JobId.Parse($"j{random.Next(40)}"), _ => false)
                 .Steps;
             var layers = WorkflowLayout.BuildLayers(steps);
 
@@ -68,7 +68,7 @@ public sealed class WorkflowGraphSpec
     {
         var chains = ParseChains("j0 " + string.Join(' ', Enumerable.Range(1, 499).Select(i => $"j{i}:j{i - 1}")));
 
-        var run = chains.GetWorkflowAround(JobId.Parse("j400"), job => job.Value == "j3");
+        var run = chains.GetSurroundingWorkflow(JobId.Parse("j400"), job => job.Value == "j3");
 
         Assert.Equal((WorkflowRun.MaxSteps, 470), (run.Steps.Length, run.OmittedStepCount));
         Assert.Superset(
@@ -82,7 +82,7 @@ public sealed class WorkflowGraphSpec
     {
         var chains = ParseChains(Diamond, hidden: "right");
 
-        var steps = chains.GetWorkflowAround(JobId.Parse("join"), _ => false).Steps;
+        var steps = chains.GetSurroundingWorkflow(JobId.Parse("join"), _ => false).Steps;
 
         Assert.Equal(
             ["top<>0", "left<top>0", "join<left>1"],
@@ -90,10 +90,14 @@ public sealed class WorkflowGraphSpec
         );
         Assert.DoesNotContain(
             "right",
-            chains.Redact(Blocked("join", by: "right").Entry.Reason),
+            chains.RedactHiddenUpstreamJob(Blocked("join", by: "right").Entry.Reason),
             StringComparison.Ordinal
         );
-        Assert.Contains("'left'", chains.Redact(Blocked("join", by: "left").Entry.Reason), StringComparison.Ordinal);
+        Assert.Contains(
+            "'left'",
+            chains.RedactHiddenUpstreamJob(Blocked("join", by: "left").Entry.Reason),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -115,7 +119,7 @@ public sealed class WorkflowGraphSpec
             ["aside: aside 2", "left: left 2, right 2", "right: right 3, right 2, left 2"],
             groups
                 .Select(group =>
-                    $"{group.PrimaryFailure.Job}: {string.Join(", ", group.Repairs.Select(id => $"{id.Job} {id.Due.Day}"))}"
+                    $"{group.PrimaryFailure.Job}: {string.Join(", ", group.AllRerunTargets.Select(id => $"{id.Job} {id.Due.Day}"))}"
                 )
                 .Order()
         );
@@ -155,7 +159,7 @@ public sealed class WorkflowGraphSpec
         var id = ExecutionId.Scheduled(JobId.Parse("top"), Due);
         LastOutcome manual = new(id with { Due = Due.AddHours(1), Suffix = "m1" }, Outcome.Succeeded, "", Due),
             scheduled = manual with { Execution = id };
-        var chains = new JobChains(name => jobs.Find(job => job.Definition.Name == name));
+        var chains = new VisibleJobGraph(name => jobs.Find(job => job.Definition.Name == name));
         Assert.Null(chains.GetLatestDueTime(JobId.Parse("join"), Due.AddHours(2)));
 
         jobs[0] = jobs[0] with

@@ -30,12 +30,12 @@ internal static class Workflows
         );
     }
 
-    public static JobChains ParseChains(string text, string hidden = "")
+    public static VisibleJobGraph ParseChains(string text, string hidden = "")
     {
         var jobs = ParseViews(text)
             .Where(job => job.Definition.Name.Value != hidden)
             .ToDictionary(job => job.Definition.Name);
-        return new JobChains(name => jobs.GetValueOrDefault(name));
+        return new VisibleJobGraph(name => jobs.GetValueOrDefault(name));
     }
 
     public static DueFate Failed(string job, string reason, int day = 0) =>

@@ -58,7 +58,7 @@ public sealed class AnchoredScheduleSpec
     }
 
     [Fact]
-    public void Counts_from_a_start_long_ago() =>
+    public void Computes_the_next_due_time_from_a_start_decades_in_the_past() =>
         Assert.Equal(
             DateTimeOffset.Parse("2027-01-01T00:00:07Z"),
             Parse("@every 10s from 1970-01-01T00:00:07Z", null)

@@ -45,7 +45,7 @@ public sealed class CrontabFlagsSpec
     }
 
     [Fact]
-    public void Any_user_of_a_system_crontab_may_have_flags()
+    public void A_system_crontab_line_may_have_flags_after_a_user_other_than_root()
     {
         var job = Assert.Single(Read("@daily deploy -s /srv/run.sh", system: true).Jobs);
 

@@ -74,7 +74,7 @@ public sealed class CrontabFormatSpec
             Assert.Single(import.Notes, note => note.Severity == CrontabSeverity.Error).Message,
             StringComparison.Ordinal
         );
-        Assert.DoesNotContain(import.Jobs, job => job.Line == import.Notes[0].Line);
+        Assert.DoesNotContain(import.Jobs, job => job.LineNumber == import.Notes[0].LineNumber);
     }
 
     [Theory]

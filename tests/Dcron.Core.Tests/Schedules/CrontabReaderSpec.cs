@@ -24,8 +24,8 @@ public sealed class CrontabReaderSpec
             system: true
         );
 
-        Assert.Equal("MAILTO=ops@example.org", Assert.Single(import.Notes).Text);
-        Assert.Equal([6, 7], import.Jobs.Select(job => job.Line));
+        Assert.Equal("MAILTO=ops@example.org", Assert.Single(import.Notes).SourceText);
+        Assert.Equal([6, 7], import.Jobs.Select(job => job.LineNumber));
         Assert.Equal(["17 * * * *", "25 6 * * mon-fri"], import.Jobs.Select(job => job.Definition.Schedule.Text));
         Assert.StartsWith("run-parts-", Job(import, 0).Name.Value, StringComparison.Ordinal);
         Assert.StartsWith("backup-sh-", Job(import, 1).Name.Value, StringComparison.Ordinal);
@@ -156,7 +156,7 @@ public sealed class CrontabReaderSpec
         var import = Read(line);
         Assert.Equal(schedule, Assert.Single(import.Jobs).Definition.Schedule.Text);
         var note = Assert.Single(import.Notes);
-        Assert.Equal((1, CrontabSeverity.Warning, line), (note.Line, note.Severity, note.Text));
+        Assert.Equal((1, CrontabSeverity.Warning, line), (note.LineNumber, note.Severity, note.SourceText));
         Assert.Contains(message, note.Message, StringComparison.Ordinal);
     }
 
@@ -250,10 +250,10 @@ public sealed class CrontabReaderSpec
         var import = Read($"# first\n{line}\n@daily date");
 
         var note = import.Notes[0];
-        Assert.Equal((2, CrontabSeverity.Error, line), (note.Line, note.Severity, note.Text));
+        Assert.Equal((2, CrontabSeverity.Error, line), (note.LineNumber, note.Severity, note.SourceText));
         Assert.Contains(message, note.Message, StringComparison.Ordinal);
-        Assert.Single(import.Notes, other => other.Line == 2);
-        Assert.DoesNotContain(import.Jobs, job => job.Line == 2);
+        Assert.Single(import.Notes, other => other.LineNumber == 2);
+        Assert.DoesNotContain(import.Jobs, job => job.LineNumber == 2);
     }
 
     [Theory]
@@ -296,8 +296,8 @@ public sealed class CrontabReaderSpec
     {
         var import = Read("@daily a\nCRON_TZ=Mars/Phobos\n@daily b\n@daily c\nCRON_TZ=UTC\n@daily d");
 
-        Assert.Equal([1, 6], import.Jobs.Select(job => job.Line));
-        Assert.Equal([2, 3, 4], import.Notes.Select(note => note.Line));
+        Assert.Equal([1, 6], import.Jobs.Select(job => job.LineNumber));
+        Assert.Equal([2, 3, 4], import.Notes.Select(note => note.LineNumber));
         Assert.Contains("time zone on line 2", import.Notes[1].Message, StringComparison.Ordinal);
     }
 

@@ -122,7 +122,7 @@ public sealed class CrontabWriterSpec
         var written = CrontabWriter.Write(jobs, system: false);
 
         Assert.Equal(["30 4 * * * date"], written.Text.Split('\n').Where(line => line.Length > 0 && line[0] != '#'));
-        Assert.Equal(["b", "c", "d", "e", "f", "g"], written.Notes.Select(note => note.Text));
+        Assert.Equal(["b", "c", "d", "e", "f", "g"], written.Notes.Select(note => note.SourceText));
         Assert.All(written.Notes, note => Assert.Equal(CrontabSeverity.Error, note.Severity));
         Assert.Contains(
             "# b was not exported: a crontab cannot express the schedule '@every 5s'",

@@ -158,7 +158,7 @@ public sealed partial class DialectsSpec
         Assert.Contains(advice, GetParseError(text, "Europe/Berlin"), StringComparison.Ordinal);
 
     [Fact]
-    public void A_rate_translation_warns_that_the_start_differs() =>
+    public void The_translation_of_an_AWS_rate_expression_warns_that_the_start_time_differs() =>
         Assert.Contains("The start differs", GetParseError("rate(7 days)"), StringComparison.Ordinal);
 
     [Theory]

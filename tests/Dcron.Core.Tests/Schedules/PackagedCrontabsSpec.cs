@@ -85,7 +85,7 @@ public sealed class PackagedCrontabsSpec
         );
 
         Assert.Empty(import.Jobs);
-        Assert.Equal([3, 4], import.Notes.Select(note => note.Line));
+        Assert.Equal([3, 4], import.Notes.Select(note => note.LineNumber));
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public sealed class TrustRulesSpec
     }
 
     [Fact]
-    public void Neither_an_invitation_nor_a_report_restores_a_revoked_key()
+    public void Neither_an_invitation_nor_a_node_report_readmits_a_revoked_key()
     {
         Execute(new TrustCommand.Revoke("c"));
         Report(C, "old", "old");

@@ -17,7 +17,7 @@ internal sealed class TestChannel : IDisposable
 
     private readonly AlertSettings settings;
     private readonly HttpSender http;
-    private readonly OAuthTokens tokens;
+    private readonly OAuthTokenProvider tokens;
 
     public TestChannel(params string[] files)
     {
@@ -26,7 +26,7 @@ internal sealed class TestChannel : IDisposable
             loading.WithFile($"{i}.conf", text);
         settings = loading.Load().Alerts;
         http = new HttpSender(Clock);
-        tokens = new OAuthTokens(Clock);
+        tokens = new OAuthTokenProvider(Clock);
     }
 
     public FakeTimeProvider Clock { get; } = new(FakeClient.Now);
@@ -34,7 +34,7 @@ internal sealed class TestChannel : IDisposable
     public static IEnumerable<Alert> Failures(int count) =>
         Enumerable.Range(0, count).Select(i => Failed with { Subject = $"job{i}", Cause = $"code {i}" });
 
-    public async Task<Receipt> SendAsync(params Alert[] alerts)
+    public async Task<DeliveryResult> SendAsync(params Alert[] alerts)
     {
         var sender = new AlertSender(settings, http, tokens, Clock, NullLogger<AlertSender>.Instance)
         {
@@ -44,7 +44,7 @@ internal sealed class TestChannel : IDisposable
         };
         var delivery = new Delivery("d1", settings.Policy.Channels[0].Name, "", FakeClient.Now)
         {
-            Title = AlertWords.FormatTitle(alerts, 0),
+            Title = AlertFormatter.FormatTitle(alerts, 0),
         };
         var receipt = await sender
             .SendAsync(new AlertMessage(delivery, [.. alerts]), default)

@@ -49,9 +49,9 @@ internal sealed class FakeAlerts : IAlertClient
                             .Deliveries.Select(SimulateDelivery),
                     ],
                 },
-                AcknowledgeAlerts asked => Store(AlertControls.DecideAcknowledgement(state, asked)),
-                AddSilence asked => Store(AlertControls.DecideAddSilence(state, asked, FakeClient.Now)),
-                RemoveSilence asked => Store(AlertControls.DecideRemoveSilence(state, asked, FakeClient.Now)),
+                AcknowledgeAlerts asked => Store(AlertCommandRules.DecideAcknowledgement(state, asked)),
+                AddSilence asked => Store(AlertCommandRules.DecideAddSilence(state, asked, FakeClient.Now)),
+                RemoveSilence asked => Store(AlertCommandRules.DecideRemoveSilence(state, asked, FakeClient.Now)),
                 _ => AlertsShown.FromState(state, Policy, (ShowAlerts)question, FakeClient.Now),
             }
         );
@@ -63,8 +63,8 @@ internal sealed class FakeAlerts : IAlertClient
     }
 
     private Delivery SimulateDelivery(Delivery test) =>
-        Dispatch
-            .RecordResult(
+        DeliveryScheduler
+            .RecordDeliveryResult(
                 state,
                 test,
                 test.Channel == "broken"

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Dcron.Fixtures;
 
 /// <summary>A channel client without actors. It applies the real channel rules and keeps the result in a real
-/// <see cref="ChannelCopy"/>. It starts with the channel <c>ops</c>.</summary>
+/// <see cref="ChannelReplica"/>. It starts with the channel <c>ops</c>.</summary>
 internal sealed class FakeChannels : IChannelClient, IDisposable
 {
     private static readonly Lazy<AlertSettings> Defaults = new(() => SettingsOf(""));
@@ -21,7 +21,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
 
     public FakeChannels()
     {
-        Copy = new ChannelCopy(
+        Copy = new ChannelReplica(
             new ChannelFiles(folder, () => Path.Combine(folder, "keys"), NullLogger.Instance),
             TimeProvider.System
         );
@@ -39,7 +39,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
         );
     }
 
-    public ChannelCopy Copy { get; }
+    public ChannelReplica Copy { get; }
 
     public ChannelDirectory Directory { get; }
 

@@ -207,10 +207,10 @@ internal sealed class FakeClient : IDcronClient
         return await RespondAsync(() => Executions.GetValueOrDefault(id));
     }
 
-    /// <summary>The last query passed to <see cref="FindExecutionsAsync"/>.</summary>
+    /// <summary>The last query passed to <see cref="SearchExecutionsAsync"/>.</summary>
     public ExecutionQuery? LastQuery { get; private set; }
 
-    public Task<Page<ExecutionView>> FindExecutionsAsync(
+    public Task<Page<ExecutionView>> SearchExecutionsAsync(
         ExecutionQuery query,
         string? cursor,
         int limit,
@@ -270,7 +270,7 @@ internal sealed class FakeClient : IDcronClient
             return true;
         });
 
-    public Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel) =>
+    public Task<OutputDeletionResult?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel) =>
         RespondAsync(() =>
         {
             var found = Executions.Values.Where(run => run.Id.Job == job && run.Id == (execution ?? run.Id)).ToList();
@@ -280,7 +280,7 @@ internal sealed class FakeClient : IDcronClient
                     Attempts = [.. run.Attempts.Select(one => one with { Output = OutputNotes.DeletedNote })],
                 };
             return found.Count > 0 || (execution is null && jobs.ContainsKey(job))
-                ? new DeletedOutput(found.Count, [])
+                ? new OutputDeletionResult(found.Count, [])
                 : null;
         });
 
@@ -400,8 +400,8 @@ internal sealed class FakeClient : IDcronClient
 
     public HashSet<string> UnresponsiveNodes { get; } = [];
 
-    public Task<ImmutableArray<MembersSeen>> GetMembershipViewsAsync(CancellationToken cancel) =>
-        Task.FromResult<ImmutableArray<MembersSeen>>([
+    public Task<ImmutableArray<ObservedMemberStatuses>> GetMembershipViewsAsync(CancellationToken cancel) =>
+        Task.FromResult<ImmutableArray<ObservedMemberStatuses>>([
             new("a", ImmutableSortedDictionary<string, string>.Empty.Add("a", "up").Add("b", "unreachable")),
             new("b", null),
         ]);

@@ -7,17 +7,17 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Fixtures;
 
 /// <summary>A token client without actors. It applies the real token rules and keeps the result in one node's
-/// <see cref="TokenCopy"/>.</summary>
+/// <see cref="TokenReplica"/>.</summary>
 internal sealed class FakeTokens : ITokenClient
 {
     private readonly Lock gate = new();
     private long version;
 
-    public FakeTokens() => Copy = new TokenCopy(Clock);
+    public FakeTokens() => Copy = new TokenReplica(Clock);
 
     public FakeTimeProvider Clock { get; } = new(FakeClient.Now);
 
-    public TokenCopy Copy { get; }
+    public TokenReplica Copy { get; }
 
     public bool IsUnavailable { get; set; }
 

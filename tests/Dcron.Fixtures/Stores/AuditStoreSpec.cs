@@ -36,14 +36,14 @@ public abstract class AuditStoreSpec
     }
 
     [Fact]
-    public async Task Writing_an_entry_again_keeps_its_outcome_and_maximum_size_entries_are_accepted()
+    public async Task Accepts_maximum_size_entries_and_keeps_the_outcome_of_an_entry_that_is_written_again()
     {
         await using var store = (await CreateStoreAsync())();
         var large = $$"""{"a":"{{new string('x', 98_000)}}"}""";
         var asked = Enumerable
             .Range(0, 10)
             .Reverse()
-            .Select(i => AuditSize.Truncate(Entry(i) with { Before = large, After = large }))
+            .Select(i => AuditSizeLimits.Truncate(Entry(i) with { Before = large, After = large }))
             .ToList();
 
         await store.WriteAsync(asked, Cancel);

@@ -84,7 +84,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
         var written = Attempt(Noon, suffix: "m1") with
         {
             PlannedAt = Noon.AddSeconds(-15),
-            Request = new RunRequest(true, overrides),
+            ManualRunRequest = new RunRequest(true, overrides),
         };
         await WriteAsync(written, Attempt(Noon));
 
@@ -93,8 +93,8 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
             .Items.Single(e => e.Id == written.Id.Execution)
             .Attempts[0];
 
-        Assert.Equal((written.PlannedAt, written.Request), (found.PlannedAt, found.Request));
-        Assert.Equal((written.PlannedAt, written.Request), (listed.PlannedAt, listed.Request));
+        Assert.Equal((written.PlannedAt, written.ManualRunRequest), (found.PlannedAt, found.ManualRunRequest));
+        Assert.Equal((written.PlannedAt, written.ManualRunRequest), (listed.PlannedAt, listed.ManualRunRequest));
     }
 
     [Fact]
@@ -924,7 +924,7 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
             (5_251, 6_250),
             (summaries.Length, summaries.Sum(summary => summary.SuccessfulDueTimes.Sum(series => series.Count)))
         );
-        Assert.Equal(6_250, chart.Steps[0].Total);
+        Assert.Equal(6_250, chart.Steps[0].TotalCount);
     }
 
     private Task WriteAsync(params AttemptRecord[] attempts) => store.WriteAsync(attempts, [], Cancel);

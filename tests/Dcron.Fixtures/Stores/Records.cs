@@ -25,7 +25,7 @@ internal static class Records
         new(
             new AttemptId(new ExecutionId(job ?? Backup, due, suffix), node, number),
             suffix.Length > 0 ? Trigger.Manual : Trigger.Schedule,
-            Revision: 3,
+            JobRevision: 3,
             new AttemptResult(
                 outcome,
                 outcome == Outcome.Succeeded ? 0 : null,

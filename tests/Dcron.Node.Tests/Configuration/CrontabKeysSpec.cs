@@ -67,7 +67,7 @@ public sealed class CrontabKeysSpec : IDisposable
     [InlineData("dcron.crontabs.file=missing", "does not exist")]
     [InlineData("dcron.crontabs.file=.", "is a directory")]
     [InlineData("dcron.crontabs.spool=jobs", "only users' crontabs")]
-    public void Rejects_settings_that_cannot_work(string setting, string problem) =>
+    public void Rejects_invalid_crontab_settings(string setting, string problem) =>
         Assert.Contains(loading.Set("dcron.crontabs.system=jobs", setting).Problems(), each =>
             each.Contains(problem, StringComparison.Ordinal)
         );

@@ -51,7 +51,7 @@ public sealed class ExecutorKeysSpec : IDisposable
     [InlineData("return-grace=2m", false, 120)]
     [InlineData("orphans=adopt", true, 60)]
     [InlineData("orphans=adopt return-grace=5s", true, 5)]
-    public void A_single_executor_setting_enables_adoption_of_running_commands(
+    public void Only_setting_orphans_to_adopt_enables_adoption_of_running_commands(
         string settings,
         bool adopts,
         int graceSeconds
@@ -60,7 +60,7 @@ public sealed class ExecutorKeysSpec : IDisposable
         Assert.SkipWhen(adopts && OperatingSystem.IsWindows(), "Windows refuses adopt");
         var config = loading.Set([.. settings.Split(' ').Select(setting => "dcron.executor." + setting)]).Load() with
         {
-            ShimProgram = ["dcrond", "shim"],
+            ShimCommandLine = ["dcrond", "shim"],
         };
 
         Assert.Equal(
@@ -93,7 +93,7 @@ public sealed class ExecutorKeysSpec : IDisposable
         );
 
     [Fact]
-    public void Passes_the_allow_lists_of_a_dotted_label_to_the_executor()
+    public void Passes_the_allow_lists_of_a_label_whose_name_contains_a_dot_to_the_executor()
     {
         var config = loading
             .WithFile("teams.conf", "dcron.executor.allow-by-label { \"example.org/team=web\" { users = [web] } }")

@@ -138,7 +138,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
         );
 
     [Fact]
-    public void Requires_seed_nodes_or_the_alone_setting()
+    public void Requires_seed_nodes_unless_the_node_is_configured_to_run_alone()
     {
         var problem = Assert.Single(loading.WithConfig("executor.conf").Problems());
 

@@ -59,7 +59,7 @@ public sealed class ReloadSpec : IDisposable
 
         Assert.Equal(["dc=us"], host.Value.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
         Assert.Empty(DcronSettings.FromConfig(host.Value.Hocon).ConcurrencyLimits.AllLimits);
-        Assert.Empty(RunnerSettings.Read(host.Value.Hocon).AllowByLabel);
+        Assert.Empty(RunnerSettings.Read(host.Value.Hocon).AllowListsByLabel);
         Assert.Equal(["noop"], RunnerSettings.Read(host.Value.Hocon).AllowListsByName["kinds"]);
     }
 
@@ -174,7 +174,7 @@ public sealed class ReloadSpec : IDisposable
         var rejected = actors.Profile.Value!;
         Assert.Contains("dcron.limits.cluster: is invalid", rejected.ReloadProblem, StringComparison.Ordinal);
         Assert.Same(started.Tags, rejected.Tags);
-        Assert.Equal((null, null), (actors.Limits.Value, actors.Runners.Value));
+        Assert.Equal((null, null), (actors.ConcurrencyLimits.Value, actors.RunnerOptions.Value));
 
         Reload(InitialSettings);
         ReloadHosting.ApplyReloadedConfig(built, host.Value, actors);
@@ -245,15 +245,18 @@ public sealed class ReloadSpec : IDisposable
 
         Reload(InitialSettings + "\ndcron.log.level = debug");
         ReloadHosting.ApplyReloadedConfig(started, host.Value, actors);
-        Assert.Equal((null, null, null), (actors.Profile.Value, actors.Limits.Value, actors.Runners.Value));
+        Assert.Equal(
+            (null, null, null),
+            (actors.Profile.Value, actors.ConcurrencyLimits.Value, actors.RunnerOptions.Value)
+        );
 
         Reload(InitialSettings + "\ndcron.limits.cluster = 7\ndcron.executor.limits.cpu-time = 9s");
         ReloadHosting.ApplyReloadedConfig(started, host.Value, actors);
         Assert.Equal(
             ("7", 7),
-            (actors.Profile.Value!.Settings["dcron.limits.cluster"], actors.Limits.Value!.ClusterLimit)
+            (actors.Profile.Value!.Settings["dcron.limits.cluster"], actors.ConcurrencyLimits.Value!.ClusterLimit)
         );
-        Assert.Equal(9, actors.Runners.Value!.Limits.CpuSeconds);
+        Assert.Equal(9, actors.RunnerOptions.Value!.Limits.MaxCpuSeconds);
     }
 
     private void Reload(string text)

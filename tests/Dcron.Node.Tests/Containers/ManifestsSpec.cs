@@ -142,7 +142,7 @@ public sealed class ManifestsSpec
                 is {
                     Trust: not null,
                     Access: { IsAuthenticationRequired: true, AllowsAnonymousMetrics: false },
-                    AllowInsecure: false
+                    AllowInsecureAddresses: false
                 }
         );
         Assert.Empty(config.Warnings);

@@ -23,7 +23,7 @@ public sealed class StandaloneHostSpec
         Directory.CreateDirectory(Path.Combine(machine.Data, "payroll.crontabs"));
         await File.WriteAllTextAsync(machine.TrustFile("cluster.json"), "");
         var config = NodeConfig.LoadOrFallBack(
-            [NodeFile.GetPath(machine.Data)],
+            [NodeConfigFile.GetPath(machine.Data)],
             ["dcron.crontabs.system=/nonexistent"],
             new Hashtable()
         );
@@ -35,7 +35,7 @@ public sealed class StandaloneHostSpec
         );
         await host.ReportClusterFailureAsync(config, NodeExitCode.ConfigurationError, "cluster.json cannot be used");
 
-        var (id, hash) = await AdminTokenFile.ReadAsync(
+        var (id, hash) = await AdminTokenFile.ReadAdoptCommandAsync(
             machine.Data,
             AdminTokenFile.ListPendingTokenIds(machine.Data)[0],
             CancellationToken.None

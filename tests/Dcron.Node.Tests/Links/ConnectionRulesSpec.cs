@@ -9,7 +9,7 @@ public sealed class ConnectionRulesSpec
     [InlineData("akka.cluster.roles=executor,api", "a role other than executor")]
     [InlineData("akka.remote.dot-netty.tcp.port=4054", "is a seed node")]
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl=on", "Akka's own transport or TLS")]
-    public void Settings_that_require_cluster_membership_are_valid_except_with_connection_link(
+    public void Settings_that_require_cluster_membership_are_rejected_only_for_a_linked_executor(
         string setting,
         string why
     )
@@ -17,7 +17,7 @@ public sealed class ConnectionRulesSpec
         using var loading = new TestConfigLoader()
             .WithConfig("executor.conf")
             .Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4054", setting);
-        Assert.Contains(why, ConnectionRules.GetReasonLinkIsNotAllowed(loading.Load().RawSettings));
+        Assert.Contains(why, ConnectionRules.WhyCannotLink(loading.Load().RawSettings));
         Assert.Contains(why, Assert.Single(loading.Set("dcron.node.connection=link").Problems()));
     }
 

@@ -21,7 +21,7 @@ public sealed partial class JobDocumentPageSpec : ApiSpec
         var section = JobPage.Text.Split($"\n## {heading}\n")[1].Split("\n## ")[0];
         var documented = Row().Matches(section).ToList();
         var schemaFields = FieldsOf(
-                schema.Split('.').Aggregate((JsonNode)ApiSchemas.All, (node, name) => node[name]!),
+                schema.Split('.').Aggregate((JsonNode)ApiSchemas.SchemasByName, (node, name) => node[name]!),
                 ""
             )
             .ToDictionary();

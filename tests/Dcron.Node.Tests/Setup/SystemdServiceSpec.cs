@@ -112,7 +112,7 @@ public sealed class SystemdServiceSpec : IDisposable
     )]
     [InlineData("", "", "root/usr/local/bin/crontab", "/usr/local/bin/crontab already exists")]
     [InlineData("", "", "root/opt/dcron/dcrond/dcrond", "/opt/dcron/dcrond already exists")]
-    public async Task Refuses_to_overwrite_what_it_did_not_install(
+    public async Task Refuses_to_overwrite_a_unit_or_file_that_it_did_not_install(
         string unit,
         string properties,
         string? file,

@@ -34,15 +34,15 @@ public sealed class SpoolServerSpec : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
-    public void Like_cronie_admits_only_root_until_a_rule_file_exists()
+    public void Like_cronie_allows_only_root_if_neither_cron_allow_nor_cron_deny_exists()
     {
-        var spool = new SpoolFolder(clock, folder, accessRulesDirectory: folder) { AllowsAllByDefault = false };
+        var spool = new SpoolFolder(clock, folder, accessRulesDirectory: folder) { AllowsAllUsersByDefault = false };
         var user = currentUser with { Name = "ada" };
-        Assert.Equal(SpoolCode.NotAllowed, spool.HandleRequest(user, new(SpoolCode.Check)).Code);
+        Assert.Equal(SpoolCode.NotAllowed, spool.HandleRequest(user, new(SpoolCode.CheckAccess)).Code);
 
         File.WriteAllText(Path.Combine(folder, "cron.deny"), "");
 
-        Assert.Equal(SpoolCode.Ok, spool.HandleRequest(user, new(SpoolCode.Check)).Code);
+        Assert.Equal(SpoolCode.Ok, spool.HandleRequest(user, new(SpoolCode.CheckAccess)).Code);
     }
 
     [Fact]
@@ -117,10 +117,10 @@ public sealed class SpoolServerSpec : IDisposable
         await using (Start())
         {
             Assert.Null(Start());
-            Assert.Equal(SpoolCode.Ok, (await SendAsync(new(SpoolCode.Check))).Code);
+            Assert.Equal(SpoolCode.Ok, (await SendAsync(new(SpoolCode.CheckAccess))).Code);
         }
 
-        Assert.Equal(SpoolCode.Unavailable, (await SendAsync(new(SpoolCode.Check))).Code);
+        Assert.Equal(SpoolCode.Unavailable, (await SendAsync(new(SpoolCode.CheckAccess))).Code);
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class SpoolServerSpec : IDisposable
 
     private async Task<NetworkStream> ConnectAsync(SpoolCode greeting)
     {
-        var socket = SpoolServer.NewSocket();
+        var socket = SpoolServer.CreateSocket();
         await socket.ConnectAsync(new UnixDomainSocketEndPoint(SocketPath), Cancel);
         var stream = new NetworkStream(socket, ownsSocket: true);
         Assert.Equal(greeting, (await SpoolMessage.ReadAsync(stream, Cancel)).Code);

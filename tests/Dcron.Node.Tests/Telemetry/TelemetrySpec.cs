@@ -79,10 +79,10 @@ public sealed class TelemetrySpec
         Assert.DoesNotContain("hush", Load(EndpointSetting, "headers=key=hush").MaskedHocon);
         Assert.Equal(
             "key=hush",
-            Load(EndpointSetting, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]
+            Load(EndpointSetting, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.OtelVariables[$"{Otlp}HEADERS"]
         );
         Assert.Null(
-            Load(EndpointSetting, EndpointVariable, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[
+            Load(EndpointSetting, EndpointVariable, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.OtelVariables[
                 $"{Otlp}HEADERS"
             ]
         );

@@ -39,7 +39,7 @@ public sealed class CronHandoverSpec : IDisposable
     }
 
     [Fact]
-    public void Stops_running_crons_crontabs_when_cron_has_replaced_the_lock_file()
+    public void Stops_running_the_system_crontabs_when_cron_has_replaced_the_lock_file()
     {
         machine.Start();
         File.Delete(machine.PathOf("run/crond.pid"));
@@ -49,7 +49,7 @@ public sealed class CronHandoverSpec : IDisposable
     }
 
     [Fact]
-    public void Uses_crons_lock_files_only_when_watching_crons_paths_or_links_to_them()
+    public void Uses_the_cron_lock_files_only_when_watching_the_standard_cron_paths_or_symlinks_to_them()
     {
         machine.Settings = new() { SystemPaths = [machine.PathOf("app")] };
         machine.Start();

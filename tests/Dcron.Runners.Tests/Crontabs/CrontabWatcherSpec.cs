@@ -48,7 +48,7 @@ public sealed class CrontabWatcherSpec : IDisposable
         Assert.Equal("date +", machine.Settle());
         Assert.Empty(machine.LastResult.Problems);
         Assert.EndsWith("jobs.cron", Assert.Single(machine.LastResult.MisnamedFiles), StringComparison.Ordinal);
-        Assert.Contains("jobs:1: the first %", Assert.Single(machine.LastResult.Hints), StringComparison.Ordinal);
+        Assert.Contains("jobs:1: the first %", Assert.Single(machine.LastResult.LogHints), StringComparison.Ordinal);
     }
 
     [Fact]

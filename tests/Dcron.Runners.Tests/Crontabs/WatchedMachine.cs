@@ -32,7 +32,7 @@ internal sealed class WatchedMachine : IDisposable
             FindUid = Accounts.GetValueOrDefault,
             GetBootId = _ => "first",
         };
-        Facts = Facts with { CreateFallbackFolder = folder => new(folder) { Parent = PathOf("run") } };
+        Facts = Facts with { CreateFallbackFolder = folder => new(folder) { ParentDirectory = PathOf("run") } };
     }
 
     public FakeTimeProvider Clock { get; } = new();

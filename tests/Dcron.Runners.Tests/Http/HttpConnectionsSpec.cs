@@ -31,7 +31,7 @@ public sealed class HttpConnectionsSpec
     }
 
     [Fact]
-    public async Task A_job_that_opts_out_or_has_other_TLS_options_gets_a_new_connection()
+    public async Task A_job_that_disables_connection_reuse_or_has_other_TLS_options_gets_a_new_connection()
     {
         await using var server = new OneAnswerServer(AnswerAsync) { KeepsAlive = true };
         var work = new HttpWork { Url = server.Url };

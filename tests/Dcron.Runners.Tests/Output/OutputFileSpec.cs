@@ -347,7 +347,7 @@ public sealed class OutputFileSpec : IDisposable
         }.ToProto(hasScope: false);
         start.Held = new() { OutputLimit = 1000 };
 
-        var ended = await new HeldCommand(start, TimeProvider.System).RunAsync(start, _ =>
+        var ended = await new SupervisedCommand(start, TimeProvider.System).RunAsync(start, _ =>
             throw new InvalidOperationException()
         );
 
@@ -374,7 +374,13 @@ public sealed class OutputFileSpec : IDisposable
     private static Run WithFileWriter(Run run, Action<FileStream, ReadOnlyMemory<byte>> write) =>
         run with
         {
-            OutputFiles = [OutputFile.AllForAttempt(run.Attempt, NodeRules.Default.Policy)[0] with { Write = write }],
+            OutputFiles =
+            [
+                OutputFile.AllForAttempt(run.Attempt, NodeRules.Default.Policy)[0] with
+                {
+                    WriteToStream = write,
+                },
+            ],
         };
 
     private Run CreateShellRun(string command, bool inHistory = true) =>

@@ -10,8 +10,8 @@ public sealed class BootClockSpec
     [Fact]
     public async Task The_clock_value_increases_over_time()
     {
-        var start = clock.Milliseconds;
-        await Runs.Until(() => clock.Milliseconds > start, "the clock moves");
+        var start = clock.ElapsedMilliseconds;
+        await Runs.Until(() => clock.ElapsedMilliseconds > start, "the clock moves");
     }
 
     [Fact]
@@ -19,6 +19,6 @@ public sealed class BootClockSpec
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "reads /proc/uptime");
         var seconds = double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);
-        Assert.InRange(clock.Milliseconds / 1000.0 - seconds, -0.1, 30);
+        Assert.InRange(clock.ElapsedMilliseconds / 1000.0 - seconds, -0.1, 30);
     }
 }

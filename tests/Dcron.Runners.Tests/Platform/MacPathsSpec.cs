@@ -70,7 +70,7 @@ public sealed class MacPathsSpec
         var identity = ProcessIdentity.Find(first, SimulatedMac)!.Value;
         var attempt = StartedAttempt.FromArmed(run.Attempt, DateTimeOffset.UnixEpoch);
         var ended = new TaskCompletionSource<OrphanEnded>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult)
+        using var orphans = new OrphanMonitor(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult)
         {
             Unix = SimulatedMac,
         };
@@ -105,7 +105,7 @@ public sealed class MacPathsSpec
         var run = Runs.Create(work);
         var limited = run with
         {
-            Rules = run.Rules with { Limits = AttemptLimits.None with { MemoryBytes = 1 << 30 } },
+            Rules = run.Rules with { Limits = AttemptLimits.None with { MaxMemoryBytes = 1 << 30 } },
         };
 
         Assert.Contains("limits.memory cannot be held", (await Runs.RunToEndAsync(runner, limited)).Reason);
@@ -163,5 +163,5 @@ public sealed class MacPathsSpec
         return (int.Parse(lines[0]), int.Parse(lines[1]));
     }
 
-    private sealed record FixedBootClock(long Milliseconds) : IBootClock;
+    private sealed record FixedBootClock(long ElapsedMilliseconds) : IBootClock;
 }

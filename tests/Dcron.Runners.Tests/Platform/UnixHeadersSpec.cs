@@ -35,7 +35,7 @@ public sealed class UnixHeadersSpec
                 .Where(claim => claim[0] == 'S'),
             $"EAGAIN == {unix.EAgain} && EPERM == {LibC.EPerm} && ENOENT == {LibC.ENoEnt} && E2BIG == {LibC.E2Big} && ENOEXEC == {LibC.ENoExec}",
             $"ENOMEM == {LibC.ENoMem} && EACCES == {LibC.EAcces} && ENFILE == {LibC.ENFile} && EMFILE == {LibC.EMFile} && ERANGE == 34",
-            $"X_OK == {LibC.CanExecute} && POLLHUP == 0x10 && offsetof(struct pollfd, revents) == 6",
+            $"X_OK == {LibC.ExecuteAccess} && POLLHUP == 0x10 && offsetof(struct pollfd, revents) == 6",
             $"(POSIX_SPAWN_SETSID | CLOSE_THE_REST) == {unix.SpawnFlags} && POSIX_SPAWN_SETSIGDEF == 4 && POSIX_SPAWN_SETSIGMASK == 8",
             "sizeof(posix_spawn_file_actions_t) <= 256 && sizeof(posix_spawnattr_t) <= 1024 && sizeof(sigset_t) <= 256",
             "sizeof(&posix_spawn_file_actions_addchdir_np)",

@@ -60,7 +60,7 @@ public sealed class WindowsTextSpec
 
         for (var size = 1; size <= written.Length; size++)
         {
-            var text = new ConsoleText(codePage);
+            var text = new ConsoleOutputDecoder(codePage);
             byte[] read =
             [
                 .. written.Chunk(size).SelectMany(piece => text.ConvertToUtf8(piece, isLast: false)).ToArray(),

@@ -35,9 +35,9 @@ public sealed class InheritedVariablesSpec
     ) => Assert.Equal(inherited, BuildJobEnvironment(settings, new Hashtable { [name] = "value" }).ContainsKey(name));
 
     [Theory]
-    [InlineData("", null, Programs.DefaultPath)]
+    [InlineData("", null, ProgramResolver.DefaultPath)]
     [InlineData("", "/opt/bin", "/opt/bin")]
-    [InlineData("executor.inherit-environment = []", "/opt/bin", Programs.DefaultPath)]
+    [InlineData("executor.inherit-environment = []", "/opt/bin", ProgramResolver.DefaultPath)]
     public void A_job_always_has_a_PATH_variable(string settings, string? ofNode, string expected)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");

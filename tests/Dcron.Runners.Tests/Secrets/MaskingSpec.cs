@@ -192,7 +192,7 @@ public sealed class MaskingSpec : IDisposable
     }
 
     [Fact]
-    public async Task Verbose_output_shows_only_harmless_headers_of_the_job()
+    public async Task Verbose_output_shows_only_the_non_sensitive_header_values_of_the_job()
     {
         await using var server = new OneAnswerServer(
             OneAnswerServer.FormatResponse("", "200 OK", "x-signature: hush\r\nServer: mock\r\n")

@@ -56,7 +56,7 @@ public sealed class CronEnvironmentSpec : IDisposable
             Environment = ConfiguredNode.ParsePairs("B=file"),
         };
         var rules = NodeRules.Create(
-            new RunnerOptions { InheritEnvironment = ["PATH"], CredentialVariables = ["TOKEN"] },
+            new RunnerOptions { InheritedVariablePatterns = ["PATH"], CredentialVariables = ["TOKEN"] },
             _ => null,
             _ => { }
         );

@@ -127,7 +127,7 @@ public sealed class CronMailSpec : IDisposable
     }
 
     [Fact]
-    public async Task Runs_sendmail_as_the_account_without_the_files_variables()
+    public async Task Runs_sendmail_as_the_crontab_user_without_the_variables_of_the_crontab()
     {
         Assert.SkipUnless(Account.NodeIsRoot, "needs root on Linux");
         File.SetUnixFileMode(node.Data, AllPermissions);
@@ -164,7 +164,7 @@ public sealed class CronMailSpec : IDisposable
         await Runs.Until(
             () =>
             {
-                clock.Advance(MailDelivery.MaxResultDelay / 10);
+                clock.Advance(MailDelivery.MaxAttemptResultDelay / 10);
                 return running.IsCompleted;
             },
             "the attempt ends"

@@ -28,7 +28,7 @@ internal sealed class PamMachine : IDisposable
                 "-c",
                 Script,
                 services,
-                .. OwnProgram.CommandLine,
+                .. CurrentExecutable.CommandLine,
                 PamProgram.SubcommandName,
             ],
         };

@@ -87,7 +87,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task PAM_variables_override_the_nodes_but_not_crons_or_the_jobs()
+    public async Task PAM_variables_override_node_variables_but_not_cron_or_job_variables()
     {
         machine.WriteService(WritePamEnvironment("APP_ENV=production\nOWN=pam\nPATH=/pam"));
         var work = PamWork("echo $APP_ENV $OWN $PATH ${DOTNET_gcServer-none}") with
@@ -255,7 +255,7 @@ public sealed class PamSessionSpec : IDisposable
     }
 
     [Fact]
-    public async Task Passes_the_standard_streams_but_not_the_wrapper_channel()
+    public async Task The_command_inherits_the_standard_streams_but_not_the_control_channel_of_the_PAM_wrapper()
     {
         machine.WriteService();
         Assert.Equal(

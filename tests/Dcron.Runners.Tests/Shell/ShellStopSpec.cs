@@ -172,7 +172,7 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Ends_with_the_main_process_and_leaves_background_processes_running()
+    public async Task An_attempt_ends_with_its_main_process_and_background_processes_keep_running()
     {
         var run = Runs.Create(new ShellWork { Command = "sleep 600 & echo $!; echo ready" });
         Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));

@@ -29,7 +29,7 @@ public sealed class ShimClockSpec : IDisposable
     [InlineData(-2)]
     public void A_timeout_fires_on_time_when_the_wall_clock_is_stepped(int hours)
     {
-        var command = new HeldCommand(
+        var command = new SupervisedCommand(
             new Start
             {
                 Held = new() { OutputLimit = 1024 },

@@ -62,7 +62,7 @@ public sealed class ShimServerSpec
             Outcome = (int)Outcome.Succeeded,
             ExitCode = 0,
         };
-        var command = new HeldCommand(new Start { Held = new Held { Key = 7 } }, TimeProvider.System)
+        var command = new SupervisedCommand(new Start { Held = new Held { Key = 7 } }, TimeProvider.System)
         {
             Result = known,
         };

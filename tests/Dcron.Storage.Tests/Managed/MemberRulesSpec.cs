@@ -20,7 +20,7 @@ public sealed class MemberRulesSpec
     [InlineData("A! b!", "remove b")]
     [InlineData("A!", "")]
     public void Keeps_the_voter_count_odd_and_removes_only_revoked_members(string members, string expected) =>
-        Assert.Equal(expected, FormatStep(MemberRules.NextMaintenanceStep(ParseMembers(members))));
+        Assert.Equal(expected, FormatStep(MemberRules.GetNextMaintenanceStep(ParseMembers(members))));
 
     [Theory]
     [InlineData("A", "n", "AddSelf")]
@@ -37,7 +37,7 @@ public sealed class MemberRulesSpec
     public void A_node_without_data_joins_as_a_learner(string members, string at, string expected) =>
         Assert.Contains(
             expected,
-            FormatStep(MemberRules.NextJoinStep(ParseMembers(members), "n", at)),
+            FormatStep(MemberRules.GetNextJoinStep(ParseMembers(members), "n", at)),
             StringComparison.Ordinal
         );
 
@@ -64,7 +64,7 @@ public sealed class MemberRulesSpec
     [InlineData("A B N", "elsewhere", "")]
     [InlineData("A b", "elsewhere", "")]
     public void Only_a_learner_is_removed_when_its_address_changes(string members, string at, string expected) =>
-        Assert.Equal(expected, FormatStep(MemberRules.NextRelocationStep(ParseMembers(members), "n", at)));
+        Assert.Equal(expected, FormatStep(MemberRules.GetNextRelocationStep(ParseMembers(members), "n", at)));
 
     [Fact]
     public void Members_defragment_one_at_a_time()

@@ -45,14 +45,14 @@ internal static class ClientRows
         Row(Viewers, (c, run) => c.ListExecutionsAsync(run.Job, null, 10, None), (page, _) => !page.Items.IsEmpty),
         Row(
             Viewers,
-            (c, _) => c.FindExecutionsAsync(ExecutionQuery.All, null, 1000, None),
+            (c, _) => c.SearchExecutionsAsync(ExecutionQuery.All, null, 1000, None),
             (page, run) => page.Items.Any(one => one.Id == run)
         ),
         Row(Viewers, (c, run) => c.FindExecutionAsync(run, None), (found, _) => found is not null),
         Row(
             Viewers,
             (c, run) => c.GetHistoryChartAsync(run.Due, run.Due + Hour, Hour, run.Job, None),
-            (chart, _) => chart.Steps[0].Total > 0
+            (chart, _) => chart.Steps[0].TotalCount > 0
         ),
         Row(Viewers, (c, run) => AnyAsync(c.ReadOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),
         Row(Viewers, (c, run) => AnyAsync(c.FollowOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),

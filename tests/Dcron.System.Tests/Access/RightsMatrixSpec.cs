@@ -173,7 +173,11 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
             var id = (await cluster.SendAsync(token, "GET /api/whoami")).Json.GetProperty("tokenId").GetString();
             circuit
                 .ServiceProvider.GetRequiredService<CallerContext>()
-                .SetCaller(cluster.Services.GetRequiredService<TokenCopy>().Tokens.Find(id)!.Caller, "127.0.0.1", "ui");
+                .SetCaller(
+                    cluster.Services.GetRequiredService<TokenReplica>().Tokens.Find(id)!.Caller,
+                    "127.0.0.1",
+                    "ui"
+                );
             foreach (var row in ClientRows.All)
             {
                 try
@@ -224,7 +228,7 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
         var client = cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
         var hour = TimeSpan.FromHours(1);
         await Until.TrueAsync($"{run} is counted", async () =>
-            (await client.GetHistoryChartAsync(run.Due, run.Due + hour, hour, job, default)).Steps[0].Total > 0
+            (await client.GetHistoryChartAsync(run.Due, run.Due + hour, hour, job, default)).Steps[0].TotalCount > 0
         );
         return run;
     }

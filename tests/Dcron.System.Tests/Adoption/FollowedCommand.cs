@@ -24,7 +24,7 @@ internal sealed class FollowedCommand
         );
     }
 
-    public AttemptStop Stop { get; } = new();
+    public AttemptStopController Stop { get; } = new();
 
     public OutputBuffer Output { get; }
 

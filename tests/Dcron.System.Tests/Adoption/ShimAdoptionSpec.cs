@@ -172,7 +172,10 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     [Fact]
     public async Task Enforces_timeout_kill_grace_and_limits_while_the_node_is_down()
     {
-        machine.Rules = machine.Rules with { Limits = AttemptLimits.None with { CpuTime = TimeSpan.FromSeconds(1) } };
+        machine.Rules = machine.Rules with
+        {
+            Limits = AttemptLimits.None with { MaxCpuTime = TimeSpan.FromSeconds(1) },
+        };
         var first = await machine.StartAsync();
         var late = CreateRun("late", Gates.IgnoringSigterm("late"));
         var lateOne = first.Start(
@@ -193,7 +196,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
             $"ulimit -c 0; {Gates.RecordStartScript("busy")}; {Gates.WaitScript("away")}; while :; do :; done"
         );
         await Gates.UntilBegunAsync("greedy", "busy");
-        await Until.TrueAsync("the third is ordered", () => first.Shims.AdoptableCount == 3 || lateOne.HasEnded);
+        await Until.TrueAsync("the third is ordered", () => first.Shims.AdoptableCommandCount == 3 || lateOne.HasEnded);
         await first.CrashAsync();
         Gates.Open("away");
         await Gates.UntilEndedAsync("greedy", "busy");

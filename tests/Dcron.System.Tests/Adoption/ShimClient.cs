@@ -48,7 +48,7 @@ internal sealed class ShimClient : IBootClock
     /// <summary>Adopted commands by job name.</summary>
     public Dictionary<string, ShimCommand> Adopted { get; private set; } = [];
 
-    long IBootClock.Milliseconds => bootClock.Milliseconds - (long)Lag.TotalMilliseconds;
+    long IBootClock.ElapsedMilliseconds => bootClock.ElapsedMilliseconds - (long)Lag.TotalMilliseconds;
 
     /// <summary>Creates an adoptable attempt that has no timeout and is never fenced. Its context is the job's
     /// name.</summary>
@@ -71,7 +71,7 @@ internal sealed class ShimClient : IBootClock
         );
         return new Run(attempt, Node, new OutputBuffer(), TimeProvider.System)
         {
-            Handover = new Handover(Encoding.UTF8.GetBytes(job), Due, MaxNodeDowntime: null),
+            AdoptionInfo = new AdoptionInfo(Encoding.UTF8.GetBytes(job), Due, MaxNodeDowntime: null),
         };
     }
 
@@ -82,7 +82,7 @@ internal sealed class ShimClient : IBootClock
         await Shims.OpenAsync().WaitAsync(Until.Patience, TimeProvider.System);
         Adopted = Shims
             .TakeAdoptedCommands()
-            .ToDictionary(command => Encoding.UTF8.GetString(command.HandoverContext.Span));
+            .ToDictionary(command => Encoding.UTF8.GetString(command.EncodedAttempt.Span));
     }
 
     public FollowedCommand Start(string job, string command) => Start(CreateRun(job, command));
@@ -94,7 +94,7 @@ internal sealed class ShimClient : IBootClock
 
     /// <summary>Waits until the start requests have been sent. The shim may not have read them yet.</summary>
     public Task UntilSentAsync(int commands) =>
-        Until.TrueAsync($"{commands} commands are ordered", () => Shims.AdoptableCount == commands);
+        Until.TrueAsync($"{commands} commands are ordered", () => Shims.AdoptableCommandCount == commands);
 
     /// <summary>Closes the connection, which a shim cannot distinguish from a crash.</summary>
     public Task CrashAsync() => Shims.DetachAsync().WaitAsync(Until.Patience, TimeProvider.System);

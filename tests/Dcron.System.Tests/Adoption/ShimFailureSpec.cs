@@ -137,7 +137,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_released_shim_exits_after_its_commands_finish()
+    public async Task A_shim_that_will_not_be_adopted_exits_after_its_commands_finish()
     {
         await CrashNodeDuringCommandAsync();
 
@@ -188,7 +188,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         var command = node.Start("job", Gates.Command("job"));
         await Gates.UntilBegunAsync("job");
 
-        Assert.Equal(0, node.Shims.AdoptableCount);
+        Assert.Equal(0, node.Shims.AdoptableCommandCount);
         Assert.Matches("cannot listen in .*Commands cannot be adopted", Assert.Single(node.Warnings));
         Assert.Equal(node.Warnings.Single(), node.Shims.Problem);
         Gates.Open("job");
@@ -268,7 +268,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Reports_the_open_file_limit_of_the_shim_if_it_is_lower()
+    public async Task Reports_the_open_file_limit_of_the_shim_if_it_is_lower_than_that_of_the_node()
     {
         Assert.SkipUnless(File.Exists("/usr/bin/prlimit"), "needs prlimit");
         machine.Program = ["/usr/bin/prlimit", "--nofile=300", .. machine.Program];

@@ -30,7 +30,11 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         long grace,
         long terminate,
         long kill
-    ) => Assert.Equal((terminate, kill), (new Fence(grace).TerminateAfterMs, new Fence(grace).KillAfterMs));
+    ) =>
+        Assert.Equal(
+            (terminate, kill),
+            (new FencingDeadlines(grace).TerminateAfterMs, new FencingDeadlines(grace).KillAfterMs)
+        );
 
     [Fact]
     public async Task Fences_only_commands_that_forbid_overlap_and_ignores_their_kill_grace()
@@ -71,7 +75,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         await Gates.UntilBegunAsync("job");
         await CrashLongAgoAsync(
             first,
-            TimeSpan.FromMilliseconds(new Fence((long)Grace.TotalMilliseconds).TerminateAfterMs)
+            TimeSpan.FromMilliseconds(new FencingDeadlines((long)Grace.TotalMilliseconds).TerminateAfterMs)
                 - TimeSpan.FromSeconds(2)
         );
 
@@ -85,7 +89,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_restarted_and_confirmed_node_prevents_fencing_until_it_crashes_too()
+    public async Task A_restarted_node_whose_adoption_is_confirmed_prevents_fencing_until_it_crashes_again()
     {
         var first = await StartWithBackdatedMessagesAsync();
         first.Start(CreateExclusiveRun("job", CommandPrintingBetweenGates()));
@@ -124,7 +128,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     private static Run CreateExclusiveRun(string job, string command)
     {
         var run = CreateRun(job, command);
-        return run with { Handover = run.Handover! with { MaxNodeDowntime = Grace } };
+        return run with { AdoptionInfo = run.AdoptionInfo! with { MaxNodeDowntime = Grace } };
     }
 
     private static Task CrashLongAgoAsync(ShimClient node, TimeSpan ago)

@@ -30,7 +30,7 @@ internal sealed class ShimMachine : IAsyncDisposable
 
     /// <summary>The shim's command line. Like the options and rules, a change takes effect for the next
     /// <see cref="ShimClient"/> that is created.</summary>
-    public string[] Program { get; set; } = ["dotnet", TestNode.Program, ShimProgram.Verb];
+    public string[] Program { get; set; } = ["dotnet", TestNode.Program, ShimProgram.SubcommandName];
 
     public ShimOptions Options { get; set; }
 
@@ -59,7 +59,7 @@ internal sealed class ShimMachine : IAsyncDisposable
     {
         var client = NewClient();
         await client.OpenAsync();
-        await client.Start(ShimClient.CreateRun("probe", "true") with { Handover = null }).WaitForEndAsync();
+        await client.Start(ShimClient.CreateRun("probe", "true") with { AdoptionInfo = null }).WaitForEndAsync();
         return client;
     }
 

@@ -40,7 +40,7 @@ public sealed class PostfixSpec : IDisposable
         Assert.Contains("504 5.5.2 <bare>: Helo command rejected", (await SendAsync("bare")).Detail);
     }
 
-    private async Task<Receipt> SendAsync(string helo)
+    private async Task<DeliveryResult> SendAsync(string helo)
     {
         using var channel = new TestChannel(
             $$"""

@@ -41,7 +41,7 @@ internal static class Interfaces
             var id = (await cluster.SendAsync(token, "GET /api/whoami")).Json.GetProperty("tokenId").GetString();
             circuit
                 .ServiceProvider.GetRequiredService<CallerContext>()
-                .SetCaller(cluster.Services.GetRequiredService<TokenCopy>().Tokens.Find(id)!.Caller, "", "ui");
+                .SetCaller(cluster.Services.GetRequiredService<TokenReplica>().Tokens.Find(id)!.Caller, "", "ui");
             var shown = await cluster
                 .Services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey)
                 .FindJobAsync(job, CancellationToken.None);

@@ -353,8 +353,8 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
 
     private static InterfaceCall[] EditCalls(Func<JobDefinition, JobDefinition> edit) =>
         [
-            PageForecast(job => Proposal.Edit(job, edit(job.Definition))),
-            PageChange(job => Proposal.Edit(job, edit(job.Definition))),
+            PageForecast(job => Proposal.EditJob(job, edit(job.Definition))),
+            PageChange(job => Proposal.EditJob(job, edit(job.Definition))),
         ];
 
     private static InterfaceCall[] PutCalls(string team) =>

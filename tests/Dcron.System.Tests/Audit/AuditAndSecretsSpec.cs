@@ -101,7 +101,11 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     [InlineData("one", "/api/executions/ID/output", "job.delete-output")]
     [InlineData("all", null, "job.delete-output")]
     [InlineData("history", "/v1/jobs/JOB/executions", "job.delete-history")]
-    public async Task A_printed_password_is_deleted_from_every_copy(string name, string? route, string action)
+    public async Task A_password_printed_by_a_job_can_be_deleted_from_every_stored_copy_of_the_output(
+        string name,
+        string? route,
+        string action
+    )
     {
         var job = $"leak-{name}";
         var password = $"printed-{name}-4711";

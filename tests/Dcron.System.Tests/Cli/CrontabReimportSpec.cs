@@ -54,7 +54,7 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
     {
         var old = $"0 0 29 2 * /bin/bash -l -c 'rake db:clean' {uniqueWord} old\n";
         var added = $"0 0 29 2 * /bin/bash -l -c 'rake mail:send' {uniqueWord} new\n";
-        var former = Dcron.Core.Crontabs.CrontabReader.Read(old, new()).Jobs[0].FormerName!.Value.Value;
+        var former = Dcron.Core.Crontabs.CrontabReader.Read(old, new()).Jobs[0].LegacyName!.Value.Value;
         WriteCrontab($"# dcron: name={former}\n{old}");
         await ImportSuccessfullyAsync(PathOf());
         WriteCrontab(old + added);

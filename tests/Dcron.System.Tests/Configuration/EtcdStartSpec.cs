@@ -30,8 +30,8 @@ public sealed class EtcdStartSpec : IDisposable
         Assert.Equal(
             (true, true, 256L * 1024 * 1024, "dcron/"),
             (
-                config.Etcd!.HasJournal,
-                config.Etcd.HasHistory,
+                config.Etcd!.StoresJournal,
+                config.Etcd.StoresHistory,
                 config.Etcd.HistoryMaxBytes,
                 config.Etcd.Settings.KeyPrefix
             )
@@ -50,12 +50,12 @@ public sealed class EtcdStartSpec : IDisposable
             )
             .Load();
         Assert.Equal("Host=h", config.HistorySqlStore!.ConnectionString);
-        Assert.False(config.Etcd!.HasHistory);
+        Assert.False(config.Etcd!.StoresHistory);
 
         using var other = new TestConfigLoader().Set("dcron.history.store=etcd");
         var single = other.Load();
         Assert.True(single.JournalSqlStore!.IsSqlite);
-        Assert.Equal((false, true), (single.Etcd!.HasJournal, single.Etcd.HasHistory));
+        Assert.Equal((false, true), (single.Etcd!.StoresJournal, single.Etcd.StoresHistory));
     }
 
     [Fact]
@@ -196,7 +196,7 @@ public sealed class EtcdStartSpec : IDisposable
         var refusal = await Assert.ThrowsAsync<StartException>(() =>
             StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
         );
-        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.ExitCode);
         return refusal;
     }
 }

@@ -32,7 +32,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
 
         var refusal = Assert.Throws<StartException>(() => NodePorts.EnsureBindable(config));
 
-        Assert.Equal(NodeExitCode.PortUnavailable, refusal.Code);
+        Assert.Equal(NodeExitCode.PortUnavailable, refusal.ExitCode);
         Assert.StartsWith($"The {what} port 127.0.0.1:{port} is in use", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
     }
@@ -65,7 +65,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
             StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
         );
 
-        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.ExitCode);
         Assert.Contains("The journal cannot be opened", refusal.Message, StringComparison.Ordinal);
         Assert.Contains(loading.Folder, refusal.Message, StringComparison.Ordinal);
     }
@@ -92,7 +92,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
             StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
         );
 
-        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.ExitCode);
         Assert.Contains("database latin uses the encoding LATIN1", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("createdb -E UTF8 -T template0 latin_utf8", refusal.Message, StringComparison.Ordinal);
 
@@ -123,7 +123,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
             StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken)
         );
 
-        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.Code);
+        Assert.Equal(NodeExitCode.StoreUnavailable, refusal.ExitCode);
         Assert.DoesNotContain("hunter2", refusal.Message, StringComparison.Ordinal);
     }
 

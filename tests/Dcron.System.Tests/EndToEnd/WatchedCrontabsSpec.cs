@@ -18,7 +18,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
     private TestNode Scheduler => nodes[0];
 
     [Fact]
-    public async Task Watched_lines_run_offline_and_track_file_and_scheduler_changes_once_connected()
+    public async Task Watched_lines_run_without_a_scheduler_and_follow_file_and_cluster_changes_after_connecting()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "crontabs are not watched on Windows");
         var ports = FreePorts.Next(4);

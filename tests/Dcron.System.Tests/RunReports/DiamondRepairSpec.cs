@@ -190,7 +190,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Long_wide_and_level_skipping_workflow_graphs_fit_the_page()
+    public async Task Workflow_graphs_fit_the_page_when_long_wide_or_with_edges_that_skip_a_level()
     {
         team = "shape";
         await PutJobAsync("shape-0", "exit 1", schedule: "@manually");

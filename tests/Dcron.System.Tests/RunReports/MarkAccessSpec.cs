@@ -76,7 +76,7 @@ public sealed class MarkAccessSpec(AuthenticatedCluster cluster)
     }
 
     [Fact]
-    public async Task A_manual_run_cannot_be_marked_succeeded_while_running_but_later_can_be_via_its_rerun()
+    public async Task A_manual_run_can_be_marked_as_succeeded_through_its_rerun_but_not_while_it_is_running()
     {
         var hold = Path.Combine(cluster.Data, "mark-hold");
         await File.WriteAllTextAsync(hold, "");

@@ -18,7 +18,7 @@ public sealed class RunReportAccessSpec(AuthenticatedCluster cluster)
     private const string Report = "GET /api/night?when=1h&label=team%3Dpayroll";
 
     [Fact]
-    public async Task The_report_names_the_editor_hides_values_and_limits_reruns_to_the_team()
+    public async Task The_report_names_who_edited_a_job_hides_its_values_and_lets_only_its_team_rerun_it()
     {
         var ada = await cluster.CreateTokenAsync("night-ada", Role.Editor, "payroll");
         await RunSalariesJobAsync(cluster.AdminToken, "true", "old-key", "1 scheduled, 1 succeeded");

@@ -112,7 +112,7 @@ public sealed class ClosedCluster : IAsyncLifetime
     /// <summary>Makes the user's sessions expire shortly on the first node, whose clock cannot be advanced.</summary>
     public void ExpireSessions(string name)
     {
-        var copy = nodes[0].Services.GetRequiredService<TokenCopy>();
+        var copy = nodes[0].Services.GetRequiredService<TokenReplica>();
         var soon = TimeProvider.System.GetUtcNow().AddMilliseconds(200);
         var all = new TokenEntry(
             [.. copy.Tokens.All.Select(token => token.Holder.Name == name ? token with { ExpiresAt = soon } : token)],

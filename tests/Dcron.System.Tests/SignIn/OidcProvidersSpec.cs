@@ -37,7 +37,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
             new JwtSettings(Audience, TimeSpan.FromHours(2), "groups", roles),
             null
         );
-        var tokens = new TokenCopy(clock);
+        var tokens = new TokenReplica(clock);
         tokens.TryApply(new TokensUpdate(1, new TokenEntry([], []), [.. new byte[32]]));
         services = new ServiceCollection()
             .AddLogging()
@@ -240,7 +240,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
             begin.Response.Headers.SetCookie.Select(cookie => cookie!.Split(';')[0])
         );
         var answer = await OidcFlow.HandleCallbackAsync(callback);
-        return answer.FailureReason ?? Assert.Single(answer.Roles).Caller.Name;
+        return answer.FailureReason ?? Assert.Single(answer.Identities).Caller.Name;
     }
 
     private DefaultHttpContext Request(string path) =>

@@ -26,7 +26,7 @@ public sealed class EtcdAuditStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared
             $"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"{Guid.NewGuid():n}/\""
         );
         return Task.FromResult<Func<IAuditStore>>(() =>
-            new EtcdAuditStore(EtcdStore.ReadSettings(config), TimeProvider.System)
+            new EtcdAuditStore(EtcdStoreOptions.ReadSettings(config), TimeProvider.System)
         );
     }
 }

@@ -114,7 +114,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
     public async Task Can_be_read_while_etcd_has_no_space()
     {
         await using var full = await EtcdServers.StartAsync(1, "--quota-backend-bytes=2000000");
-        var settings = EtcdStore.ReadSettings(ConfigurationFactory.ParseString(full.EndpointsSetting));
+        var settings = EtcdStoreOptions.ReadSettings(ConfigurationFactory.ParseString(full.EndpointsSetting));
         await using (var store = new EtcdExecutionStore(settings, 100_000_000, TimeProvider.System))
         {
             await store.InitializeAsync(Cancel);
@@ -166,7 +166,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
         new(CreateSettings(), maxBytes, TimeProvider.System);
 
     private EtcdSettings CreateSettings(string? endpoint = null, string more = "") =>
-        EtcdStore.ReadSettings(
+        EtcdStoreOptions.ReadSettings(
             ConfigurationFactory.ParseString(
                 $$"""akka.persistence.etcd { endpoints = ["{{endpoint ?? shared.Server.Endpoint}}"], key-prefix = "history-{{Interlocked.Increment(ref prefixCount)}}/", {{more}} }"""
             )

@@ -44,7 +44,7 @@ public abstract class MemberStoreSpec
         Assert.True(await store.TryReplaceAsync(WithB, [], Cancel));
 
         var read = (await store.HeartbeatAndReadAsync(null, Cancel)).Table!;
-        Assert.Equal(StoredList.Serialize(WithB), StoredList.Serialize(read));
+        Assert.Equal(StoredMemberList.Serialize(WithB), StoredMemberList.Serialize(read));
         Assert.Equal([A, B], read.Members);
         Assert.True(read.Changes[0].Free);
     }
@@ -128,7 +128,7 @@ public sealed class EtcdMemberStoreSpec(EtcdExecutionStoreSpec.EtcdFixture share
 
     protected override Task<IMemberStore> ReopenAsync()
     {
-        var settings = EtcdStore.ReadSettings(
+        var settings = EtcdStoreOptions.ReadSettings(
             ConfigurationFactory.ParseString(
                 $"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"members{prefix}/\""
             )

@@ -8,13 +8,13 @@ namespace Dcron.SystemTests.Storage;
 public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : ExecutionStoreSpec
 {
     protected override async Task<IExecutionStore> OpenAsync() =>
-        SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync());
+        SqlExecutionStore.CreateForPostgreSql(await postgres.CreateDatabaseAsync());
 
     [Fact]
     public async Task Nodes_that_start_at_once_create_the_tables_once()
     {
         var database = await postgres.CreateDatabaseAsync();
-        var stores = Enumerable.Range(0, 5).Select(_ => SqlExecutionStore.OnPostgreSql(database)).ToList();
+        var stores = Enumerable.Range(0, 5).Select(_ => SqlExecutionStore.CreateForPostgreSql(database)).ToList();
         await Task.WhenAll(stores.Select(s => s.InitializeAsync(CancellationToken.None)));
         foreach (var store in stores)
             await store.DisposeAsync();
@@ -67,7 +67,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     [InlineData("postgres://dcron:hunter2@db/dcron")]
     public void Reports_an_invalid_connection_string_without_revealing_it(string text)
     {
-        var error = Assert.Throws<StoreUnavailableException>(() => SqlExecutionStore.OnPostgreSql(text));
+        var error = Assert.Throws<StoreUnavailableException>(() => SqlExecutionStore.CreateForPostgreSql(text));
         Assert.Contains(
             "dcron.postgresql.connection-string is not a valid PostgreSQL connection string",
             error.Message,
@@ -78,7 +78,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
 
     private static async Task<StoreUnavailableException> AssertInitializeFailsAsync(string connectionString)
     {
-        await using var store = SqlExecutionStore.OnPostgreSql(connectionString);
+        await using var store = SqlExecutionStore.CreateForPostgreSql(connectionString);
         return await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(CancellationToken.None));
     }
 }

@@ -129,7 +129,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         await using var database = OpenDatabase();
         var jobs = await SqlHistorySizes.MeasureAsync(database, HistoryLimit.ForSql(1), Cancel);
 
-        Assert.Equal(await MeasureSizeAsync(), jobs.Sum(job => job.Bytes));
+        Assert.Equal(await MeasureSizeAsync(), jobs.Sum(job => job.TotalBytes));
     }
 
     [Fact]
@@ -171,7 +171,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         await history.RunMaintenanceAsync(Cancel);
         Assert.Null(history.LastEviction);
 
-        history.Rule = new PackingRule(0, () => Task.FromResult(true), TimeProvider.System);
+        history.PackingRule = new PackingRule(0, () => Task.FromResult(true), TimeProvider.System);
         var frequent = Enumerable
             .Range(0, 20_000)
             .Select(s => Attempt(Noon.AddSeconds(s), JobId.Parse("frequent"), output: ""))
@@ -231,8 +231,8 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         if (kind == "postgresql")
             connection ??= await postgres.CreateDatabaseAsync();
         var store = connection is null
-            ? SqlExecutionStore.OnSqlite(folder, maxBytes)
-            : SqlExecutionStore.OnPostgreSql(connection, maxBytes);
+            ? SqlExecutionStore.CreateForSqlite(folder, maxBytes)
+            : SqlExecutionStore.CreateForPostgreSql(connection, maxBytes);
         await store.InitializeAsync(Cancel);
         return store;
     }

@@ -231,13 +231,13 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
             INSERT INTO snapshot VALUES ('emptied', 7, 638844534137181711, zeroblob(2000000), 'large', 4707)
             """
         );
-        await using var history = SqlExecutionStore.OnSqlite(source.DataDir);
+        await using var history = SqlExecutionStore.CreateForSqlite(source.DataDir);
         await history.InitializeAsync(default);
         var skip = Records.Skip(Records.Noon, Records.Noon.AddHours(1), job: MovedJob);
         await history.WriteAsync([Records.Attempt(Records.Noon, MovedJob, output: LongOutput)], [skip], default);
         var packing = new PackedHistory(history, TimeProvider.System)
         {
-            Rule = new(0, () => Task.FromResult(true), TimeProvider.System),
+            PackingRule = new(0, () => Task.FromResult(true), TimeProvider.System),
         };
         await packing.WriteAsync([PackedAttempt(0), PackedAttempt(1)], [], default);
         await packing.RunMaintenanceAsync(default);

@@ -50,7 +50,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
             Assert.NotEqual(0, answers.GetProperty(path).GetProperty("items").GetArrayLength());
 
         // The plugins are configured by HOCON. The connection string is needed only for writing to PostgreSQL.
-        await using (var journal = new TargetJournal(config.Storage with { Journal = null }))
+        await using (var journal = new TargetJournal(config.Storage with { SqlJournal = null }))
         {
             await AssertJournalAsync(journal);
             if (format >= StoreFormat.V3)
@@ -65,8 +65,8 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
         await using var history = HistoryStore.Create(config.Storage);
         var packed = JobId.Parse(StoredFeatures.PackedJob);
         var all = await history.ListAsync(packed, null, 100, Cancel);
-        var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
-        Assert.Equal(format, await history.Rows.ReadFormatAsync(Cancel));
+        var inRows = await history.RowStore.ListAsync(packed, null, 100, Cancel);
+        Assert.Equal(format, await history.RowStore.ReadFormatAsync(Cancel));
         var onlyInPacks = all.Items.Select(e => e.Id).Except(inRows.Items.Select(e => e.Id));
         Assert.Contains(onlyInPacks, id => answers.TryGetProperty($"/api/executions/{id}", out _));
     }

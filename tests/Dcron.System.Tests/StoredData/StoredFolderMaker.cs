@@ -143,7 +143,7 @@ public sealed class StoredFolderMaker : IAsyncDisposable
         );
         await UntilAsync(node, "the revocation is in the file", () =>
             Task.FromResult(
-                TrustFolder
+                BuiltInCaTrustFiles
                     .Read(TrustFiles.GetTrustDirectory(data))
                     .Cluster.Nodes.Any(known => known.RevokedAt is not null)
             )

@@ -29,7 +29,7 @@ public sealed class StoredFolderSpec : IAsyncDisposable
     public async Task Reads_the_JSON_state_files_that_earlier_releases_wrote(string format)
     {
         await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.ZipName), folder, Cancel);
-        var nodes = TrustFolder.Read(TrustFiles.GetTrustDirectory(DataDir)).Cluster.Nodes;
+        var nodes = BuiltInCaTrustFiles.Read(TrustFiles.GetTrustDirectory(DataDir)).Cluster.Nodes;
         Assert.Equal(
             [("bronze", "executor", true), ("golden", "api executor scheduler", false), ("silver", "executor", false)],
             nodes
@@ -48,7 +48,7 @@ public sealed class StoredFolderSpec : IAsyncDisposable
         Assert.NotNull(members.Version);
 
         var config = NodeConfig.Load(["single.conf"], [$"dcron.data-dir={managed}"], new Hashtable());
-        var outages = new OutageState(config.ApplicationLayerOptions, NullLogger<OutageState>.Instance).State;
+        var outages = new OutageState(config.ApplicationLayerOptions, NullLogger<OutageState>.Instance).AlertState;
         Assert.Contains(outages.Alerts.Values, alert => alert.Kind is AlertKind.StoreTrouble or AlertKind.NoScheduler);
         Assert.NotEmpty(outages.Deliveries);
         Assert.Contains(outages.StatesBySubject.Values, watch => !watch.Open.IsEmpty);

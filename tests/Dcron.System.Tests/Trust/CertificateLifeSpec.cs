@@ -112,18 +112,18 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
     {
         var timeout = TimeSpan.FromMinutes(1);
         await worker.StopAsync();
-        Assert.Null(await RevocationNotice.AskIfRevokedAsync(worker.Config, timeout));
+        Assert.Null(await RevocationChecker.AskIfRevokedAsync(worker.Config, timeout));
 
         AssertSucceeded(await b.DcronAsync("node revoke worker --timeout 2m"));
 
         Assert.Null(TrustAgent.GetRevocationMessage(worker.Config));
         await worker.UntilAsync("is told when it asks", async () =>
-            (await RevocationNotice.AskIfRevokedAsync(worker.Config, timeout))?.EndsWith(
+            (await RevocationChecker.AskIfRevokedAsync(worker.Config, timeout))?.EndsWith(
                 "join with a new invitation.",
                 StringComparison.Ordinal
             ) == true
         );
-        Assert.Matches("unless .* revoked", RevocationNotice.GetRejoinAdvice(worker.Config));
+        Assert.Matches("unless .* revoked", RevocationChecker.GetRejoinAdvice(worker.Config));
     }
 
     private static void ExpireCertificate(TestMachine machine, TestMachine signer)

@@ -275,12 +275,12 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
     }
 
     [Fact]
-    public async Task A_node_that_missed_a_CA_rotation_learns_of_newer_nodes()
+    public async Task A_node_that_missed_a_CA_rotation_learns_about_nodes_that_joined_later()
     {
         await using var later = new TestMachine("later");
         AssertSucceeded(await JoinAsync(await first.InviteAsync()));
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
-        var folder = new TrustFolder(
+        var folder = new BuiltInCaTrustFiles(
             newcomer.TrustFile(""),
             [],
             CertificateAuthority.DefaultNodeCertificateLifetime,

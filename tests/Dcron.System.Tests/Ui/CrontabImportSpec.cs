@@ -10,7 +10,7 @@ public sealed class CrontabImportSpec(UiCluster ui)
     {
         const string Line = "0 3 29 2 * /bin/bash -l -c 'rake db:clean'";
         var node = ui.Cluster.Nodes[0];
-        var former = Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerName!.Value.Value;
+        var former = Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].LegacyName!.Value.Value;
         await node.PutJobAsync(
             former,
             new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } }

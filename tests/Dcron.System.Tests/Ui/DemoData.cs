@@ -115,7 +115,7 @@ internal sealed class DemoData(string directory, DateTimeOffset now)
                 team = cells[0];
         }
 
-        await using (var store = SqlExecutionStore.OnPostgreSql(connectionString))
+        await using (var store = SqlExecutionStore.CreateForPostgreSql(connectionString))
         {
             await store.InitializeAsync(CancellationToken.None);
             foreach (var some in estate.history.Chunk(1000))

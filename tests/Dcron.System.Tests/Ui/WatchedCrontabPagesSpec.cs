@@ -8,7 +8,7 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
     private readonly string file = Path.Combine(ui.Crontabs, "sessions");
 
     [Fact]
-    public async Task Groups_a_crontab_line_shared_by_three_nodes_runs_and_pauses_it_and_flags_an_invalid_line()
+    public async Task A_line_shared_by_three_nodes_is_grouped_can_be_run_and_paused_and_an_invalid_line_is_flagged()
     {
         var cancel = TestContext.Current.CancellationToken;
         await File.WriteAllTextAsync(

@@ -65,14 +65,14 @@ public sealed class PathsSpec
         };
         steps[1] = steps[1] with { PastExecutions = steps[1].PastExecutions with { Lateness = late } };
 
-        var joined = steps.MergeEvery(2);
+        var joined = steps.MergeInGroupsOf(2);
 
         Assert.Equal(
             [(Noon, 3, 6), (Noon.AddMinutes(2), 4, 0)],
-            joined.Select(s => (s.From, s.FutureDueTimeCount, s.PastExecutions.Total))
+            joined.Select(s => (s.From, s.FutureDueTimeCount, s.PastExecutions.TotalCount))
         );
         Assert.Equal(late, joined[0].PastExecutions.Lateness);
-        Assert.Equal("5 succeeded, 1 lost, 3 planned", StepWords.DescribeCounts(joined[0]));
+        Assert.Equal("5 succeeded, 1 lost, 3 planned", TimelineStepFormatter.DescribeCounts(joined[0]));
     }
 
     private static TimelineStep Step(int minute, int planned, params (Outcome Outcome, int Count)[] outcomes) =>

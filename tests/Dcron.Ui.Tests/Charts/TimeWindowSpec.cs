@@ -31,7 +31,7 @@ public sealed class TimeWindowSpec
     [InlineData("2026-10-25", 25)]
     [InlineData("2026-10-26", 24)]
     public void Day_length_follows_DST_changes(string day, int hours) =>
-        Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Parse(day, null, null, Now, Berlin)!.Length);
+        Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Parse(day, null, null, Now, Berlin)!.Duration);
 
     [Fact]
     public void A_day_starts_at_1_am_when_DST_skips_midnight()
@@ -39,8 +39,8 @@ public sealed class TimeWindowSpec
         var beirut = new Viewer("system", IsDark: false, "Asia/Beirut");
         var day = TimeWindow.Parse("2026-03-29", null, null, Now, beirut)!;
 
-        Assert.Equal("01:00", Times.FormatTimeOfDay(day.From, beirut));
-        Assert.Equal(TimeSpan.FromHours(23), day.Length);
+        Assert.Equal("01:00", TimeFormatter.FormatTimeOfDay(day.From, beirut));
+        Assert.Equal(TimeSpan.FromHours(23), day.Duration);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Form_edits_appear_in_the_YAML()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
 
         draft.Set("work.command", "backup.sh");
         draft.Set("schedule", "0 3 * * *");
@@ -34,7 +34,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void YAML_edits_appear_in_the_form()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
 
         draft.SetYaml(Backup + "retry: {attempts: 3}\nlabels: {team: ops, on: 1}\n");
 
@@ -47,7 +47,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Preserves_fields_that_the_form_does_not_show()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml(Backup + "retry:\n  attempts: 3\n  jitter: 0.5\nsomething: new\n");
 
         draft.SetNumber("retry.attempts", "");
@@ -65,7 +65,7 @@ public sealed class JobDraftSpec
     [InlineData("overlap: skip\ncooldown: 10m\n")]
     public void A_form_edit_preserves_a_field_that_can_only_be_edited_as_YAML(string field)
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml(Backup + field);
 
         draft.Set("description", "Nightly");
@@ -76,7 +76,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Removes_an_object_when_its_last_field_is_cleared()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml(Backup);
 
         draft.SetNumber("retry.attempts", "3");
@@ -88,7 +88,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Remains_a_dependent_job_while_its_upstream_list_is_empty()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml("name: load\nafter: {jobs: [extract], on: failure}\n");
 
         draft.Set("after.jobs", (IReadOnlyList<string>)[]);
@@ -101,7 +101,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Form_edits_do_not_overwrite_incomplete_YAML()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml("name: [");
 
         draft.Set("description", "Nightly");
@@ -113,7 +113,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Flushing_pending_writes_applies_only_the_latest_input_of_each_field()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetPendingWrite("name", () => draft.Set("name", "back"));
         draft.SetPendingWrite("name", () => draft.Set("name", "backup"));
         draft.SetPendingWrite("description", () => draft.Set("description", "Night"));
@@ -127,7 +127,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Uses_the_crontab_line_name_until_the_user_sets_one()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.ApplyCrontabLine(Line("b"));
         draft.ApplyCrontabLine(Line("backup"));
         Assert.Equal("backup", draft.GetText("name"));
@@ -147,7 +147,7 @@ public sealed class JobDraftSpec
     [InlineData("many", "retry:\n  attempts: many\n")]
     public void Keeps_a_number_as_it_was_typed(string typed, string yaml)
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
 
         draft.SetNumber("retry.attempts", typed);
 
@@ -162,7 +162,7 @@ public sealed class JobDraftSpec
     [InlineData("name: a\n---\nname: b", "The YAML contains multiple documents")]
     public void Keeps_the_last_valid_document_while_the_YAML_is_invalid(string yaml, string why)
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml(Backup);
 
         draft.SetYaml(yaml);
@@ -176,7 +176,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Rejects_renaming_an_existing_job()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml(Backup);
         var edited = JobDraft.ForEdit(draft.Definition!);
 
@@ -214,10 +214,10 @@ public sealed class JobDraftSpec
     [InlineData("%d {{x}} [y] !z |")]
     public void Round_trips_any_text_through_YAML(string text)
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.Set("work.command", text);
 
-        var again = JobDraft.New();
+        var again = JobDraft.ForNewJob();
         again.SetYaml(draft.Yaml);
 
         Assert.Null(again.YamlError);
@@ -227,7 +227,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Writes_a_multiline_script_as_a_literal_block()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
 
         draft.Set("work.command", "set -e\nbackup.sh\n");
 
@@ -237,14 +237,14 @@ public sealed class JobDraftSpec
     [Fact]
     public void A_new_draft_uses_the_viewer_time_zone()
     {
-        Assert.Equal("timezone: Europe/Berlin\nwork:\n  kind: shell\n", JobDraft.New("Europe/Berlin").Yaml);
-        Assert.Equal("work:\n  kind: shell\n", JobDraft.New("UTC").Yaml);
+        Assert.Equal("timezone: Europe/Berlin\nwork:\n  kind: shell\n", JobDraft.ForNewJob("Europe/Berlin").Yaml);
+        Assert.Equal("work:\n  kind: shell\n", JobDraft.ForNewJob("UTC").Yaml);
     }
 
     [Fact]
     public void Reports_a_duplicate_name_before_saving()
     {
-        var draft = JobDraft.New(isTaken: name => name.Value == "backup");
+        var draft = JobDraft.ForNewJob(isTaken: name => name.Value == "backup");
 
         draft.Set("name", "backup");
         Assert.Equal("is already used by another job", draft.FindProblem("name")!.Message);
@@ -256,7 +256,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Lists_upstream_jobs_that_do_not_exist()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml("name: report\nafter: {jobs: [load, extarct, Not A Name]}\nwork: {kind: noop}\n");
 
         Assert.Equal(["extarct"], draft.FindMissingUpstreamJobs(job => job.Value == "load"));
@@ -265,7 +265,7 @@ public sealed class JobDraftSpec
     [Fact]
     public void Copies_a_job_under_a_new_name()
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml(Backup);
 
         var copy = JobDraft.CopyOf(draft.Definition!, JobId.Parse("backup-2"));

@@ -55,7 +55,7 @@ public sealed class ManyJobsSpec
     {
         var jobs = await PutAsync("a");
 
-        await ApplyAsync(Proposal.Edit(jobs, new EditForm { ["labels"] = "team=ops, -old" }.ParsedEdit!));
+        await ApplyAsync(Proposal.EditJob(jobs, new EditForm { ["labels"] = "team=ops, -old" }.ParsedEdit!));
 
         var job = (await FindAsync(jobs[0]))!.Definition;
         Assert.Equal(
@@ -117,7 +117,7 @@ public sealed class ManyJobsSpec
         var jobs = new List<JobView>();
         foreach (var name in names)
         {
-            var draft = JobDraft.New();
+            var draft = JobDraft.ForNewJob();
             draft.SetYaml($"name: {name}\nschedule: 0 3 * * *\nlabels: {{old: '1'}}\nwork: {{kind: noop}}");
             await client.SendAsync(new JobCommand.Put(draft.Definition!), CancellationToken.None);
             jobs.Add((await client.FindJobAsync(JobId.Parse(name), CancellationToken.None))!);

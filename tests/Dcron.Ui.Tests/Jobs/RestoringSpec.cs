@@ -42,7 +42,7 @@ public sealed class RestoringSpec
 
     private async Task PutAsync(string name, string schedule)
     {
-        var draft = JobDraft.New();
+        var draft = JobDraft.ForNewJob();
         draft.SetYaml($"name: {name}\nschedule: {schedule}\nwork: {{kind: noop}}");
         await client.SendAsync(new JobCommand.Put(draft.Definition!), CancellationToken.None);
     }

@@ -14,8 +14,8 @@ internal abstract record Frame
     /// <summary>A heartbeat, acknowledgement or disassociation, which affects only the connection.</summary>
     public sealed record ConnectionControl : Frame;
 
-    /// <param name="Sender">The reply path, or null if there is none.</param>
-    public sealed record Delivery(string? Sender, Content Content) : Frame;
+    /// <param name="SenderPath">The reply path, or null if there is none.</param>
+    public sealed record Delivery(string? SenderPath, Content Content) : Frame;
 }
 
 /// <summary>Identifies one incarnation of a node's process.</summary>

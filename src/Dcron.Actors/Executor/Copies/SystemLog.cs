@@ -25,7 +25,9 @@ internal sealed class SystemLog(string? socketPath = null)
         foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
             for (var rest = Encoding.UTF8.GetBytes(line.TrimEnd('\r')).AsMemory(); !rest.IsEmpty; )
             {
-                var length = Utf8Edges.TrimEnd(rest.Span[..Math.Min(rest.Length, MaxMessageBytes)]).Length;
+                var length = Utf8Edges
+                    .TrimPartialLastCharacter(rest.Span[..Math.Min(rest.Length, MaxMessageBytes)])
+                    .Length;
                 await service.SendAsync((byte[])[.. head, .. rest.Span[..length]], cancel);
                 rest = rest[length..];
             }

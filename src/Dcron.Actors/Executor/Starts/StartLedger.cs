@@ -15,11 +15,11 @@ internal sealed class StartLedger : IDisposable
     private readonly ILoggingAdapter log;
     private readonly Func<string, Stream> openForAppend;
     private readonly FallbackFolder? fallback;
-    private readonly StartWriter writeBuffer = new();
+    private readonly StartLedgerWriter writeBuffer = new();
 
     // Written to the file but not yet indexed, which is deferred until all due attempts have started.
-    private readonly List<DueStart> unindexedStarts = [];
-    private readonly StartFile contents;
+    private readonly List<DueAttemptStart> unindexedStarts = [];
+    private readonly StartLedgerContents contents;
     private FileStream? lockFile;
     private Stream? file;
     private int appendedLineCount;
@@ -40,7 +40,7 @@ internal sealed class StartLedger : IDisposable
         this.log = log;
         openForAppend = append;
         this.fallback = fallback;
-        contents = new StartFile(boot);
+        contents = new StartLedgerContents(boot);
     }
 
     /// <summary>Reads the entries of earlier processes and opens the file for appending.</summary>
@@ -88,7 +88,7 @@ internal sealed class StartLedger : IDisposable
 
     /// <summary>Records attempts that are about to start. Returns false if they must not. See
     /// <see cref="MayStartAttempts"/>.</summary>
-    public bool TryRecordStarts(IReadOnlyList<DueStart> due)
+    public bool TryRecordStarts(IReadOnlyList<DueAttemptStart> due)
     {
         lock (gate)
         {
@@ -144,7 +144,7 @@ internal sealed class StartLedger : IDisposable
 
     /// <summary>Marks a result as acknowledged by the scheduler and the history. Buffered until the next
     /// write.</summary>
-    public void RecordSettled(AttemptId id)
+    public void RecordResultAcknowledged(AttemptId id)
     {
         lock (gate)
         {
@@ -184,7 +184,7 @@ internal sealed class StartLedger : IDisposable
         try
         {
             PrivateFile.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(at))!);
-            lockFile = FallbackFolder.TakeLock(at + ".lock");
+            lockFile = FallbackFolder.AcquireLock(at + ".lock");
             LoadEarlierProcessEntries(Read(fallback?.GetLatestPath(at) ?? at));
             ReplaceFile();
         }
@@ -199,25 +199,25 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    private StartFile Read(string at)
+    private StartLedgerContents Read(string at)
     {
         if (!File.Exists(at))
-            return new StartFile(bootId);
+            return new StartLedgerContents(bootId);
         try
         {
             using var from = File.OpenRead(at);
-            return StartFile.Read(from, bootId);
+            return StartLedgerContents.Read(from, bootId);
         }
         catch (FormatException e)
         {
             const string Effect =
                 "Creating a new one; the attempts that this node's previous process started are unknown.";
             log.Error("The start ledger '{0}' is corrupt ({1}). " + Effect, at, e.Message);
-            return new StartFile(bootId);
+            return new StartLedgerContents(bootId);
         }
     }
 
-    private void LoadEarlierProcessEntries(StartFile before)
+    private void LoadEarlierProcessEntries(StartLedgerContents before)
     {
         Predecessors = [.. before.Processes.Where(p => p != ownIncarnation)];
         InheritedUnsettledAttempts = [.. before.UnsettledAttempts.Values];
@@ -290,7 +290,7 @@ internal sealed class StartLedger : IDisposable
         foreach (var attempt in UnsettledAttempts.Values)
         {
             writeBuffer.WriteStartTime(attempt.StartedAt);
-            writeBuffer.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.Retention);
+            writeBuffer.WriteStart(attempt.Id, attempt.Trigger, attempt.JobRevision, attempt.Retention);
             if (attempt.Process is { } process)
                 writeBuffer.WriteProcessId(attempt.Id, process);
             if (attempt.Result is { } result)

@@ -6,7 +6,7 @@ internal readonly record struct StartedAttempt(
     AttemptId Id,
     DateTimeOffset StartedAt,
     Trigger Trigger,
-    long Revision,
+    long JobRevision,
     HistoryPolicy Retention
 )
 {
@@ -18,7 +18,7 @@ internal readonly record struct StartedAttempt(
 
     /// <summary>Converts to an executor ledger entry. The work is not stored, because it is never restarted.</summary>
     public ArmedAttempt ToArmed() =>
-        new(Id, StartedAt, Trigger, Revision, new NoopWork(), null, JobDefinition.DefaultKillGrace, Retention);
+        new(Id, StartedAt, Trigger, JobRevision, new NoopWork(), null, JobDefinition.DefaultKillGrace, Retention);
 
     public static StartedAttempt FromArmed(ArmedAttempt attempt, DateTimeOffset at) =>
         new(attempt.Id, at, attempt.Trigger, attempt.Revision, attempt.History);

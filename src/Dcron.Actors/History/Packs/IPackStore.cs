@@ -20,14 +20,14 @@ public interface IPackStore
     /// without pack support refuse the store.</summary>
     Task RaiseDueTimeUpperBoundAsync(long horizon, CancellationToken cancel);
 
-    /// <summary>Lazily reads the packs of one shelf (see <see cref="Shelves"/>) that overlap a range, in descending
+    /// <summary>Lazily reads the packs of one group (see <see cref="PackGroups"/>) that overlap a range, in descending
     /// order of <see cref="Pack.LastDueTime"/>.</summary>
-    IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, CancellationToken cancel);
+    IAsyncEnumerable<Pack> ReadAsync(int groupNumber, long from, long through, CancellationToken cancel);
 
     /// <summary>Writes <paramref name="fresh"/>, then deletes the rest of <paramref name="old"/>, each in list order. A
     /// pack with the key of an old one overwrites it.</summary>
     /// <param name="old">The packs to replace, as they were read. All must have the same
-    /// <see cref="Pack.Shelf"/>.</param>
+    /// <see cref="Pack.Bucket"/>.</param>
     /// <returns>False if another writer changed an old pack. The replacement may then be partial, as after an
     /// exception.</returns>
     Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel);
@@ -38,7 +38,7 @@ public interface IPackStore
 
 /// <summary>A store with one row per attempt and skip, plus the queries that <see cref="PackedHistory"/> needs. Its
 /// results exclude packs.</summary>
-public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
+public interface IRowStore : IExecutionStore, IStoreFormatMarker, IAsyncDisposable
 {
     IPackStore Packs { get; }
 

@@ -1,24 +1,24 @@
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>Builds packs from entries. A new pack starts when the current one is full, or when an entry belongs to
-/// another <see cref="Pack.Shelf"/> or time slice.</summary>
+/// another <see cref="Pack.Bucket"/> or time slice.</summary>
 /// <param name="firstWriteOrder">The write order of the first pack. It is incremented for each further pack.</param>
 internal sealed class PackBuilder(long firstWriteOrder) : IDisposable
 {
     private readonly byte[] buffer = ArrayPool<byte>.Shared.Rent(PackData.MaxUncompressedLength);
     private readonly List<Pack> packs = [];
-    private int currentShelf,
+    private int currentBucket,
         bufferedLength;
     private long firstDueTime,
         lastDueTime;
 
-    public void Add(int targetShelf, scoped PackEntry entry)
+    public void Add(int targetGroup, scoped PackEntry entry)
     {
         var due = entry.DueUnixSeconds;
         var isFull = bufferedLength + entry.Bytes.Length > PackData.MaxUncompressedLength;
-        if (targetShelf != currentShelf || Pack.SliceStart(due) != Pack.SliceStart(lastDueTime) || isFull)
+        if (targetGroup != currentBucket || Pack.SliceStart(due) != Pack.SliceStart(lastDueTime) || isFull)
             FinishPack();
-        currentShelf = targetShelf;
+        currentBucket = targetGroup;
         firstDueTime = bufferedLength == 0 ? due : Math.Min(firstDueTime, due);
         lastDueTime = bufferedLength == 0 ? due : Math.Max(lastDueTime, due);
         entry.Bytes.CopyTo(buffer.AsSpan(bufferedLength));
@@ -38,7 +38,7 @@ internal sealed class PackBuilder(long firstWriteOrder) : IDisposable
         if (bufferedLength == 0)
             return;
         var data = PackData.Compress(buffer.AsSpan(0, bufferedLength), firstWriteOrder + packs.Count);
-        packs.Add(new Pack(currentShelf, firstDueTime, lastDueTime, Random.Shared.NextInt64(), data));
+        packs.Add(new Pack(currentBucket, firstDueTime, lastDueTime, Random.Shared.NextInt64(), data));
         bufferedLength = 0;
     }
 }

@@ -57,7 +57,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
                 Trigger: Trigger.Schedule or Trigger.CatchUp or Trigger.After,
                 Result: { Outcome: Outcome.Succeeded, Reason: "" },
                 TruncatedOutputBytes: 0,
-                Request: null,
+                ManualRunRequest: null,
             };
 
     /// <summary>Whether the bytes begin with an entry whose lengths are consistent.</summary>
@@ -86,7 +86,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
         var job = Encoding.UTF8.GetBytes(execution.Job.Value, to[HeaderLength..]);
         var node = Encoding.UTF8.GetBytes(record.Id.Node, to[(HeaderLength + job)..]);
         var at = HeaderLength + job + node;
-        WriteVarint(record.Revision, to, ref at);
+        WriteVarint(record.JobRevision, to, ref at);
         WriteVarint(result.ExitCode ?? 0, to, ref at);
         WriteVarint(record.PlannedAt?.ToUnixTimeMilliseconds() - (due * 1000) ?? 0, to, ref at);
         WriteVarint(toStart - (due * 1000), to, ref at);
@@ -107,7 +107,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
             | (record.ExpectedStartAt is null ? 0 : HasIntendedStartFlag)
         );
         to[7] = (byte)(due - Pack.SliceStart(due));
-        to[8] = (byte)Shelves.BucketOf(execution.Job);
+        to[8] = (byte)PackGroups.BucketOf(execution.Job);
         return at;
     }
 

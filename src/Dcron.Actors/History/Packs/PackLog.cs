@@ -5,7 +5,7 @@ namespace Dcron.Actors.History.Packs;
 internal sealed class PackLog(IPackStore store, TimeProvider clock)
 {
     /// <summary>About 100,000 results, or 400 per bucket.</summary>
-    private const int FoldThresholdBytes = 3 * 1024 * 1024;
+    private const int FlushThresholdBytes = 3 * 1024 * 1024;
 
     /// <summary>The write order advances by this much per write. The values in between are reserved for the bucket
     /// packs that the write is later sorted into.</summary>
@@ -13,12 +13,12 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
 
     private readonly Lock gate = new();
     private long writeOrder;
-    private (int Packs, long Length) sizeSinceLastFold;
+    private (int Packs, long Length) sizeSinceLastFlush;
 
     /// <summary>Whether the log should be sorted into buckets now. Only this node's writes count, because other nodes
     /// trigger the sorting for their own writes.</summary>
     public bool IsFull =>
-        sizeSinceLastFold.Packs >= IPackStore.MaxPacksPerReplace || sizeSinceLastFold.Length >= FoldThresholdBytes;
+        sizeSinceLastFlush.Packs >= IPackStore.MaxPacksPerReplace || sizeSinceLastFlush.Length >= FlushThresholdBytes;
 
     /// <param name="records">Records for which <see cref="PackEntry.MaySupersedePackedResult"/> is true, in arrival order.</param>
     public Task AppendAsync(List<AttemptRecord> records, CancellationToken cancel)
@@ -30,21 +30,23 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
             packs = BuildLogPacks(records, writeOrder);
             writeOrder += packs.Count;
             var length = packs.Sum(PackData.GetUncompressedLength);
-            sizeSinceLastFold = (sizeSinceLastFold.Packs + packs.Count, sizeSinceLastFold.Length + length);
+            sizeSinceLastFlush = (sizeSinceLastFlush.Packs + packs.Count, sizeSinceLastFlush.Length + length);
         }
 
         return store.ReplaceAsync([], packs, cancel);
     }
 
-    public async Task FoldIntoBucketsAsync(CancellationToken cancel)
+    public async Task FlushToBucketsAsync(CancellationToken cancel)
     {
-        var log = await store.ReadAsync(Shelves.LogShelf, Pack.MinDueTime, Pack.MaxDueTime, cancel).ToListAsync(cancel);
+        var log = await store
+            .ReadAsync(PackGroups.LogBucket, Pack.MinDueTime, Pack.MaxDueTime, cancel)
+            .ToListAsync(cancel);
         var slices = log.OrderBy(PackData.GetWriteOrder).GroupBy(p => Pack.SliceStart(p.LastDueTime));
         foreach (var some in slices.SelectMany(slice => slice.Chunk(IPackStore.MaxPacksPerReplace)))
             if (!await store.ReplaceAsync(some, BuildBucketPacks(some), cancel))
                 break; // Another node is folding.
         lock (gate)
-            sizeSinceLastFold = default;
+            sizeSinceLastFlush = default;
     }
 
     private static List<Pack> BuildLogPacks(List<AttemptRecord> records, long order)
@@ -54,7 +56,7 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
         using var builder = new PackBuilder(order);
         Span<byte> bytes = stackalloc byte[PackEntry.MaxLength];
         foreach (var record in records.TrueForAll(r => SliceOf(r) == slice) ? records : [.. records.OrderBy(SliceOf)])
-            builder.Add(Shelves.LogShelf, new PackEntry(bytes[..PackEntry.Write(record, bytes)], SliceOf(record)));
+            builder.Add(PackGroups.LogBucket, new PackEntry(bytes[..PackEntry.Write(record, bytes)], SliceOf(record)));
         return builder.Build();
     }
 
@@ -66,7 +68,7 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
         foreach (var pack in log)
             length += PackData.Decompress(pack, bytes.AsSpan(length));
 
-        var places = new List<int>?[Shelves.BucketCount];
+        var places = new List<int>?[PackGroups.JobBucketCount];
         for (var at = 0; at < length; )
         {
             var entry = new PackEntry(bytes.AsSpan(at), slice);

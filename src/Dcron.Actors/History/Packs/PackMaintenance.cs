@@ -2,7 +2,7 @@ namespace Dcron.Actors.History.Packs;
 
 /// <summary>Rewrites packs. It sorts the log into buckets (a fold), and applies retention policies and the size limit
 /// to packs and rows together.</summary>
-internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDisposable
+internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : IDisposable
 {
     private const int JobsPerTransaction = 20;
     private const int MaxSweepAttempts = 5;
@@ -21,18 +21,19 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     // enough space is free.
     private static readonly int[] EvictionKeepCounts = [10, 1, 0];
 
-    private readonly long[] cooldownEnds = new long[Shelves.BucketCount];
-    private readonly IPackStore packs = rows.Packs;
+    private readonly long[] trimCooldownEndByBucket = new long[PackGroups.JobBucketCount];
+    private readonly IPackStore packs = rowStore.Packs;
 
     /// <summary>Serializes the sorting of the log and the trimming of buckets, which would otherwise conflict and
     /// retry.</summary>
     private readonly SemaphoreSlim rewriteLock = new(1);
 
-    public PackLog Log { get; } = new(rows.Packs, clock);
+    public PackLog Log { get; } = new(rowStore.Packs, clock);
 
     public HistoryEviction? LastEviction { get; private set; }
 
-    public bool ShouldPostponeTrimming(JobId job) => clock.GetTimestamp() < cooldownEnds[Shelves.BucketOf(job)];
+    public bool ShouldPostponeTrimming(JobId job) =>
+        clock.GetTimestamp() < trimCooldownEndByBucket[PackGroups.BucketOf(job)];
 
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
@@ -45,19 +46,19 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
         var trimmedJobs = new HashSet<JobId>();
         var hasPacks = await packs.ReadDueTimeUpperBoundAsync(cancel) is not null;
         Retention RetentionOf(JobId job) => Retention.FromPolicy(jobs[job], now);
-        foreach (var bucket in hasPacks ? jobs.Keys.GroupBy(Shelves.BucketOf) : [])
+        foreach (var bucket in hasPacks ? jobs.Keys.GroupBy(PackGroups.BucketOf) : [])
         {
             var sweep = await SweepAsync(bucket.Key, bucket, Pack.MaxDueTime, RetentionOf, cancel);
             var cooldownSeconds = Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds);
-            cooldownEnds[bucket.Key] = clock.GetTimestamp() + (cooldownSeconds * clock.TimestampFrequency);
+            trimCooldownEndByBucket[bucket.Key] = clock.GetTimestamp() + (cooldownSeconds * clock.TimestampFrequency);
             var newestExpired = sweep.Jobs.Select(j => j.NewestRowBeyondRetention).OfType<ExecutionId>();
             foreach (var chunk in newestExpired.Chunk(JobsPerTransaction))
-                unfinishedJobs.UnionWith(await rows.TrimThroughAsync(chunk, maxRows, cancel));
+                unfinishedJobs.UnionWith(await rowStore.TrimThroughAsync(chunk, maxRows, cancel));
 
             // Count the skips of all jobs in one query, to find the jobs whose rows need trimming. Trimming the rows of
             // every job would usually find nothing, and would cost more than all the other steps.
-            var skips = await rows.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
-            bool HasExpiredSkips(SweptJob j) =>
+            var skips = await rowStore.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
+            bool HasExpiredSkips(JobPackTrimmer j) =>
                 skips.TryGetValue(j.Job, out var jobSkips)
                 && (jobSkips.Count > j.Retention.MaxExecutions || jobSkips.Oldest < j.Retention.EndCutoffUnixMs);
             var trimmed = sweep.Jobs.Where(j => !j.MayHaveExpiredRow && !HasExpiredSkips(j));
@@ -65,7 +66,7 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
         }
 
         foreach (var chunk in jobs.Where(job => !trimmedJobs.Contains(job.Key)).Chunk(JobsPerTransaction))
-            unfinishedJobs.UnionWith(await rows.TrimAsync(chunk.ToDictionary(), now, maxRows, cancel));
+            unfinishedJobs.UnionWith(await rowStore.TrimAsync(chunk.ToDictionary(), now, maxRows, cancel));
         return unfinishedJobs;
     }
 
@@ -75,15 +76,15 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
         var ended = before.ToUnixTimeMilliseconds();
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not null)
             await SweepAllAsync(due, new Retention(int.MaxValue, due + 1, ended), cancel);
-        return await rows.TrimOlderAsync(before, maxRows, cancel);
+        return await rowStore.TrimOlderAsync(before, maxRows, cancel);
     }
 
     public async Task RunMaintenanceAsync(CancellationToken cancel)
     {
-        await rows.RunMaintenanceAsync(cancel);
+        await rowStore.RunMaintenanceAsync(cancel);
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is null)
             return;
-        await FoldLogAsync(cancel);
+        await FlushLogAsync(cancel);
         foreach (var keepCount in EvictionKeepCounts)
         {
             if (packs.SizeLimit is not { } limit || await packs.FindEvictionCutoffAsync(cancel) is not { } through)
@@ -93,12 +94,12 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
         }
     }
 
-    public async Task FoldLogAsync(CancellationToken cancel)
+    public async Task FlushLogAsync(CancellationToken cancel)
     {
         await rewriteLock.WaitAsync(cancel);
         try
         {
-            await Log.FoldIntoBucketsAsync(cancel);
+            await Log.FlushToBucketsAsync(cancel);
         }
         finally
         {
@@ -111,9 +112,9 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
     private async Task SweepAllAsync(long dueThrough, Retention retention, CancellationToken cancel)
     {
         // Sort the log into buckets first, or it would be rewritten once for each bucket.
-        if (await packs.ReadAsync(Shelves.LogShelf, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
-            await FoldLogAsync(cancel);
-        for (var bucket = 0; bucket < Shelves.BucketCount; bucket++)
+        if (await packs.ReadAsync(PackGroups.LogBucket, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
+            await FlushLogAsync(cancel);
+        for (var bucket = 0; bucket < PackGroups.JobBucketCount; bucket++)
         {
             if (await packs.ReadAsync(bucket, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
                 await SweepAsync(bucket, jobs: null, dueThrough, _ => retention, cancel);
@@ -133,11 +134,11 @@ internal sealed class PackMaintenance(IRowStore rows, TimeProvider clock) : IDis
         {
             for (var attempt = 0; attempt < MaxSweepAttempts; attempt++)
             {
-                var sweep = new PackSweep(rows, bucket, jobs, through, retentionOf);
+                var sweep = new PackSweep(rowStore, bucket, jobs, through, retentionOf);
                 if (!await sweep.TrySweepAsync(cancel))
                     continue;
                 if (sweep.RewrittenLogBytes > MaxRewrittenLogBytes)
-                    await Log.FoldIntoBucketsAsync(cancel);
+                    await Log.FlushToBucketsAsync(cancel);
                 return sweep;
             }
 

@@ -14,10 +14,10 @@ internal sealed class PackSweep(
     private const int RowsPerWrite = 2_000;
 
     private readonly PackedNames names = new(jobs);
-    private readonly Dictionary<int, SweptJob> sweptJobsByIndex = [];
+    private readonly Dictionary<int, JobPackTrimmer> sweptJobsByIndex = [];
 
     /// <summary>The jobs that had packed results.</summary>
-    public IReadOnlyCollection<SweptJob> Jobs => sweptJobsByIndex.Values;
+    public IReadOnlyCollection<JobPackTrimmer> Jobs => sweptJobsByIndex.Values;
 
     /// <summary>The uncompressed bytes scanned in the bucket's own packs, excluding the log.</summary>
     public long ScannedBytes { get; private set; }
@@ -29,9 +29,9 @@ internal sealed class PackSweep(
     public async Task<bool> TrySweepAsync(CancellationToken cancel)
     {
         var packs = new List<Pack>();
-        foreach (var shelf in new[] { Shelves.LogShelf, bucket })
+        foreach (var groupNumber in new[] { PackGroups.LogBucket, bucket })
         {
-            await foreach (var pack in rowStore.Packs.ReadAsync(shelf, Pack.MinDueTime, maxDueTime, cancel))
+            await foreach (var pack in rowStore.Packs.ReadAsync(groupNumber, Pack.MinDueTime, maxDueTime, cancel))
                 if (CountEntries(pack))
                     packs.Add(pack);
         }
@@ -51,7 +51,7 @@ internal sealed class PackSweep(
         var readThrough = Jobs.Max(j => j.LastDueTimeToDecode);
         var leavesThrough = Jobs.Max(j => j.LastRemovableDueTime);
         foreach (var pack in packs.Where(p => p.FirstDueTime <= readThrough))
-            ReadEntries(pack);
+            DecodeEntries(pack);
         foreach (var some in Jobs.SelectMany(j => j.DecideRemovals()).Chunk(RowsPerWrite))
             await rowStore.WriteAsync(some, [], cancel);
 
@@ -66,8 +66,8 @@ internal sealed class PackSweep(
             .OrderBy(PackData.GetWriteOrder)
             .Select(p => (Old: p, Left: WithoutSweptEntries(p)))
             .Where(c => c.Left != c.Old);
-        var shelves = changes.GroupBy(c => c.Old.Shelf);
-        foreach (var some in shelves.SelectMany(shelf => shelf.Chunk(IPackStore.MaxPacksPerReplace)))
+        var shelves = changes.GroupBy(c => c.Old.Bucket);
+        foreach (var some in shelves.SelectMany(groupNumber => groupNumber.Chunk(IPackStore.MaxPacksPerReplace)))
         {
             var remaining = some.Select(c => c.Left).OfType<Pack>();
             if (!await rowStore.Packs.ReplaceAsync([.. some.Select(c => c.Old)], [.. remaining], cancel))
@@ -78,7 +78,7 @@ internal sealed class PackSweep(
 
     private bool CountEntries(Pack pack)
     {
-        if (pack.Shelf == bucket)
+        if (pack.Bucket == bucket)
             ScannedBytes += PackData.GetUncompressedLength(pack);
         var any = false;
         foreach (var entry in PackData.EnumerateEntries(pack))
@@ -92,7 +92,7 @@ internal sealed class PackSweep(
         return any;
     }
 
-    private void ReadEntries(Pack pack)
+    private void DecodeEntries(Pack pack)
     {
         var order = PackData.GetWriteOrder(pack);
         foreach (var entry in PackData.EnumerateEntries(pack))
@@ -110,24 +110,24 @@ internal sealed class PackSweep(
             if (GetSweptJob(entry)?.ShouldRemove(entry, names) == true)
                 isUnchanged = false;
             else
-                builder.Add(pack.Shelf, entry);
+                builder.Add(pack.Bucket, entry);
         }
 
         if (isUnchanged)
             return pack;
-        if (pack.Shelf == Shelves.LogShelf)
+        if (pack.Bucket == PackGroups.LogBucket)
             RewrittenLogBytes += pack.Data.Length;
         var rest = builder.Build().SingleOrDefault();
         return rest is null ? null : pack with { FirstDueTime = rest.FirstDueTime, Data = rest.Data };
     }
 
-    private SweptJob? GetSweptJob(PackEntry entry)
+    private JobPackTrimmer? GetSweptJob(PackEntry entry)
     {
         var isInRange = entry.Bucket == bucket && entry.DueUnixSeconds <= maxDueTime;
         if (!isInRange || names.GetJobIndex(entry) is not (>= 0 and var number))
             return null;
         if (!sweptJobsByIndex.TryGetValue(number, out var job))
-            sweptJobsByIndex[number] = job = new SweptJob(names.Jobs[number], getRetention(names.Jobs[number]));
+            sweptJobsByIndex[number] = job = new JobPackTrimmer(names.Jobs[number], getRetention(names.Jobs[number]));
         return job;
     }
 }

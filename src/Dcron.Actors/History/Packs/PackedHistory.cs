@@ -5,11 +5,11 @@ namespace Dcron.Actors.History.Packs;
 /// <summary>A store's history, as rows plus packs, which hold simple successful results under high load. Queries behave
 /// as if every result had a row. Packing does no lookup, so an attempt may be in several packs and a row. Readers then
 /// choose the record that an upsert would have kept.</summary>
-public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecutionStore, IAsyncDisposable
+public sealed class PackedHistory(IRowStore rowStore, TimeProvider clock) : IExecutionStore, IAsyncDisposable
 {
     /// <summary>Under high load, the horizon (the stored upper bound on packed due times) is kept between one and two
     /// times this margin ahead of the results.</summary>
-    private const int HorizonMarginSeconds = 60;
+    private const int UpperBoundMarginSeconds = 60;
 
     // Writes with fewer results than this are throttled, which gives their senders time to build larger batches. The
     // overhead of one write equals the cost of several hundred packed results.
@@ -20,34 +20,34 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         (a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : string.CompareOrdinal(a.Suffix, b.Suffix)
     );
 
-    private readonly IPackStore packs = rows.Packs;
-    private readonly PackMaintenance maintenance = new(rows, clock);
+    private readonly IPackStore packs = rowStore.Packs;
+    private readonly PackMaintenance maintenance = new(rowStore, clock);
 
     /// <summary>The upper bound on packed due times, as last read from the store. Another node may have raised it
     /// since.</summary>
-    private long knownHorizon = long.MinValue;
+    private long dueTimeUpperBound = long.MinValue;
     private long? lastAppendTimestamp;
 
-    public IRowStore Rows => rows;
+    public IRowStore RowStore => rowStore;
 
     /// <summary>Decides when results are packed. If null, this instance never raises the stored upper bound on packed
     /// due times.</summary>
-    public PackingRule? Rule { get; set; }
+    public PackingRule? PackingRule { get; set; }
 
-    public bool HasPacks => knownHorizon != long.MinValue;
+    public bool HasPacks => dueTimeUpperBound != long.MinValue;
 
     public HistoryEviction? LastEviction =>
-        new[] { rows.LastEviction, maintenance.LastEviction }.MaxBy(e => e?.EvictedAt);
+        new[] { rowStore.LastEviction, maintenance.LastEviction }.MaxBy(e => e?.EvictedAt);
 
-    public string LowSpaceWarning => rows.LowSpaceWarning;
+    public string LowSpaceWarning => rowStore.LowSpaceWarning;
 
     public async Task InitializeAsync(CancellationToken cancel)
     {
-        await rows.InitializeAsync(cancel);
+        await rowStore.InitializeAsync(cancel);
 
         // Initialization also runs after a failure. Read the stored bound each time, because the store may have been
         // restored from a backup.
-        knownHorizon = await packs.ReadDueTimeUpperBoundAsync(cancel) ?? long.MinValue;
+        dueTimeUpperBound = await packs.ReadDueTimeUpperBoundAsync(cancel) ?? long.MinValue;
     }
 
     public async Task WriteAsync(
@@ -56,13 +56,13 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         CancellationToken cancel
     )
     {
-        await AdvanceHorizonAsync(attempts, cancel);
+        await RaiseUpperBoundAsync(attempts, cancel);
         var forRows = new List<AttemptRecord>();
         var forPacks = new List<AttemptRecord>(attempts.Count);
         foreach (var attempt in attempts)
         {
             var due = attempt.Id.Execution.Due.ToUnixTimeSeconds();
-            var hasEntry = due <= knownHorizon && PackEntry.MaySupersedePackedResult(attempt);
+            var hasEntry = due <= dueTimeUpperBound && PackEntry.MaySupersedePackedResult(attempt);
             if (hasEntry)
                 forPacks.Add(attempt);
             if (!hasEntry || !PackEntry.IsPackable(attempt))
@@ -71,11 +71,11 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
 
         // Write rows first, because a tombstone implies that its row exists.
         if (forRows.Count + skips.Count > 0)
-            await rows.WriteAsync(forRows, skips, cancel);
+            await rowStore.WriteAsync(forRows, skips, cancel);
         if (forPacks.Count == 0)
             return;
         if (maintenance.Log.IsFull)
-            await maintenance.FoldLogAsync(cancel);
+            await maintenance.FlushLogAsync(cancel);
         if (attempts.Count < SmallWriteThreshold && forRows.Count + skips.Count == 0)
             await ThrottleWritesAsync(cancel);
         lastAppendTimestamp = clock.GetTimestamp();
@@ -89,7 +89,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
             id.Suffix is "" or null && due <= await packs.ReadDueTimeUpperBoundAsync(cancel)
                 ? await new PackScan(packs, [id.Job], due, due).ReadAsync(cancel).FirstOrDefaultAsync(cancel)
                 : null;
-        var inRows = await rows.FindAsync(id, cancel);
+        var inRows = await rowStore.FindAsync(id, cancel);
         return packed?.MergeWith(inRows) ?? inRows;
     }
 
@@ -97,15 +97,15 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     {
         var position = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is null)
-            return await rows.ListAsync(job, cursor, limit, cancel);
+            return await rowStore.ListAsync(job, cursor, limit, cancel);
 
         var scan = new PackScan(packs, [job], Pack.MinDueTime, position?.Due.ToUnixTimeSeconds() ?? Pack.MaxDueTime);
         var afterCursor = scan.ReadAsync(cancel).Where(result => position?.Precedes(result.Id) != false);
         var packed = await afterCursor.Take(limit + 1).ToListAsync(cancel);
-        var page = await rows.ListAsync(job, cursor, limit, cancel);
-        var merged = await PackedResult.MergeAllAsync(rows, packed, page.Items, cancel);
+        var page = await rowStore.ListAsync(job, cursor, limit, cancel);
+        var merged = await PackedResult.MergeAllAsync(rowStore, packed, page.Items, cancel);
         var all = merged.OrderByDescending(e => e.Id, OldestFirst).ToList();
-        var next = all.Count > limit ? ExecutionCursor.After(all[limit - 1].Id).ToString() : page.Next;
+        var next = all.Count > limit ? ExecutionCursor.AfterExecution(all[limit - 1].Id).ToString() : page.Next;
         return new Page<RecordedExecution>([.. all.Take(limit)], next);
     }
 
@@ -118,12 +118,12 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     {
         const int maxEntries = Accounting.MaxEntries + 1;
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
-            return await rows.ReadRangeAsync(job, after, through, cancel);
+            return await rowStore.ReadRangeAsync(job, after, through, cancel);
 
         var scan = CreateScan([job], after, through, horizon);
         var packed = await scan.ReadAsync(cancel).TakeLast(maxEntries).ToListAsync(cancel);
-        var range = await rows.ReadRangeAsync(job, after, through, cancel);
-        var merged = await PackedResult.MergeAllAsync(rows, packed, range.Executions, cancel);
+        var range = await rowStore.ReadRangeAsync(job, after, through, cancel);
+        var merged = await PackedResult.MergeAllAsync(rowStore, packed, range.Executions, cancel);
         return range with
         {
             Executions = [.. merged.OrderBy(e => e.Id, OldestFirst).Take(maxEntries)],
@@ -142,9 +142,9 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         ExecutionSearch.ParseCursor(cursor);
         var packedThrough = await packs.ReadDueTimeUpperBoundAsync(cancel);
         if (packedThrough is not { } horizon || query.From?.ToUnixTimeSeconds() > horizon)
-            return await rows.SearchAsync(query, cursor, limit, cancel);
+            return await rowStore.SearchAsync(query, cursor, limit, cancel);
 
-        var search = new PackedSearch(rows, query, horizon, firstBatchSize: limit + 1);
+        var search = new PackedSearch(rowStore, query, horizon, firstBatchSize: limit + 1);
         return await ExecutionSearch.FindPageAsync(query, cursor, limit, id => search.ReadCandidatesAsync(id, cancel));
     }
 
@@ -153,7 +153,7 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
         var chart = new ChartBuilder(request.From, request.To, request.Step);
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is { } horizon)
             await AddPackedToChartAsync(chart, request, Math.Min(horizon, chart.End.ToUnixTimeSeconds() - 1), cancel);
-        await rows.AddToChartAsync(chart, request, cancel);
+        await rowStore.AddToChartAsync(chart, request, cancel);
         return chart.Build();
     }
 
@@ -164,19 +164,19 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     )
     {
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
-            return await rows.SummarizeAsync(after, through, cancel);
+            return await rowStore.SummarizeAsync(after, through, cancel);
 
         var summary = new SummaryBuilder(after, through);
         await foreach (var result in CreateScan(jobs: null, after, through, horizon).ReadAsync(cancel))
             summary.RecordSuccess(result.Job.Value, result.DueUnixSeconds);
-        await rows.AddToSummaryAsync(summary, cancel);
+        await rowStore.AddToSummaryAsync(summary, cancel);
         foreach (var (job, trimmed) in await TrimMarks.ReadAllAsync(packs, cancel))
             summary.RecordTrimmedThrough(job, trimmed);
 
         var wanted = summary.GetExecutionsToLoad();
         var parts = await PackScan.FindAsync(packs, wanted.Where(id => id.Due.ToUnixTimeSeconds() <= horizon), cancel);
-        var inRows = await rows.ReadExecutionsAtDueTimesAsync(wanted, cancel);
-        foreach (var execution in await PackedResult.MergeAllAsync(rows, parts.Values, inRows, cancel))
+        var inRows = await rowStore.ReadExecutionsAtDueTimesAsync(wanted, cancel);
+        foreach (var execution in await PackedResult.MergeAllAsync(rowStore, parts.Values, inRows, cancel))
             summary.Add(execution);
         return summary.Build();
     }
@@ -198,13 +198,13 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
     public ValueTask DisposeAsync()
     {
         maintenance.Dispose();
-        return rows.DisposeAsync();
+        return rowStore.DisposeAsync();
     }
 
     private PackScan CreateScan(IEnumerable<JobId>? jobs, DateTimeOffset after, DateTimeOffset through, long horizon) =>
         new(packs, jobs, after.ToUnixTimeSeconds() + 1, Math.Min(horizon, through.ToUnixTimeSeconds()));
 
-    private async Task AdvanceHorizonAsync(IReadOnlyCollection<AttemptRecord> attempts, CancellationToken cancel)
+    private async Task RaiseUpperBoundAsync(IReadOnlyCollection<AttemptRecord> attempts, CancellationToken cancel)
     {
         var packableCount = 0;
         var latest = long.MinValue;
@@ -215,13 +215,13 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
                 packableCount++;
         }
 
-        if (latest > knownHorizon)
-            knownHorizon = await packs.ReadDueTimeUpperBoundAsync(cancel) ?? long.MinValue;
-        var shouldPack = packableCount > 0 && Rule?.ShouldPack(packableCount, HasPacks) == true;
-        if (!shouldPack || latest + HorizonMarginSeconds < knownHorizon)
+        if (latest > dueTimeUpperBound)
+            dueTimeUpperBound = await packs.ReadDueTimeUpperBoundAsync(cancel) ?? long.MinValue;
+        var shouldPack = packableCount > 0 && PackingRule?.ShouldPack(packableCount, HasPacks) == true;
+        if (!shouldPack || latest + UpperBoundMarginSeconds < dueTimeUpperBound)
             return;
-        await packs.RaiseDueTimeUpperBoundAsync(latest + (2 * HorizonMarginSeconds), cancel);
-        knownHorizon = latest + (2 * HorizonMarginSeconds);
+        await packs.RaiseDueTimeUpperBoundAsync(latest + (2 * UpperBoundMarginSeconds), cancel);
+        dueTimeUpperBound = latest + (2 * UpperBoundMarginSeconds);
     }
 
     private Task ThrottleWritesAsync(CancellationToken cancel) =>
@@ -252,13 +252,13 @@ public sealed class PackedHistory(IRowStore rows, TimeProvider clock) : IExecuti
             var last = jobs is null ? Math.Min(through, Pack.SliceEnd(due)) : through;
             if (!rowHashesByRange.TryGetValue(first, out var hashes))
                 rowHashesByRange[first] = hashes = [
-                    .. (await rows.ListExecutionIdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode()),
+                    .. (await rowStore.ListExecutionIdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode()),
                 ];
 
             // If the execution also has rows, the row query counts them as a separate execution. Subtract that count,
             // and add the merged execution instead.
             var mayHaveRow = hashes.Count > 0 && hashes.Contains(result.Id.GetHashCode());
-            var inRows = mayHaveRow ? await rows.FindAsync(result.Id, cancel) : null;
+            var inRows = mayHaveRow ? await rowStore.FindAsync(result.Id, cancel) : null;
             if (inRows is not null)
                 chart.Add(inRows, count: -1);
             var startDelayMs = result.StartedAtUnixMs - (result.IntendedStartUnixMs ?? due * 1000);

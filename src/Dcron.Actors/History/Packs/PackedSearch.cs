@@ -1,13 +1,18 @@
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>Reads the candidates for one page of a search, from rows and packs together.</summary>
-/// <param name="horizon">The upper bound on packed due times.</param>
+/// <param name="maxPackedDueUnixSeconds">The upper bound on packed due times.</param>
 /// <param name="firstBatchSize">The size of the first batch. Each further batch is twice as large.</param>
-internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long horizon, int firstBatchSize)
+internal sealed class PackedSearch(
+    IRowStore rows,
+    ExecutionQuery query,
+    long maxPackedDueUnixSeconds,
+    int firstBatchSize
+)
 {
     private const int MaxBatchSize = 1_000;
 
-    private readonly IComparer<ExecutionId> order = rows.GetSortOrder(query);
+    private readonly IComparer<ExecutionId> sortOrder = rows.GetSortOrder(query);
     private int batchSize = firstBatchSize;
 
     /// <returns>Complete executions in order, including every match through the batch's cursor.</returns>
@@ -41,8 +46,8 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
                 found[result.Id] = await result.MergeWithoutOutputAsync(rows, idsWithRows.Contains(result.Id), cancel);
         }
 
-        var others = rowBatch.Items.Where(e => !found.ContainsKey(e.Id) && !IsPast(e.Id, last)).ToList();
-        var packableIds = others.Select(e => e.Id).Where(id => id.Due.ToUnixTimeSeconds() <= horizon);
+        var others = rowBatch.Items.Where(e => !found.ContainsKey(e.Id) && !SortsAfter(e.Id, last)).ToList();
+        var packableIds = others.Select(e => e.Id).Where(id => id.Due.ToUnixTimeSeconds() <= maxPackedDueUnixSeconds);
         var packedParts = await PackScan.FindAsync(rows.Packs, packableIds, cancel);
         foreach (var execution in await PackedResult.MergeAllAsync(rows, packedParts.Values, others, cancel))
             found[execution.Id] = execution;
@@ -51,7 +56,7 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
         foreach (var (id, part) in query.Output is null ? [] : packedParts)
             if (!query.MatchesOutput(part.MergeWith(await rows.FindAsync(id, cancel))))
                 found.Remove(id);
-        return new Page<RecordedExecution>([.. found.Values.OrderBy(e => e.Id, order)], last?.ToString());
+        return new Page<RecordedExecution>([.. found.Values.OrderBy(e => e.Id, sortOrder)], last?.ToString());
     }
 
     /// <summary>Finds the first executions in a range, in order, that have a matching packed result.</summary>
@@ -62,14 +67,17 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
     )
     {
         var from = new[] { query.From?.AddTicks(TimeSpan.TicksPerSecond - 1), last?.Due }.Max()?.ToUnixTimeSeconds();
-        var through = Math.Min(horizon, new[] { query.To, startAfter?.Due }.Min()?.ToUnixTimeSeconds() ?? horizon);
+        var through = Math.Min(
+            maxPackedDueUnixSeconds,
+            new[] { query.To, startAfter?.Due }.Min()?.ToUnixTimeSeconds() ?? maxPackedDueUnixSeconds
+        );
         var scan = new PackScan(rows.Packs, query.Job is { } job ? [job] : null, from ?? Pack.MinDueTime, through);
-        var lastFirst = Comparer<ExecutionId>.Create((a, b) => order.Compare(b, a));
+        var lastFirst = Comparer<ExecutionId>.Create((a, b) => sortOrder.Compare(b, a));
         var batch = new PriorityQueue<PackedResult, ExecutionId>(lastFirst);
         await foreach (var result in scan.ReadAsync(cancel))
         {
             var id = result.Id;
-            var isInRange = (startAfter is null || IsPast(id, startAfter)) && !IsPast(id, last);
+            var isInRange = (startAfter is null || SortsAfter(id, startAfter)) && !SortsAfter(id, last);
             if (!isInRange || !MatchesNodeAndTrigger(result))
                 continue;
             if (batch.Count < batchSize)
@@ -80,10 +88,11 @@ internal sealed class PackedSearch(IRowStore rows, ExecutionQuery query, long ho
                 scan.MinDueTime = batch.Peek().DueUnixSeconds;
         }
 
-        return [.. batch.UnorderedItems.OrderBy(item => item.Priority, order).Select(item => item.Element)];
+        return [.. batch.UnorderedItems.OrderBy(item => item.Priority, sortOrder).Select(item => item.Element)];
     }
 
-    private bool IsPast(ExecutionId id, ExecutionId? bound) => bound is not null && order.Compare(id, bound.Value) > 0;
+    private bool SortsAfter(ExecutionId id, ExecutionId? bound) =>
+        bound is not null && sortOrder.Compare(id, bound.Value) > 0;
 
     private bool MatchesNodeAndTrigger(PackedResult? result)
     {

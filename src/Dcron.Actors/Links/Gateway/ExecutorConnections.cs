@@ -58,24 +58,24 @@ internal sealed class ExecutorConnections(
         _ = Task.Run(() => ListenAsync(line, self));
         SendGatewayView(line);
         // The certificate may have been revoked since the handshake.
-        if (peer.Tls is { IsTrusted: false })
-            Close(line);
+        if (peer.Tls is { IsPeerTrusted: false })
+            CloseConnection(line);
     }
 
-    private static async Task ListenAsync(LinkConnection line, IActorRef hub)
+    private static async Task ListenAsync(LinkConnection line, IActorRef gateway)
     {
         try
         {
             while (true)
             {
-                var (message, lane) = await line.ReadAsync(NodeRoles.Executor);
-                hub.Tell(new MessageReceived(line, message, lane), ActorRefs.NoSender);
+                var (message, streamId) = await line.ReadAsync(NodeRoles.Executor);
+                gateway.Tell(new MessageReceived(line, message, streamId), ActorRefs.NoSender);
             }
         }
         catch (Exception e)
         {
             line.Dispose();
-            hub.Tell(new ConnectionLost(line, (e as InvalidDataException)?.Message), ActorRefs.NoSender);
+            gateway.Tell(new ConnectionLost(line, (e as InvalidDataException)?.Message), ActorRefs.NoSender);
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class ExecutorConnections(
     {
         line.Send(gatewayView);
         if (gatewayView.Offer is LinkOffer.Later or LinkOffer.MembersOnly)
-            Close(line);
+            CloseConnection(line);
     }
 
     /// <summary>Handles a link request, and validates any other message.</summary>
@@ -116,8 +116,8 @@ internal sealed class ExecutorConnections(
     public void OnExecutorShutdown(LinkConnection line, ExecutorSession caller, LinkShutdown shutdown)
     {
         var absence = new Absence(caller.LinkRequest.Node.Process, shutdown.StoppedBy, HasLeft: true);
-        caller.TerminationProof = (absence, bootClock.Milliseconds);
-        Close(line);
+        caller.TerminationProof = (absence, bootClock.ElapsedMilliseconds);
+        CloseConnection(line);
     }
 
     private void HandleLinkRequest(LinkConnection line, LinkCall call)
@@ -130,7 +130,7 @@ internal sealed class ExecutorConnections(
         var isAnother = known.Name != node.Name;
         var why = isAnother
             ? "it impersonates another node"
-            : LinkAdmissionRules.WhyInvalidNode(node, line.Peer.Tls?.Peer);
+            : LinkAdmissionRules.WhyInvalidNode(node, line.Peer.Tls?.PeerIdentity);
         if (why is not null)
         {
             RefuseLink(line, new LinkRefused(why, IsFinal: false));
@@ -138,8 +138,8 @@ internal sealed class ExecutorConnections(
         }
 
         if (caller?.Connection is { } earlier)
-            Close(earlier);
-        line.PulseIntervalSeconds = LeaseRenewalPacer.GetIntervalSeconds(node.Lease);
+            CloseConnection(earlier);
+        line.LeaseRenewalSeconds = LeaseRenewalPacer.GetIntervalSeconds(node.Lease);
         connections[line] = sessions[node.Process] = caller ??= new ExecutorSession(system, self.Path, call);
         caller.LinkRequest = call with { Node = node };
         caller.Connection = line;
@@ -153,7 +153,7 @@ internal sealed class ExecutorConnections(
                 .PipeTo(self, success: isIts => new PortVerified(caller, isIts ? port : null));
     }
 
-    public void ReviewAdmissions()
+    public void AdmitOrRefuseSessions()
     {
         foreach (var caller in sessions.Values)
             AdmitOrRefuse(caller);
@@ -190,16 +190,18 @@ internal sealed class ExecutorConnections(
         // Send the trust data, so that a revoked node knows that restarting will not help.
         trustRelay.SendTrustExcerpt(line);
         line.Send(refusal);
-        Close(line);
+        CloseConnection(line);
     }
 
     private void LogRejection(LinkConnection line, string why)
     {
-        var name = line.Peer.Tls?.Peer.Name ?? connections.GetValueOrDefault(line)?.LinkRequest.Node.Name ?? "a node";
+        var name = line.Peer.Tls?.PeerIdentity.Name
+            ?? connections.GetValueOrDefault(line)?.LinkRequest.Node.Name
+            ?? "a node";
         refusalLog.Warn($"Rejected a link from {name} ({line.Peer.RemoteIpAddress}): {why}");
     }
 
-    private void Close(LinkConnection line)
+    private void CloseConnection(LinkConnection line)
     {
         _ = line.CloseAsync(clock);
         if (!connections.Remove(line, out var caller) || caller is null)
@@ -215,7 +217,7 @@ internal sealed class ExecutorConnections(
             return;
         if (broken.ProtocolViolation is { } fault)
             LogRejection(broken.Connection, fault);
-        Close(broken.Connection);
+        CloseConnection(broken.Connection);
         if (caller is not { VerifiedLivenessPort: { } port, LinkRequest: var call })
             return;
         _ = new PortProbe(clock)
@@ -236,16 +238,16 @@ internal sealed class ExecutorConnections(
             return;
         var process = caller.LinkRequest.Node.Process;
         var measured = caller.ClockOffset is { } offset
-            ? new NodeClock(process, offset, caller.LastLeaseRequest?.RoundTrip)
+            ? new ClockOffsetMeasured(process, offset, caller.LastLeaseRequest?.RoundTrip)
             : null;
         var absence = new Absence(process, CrashDetector.EstimateStopTime(since, measured));
-        caller.TerminationProof = (absence, bootClock.Milliseconds);
+        caller.TerminationProof = (absence, bootClock.ElapsedMilliseconds);
         scheduleReport();
     }
 
     public Absence GetAbsenceReport(Incarnation process) =>
         sessions.GetValueOrDefault(process)?.TerminationProof is var (proof, at)
-        && (proof.HasLeft || bootClock.Milliseconds - at < CrashVotes.VoteLifetime.TotalMilliseconds)
+        && (proof.HasLeft || bootClock.ElapsedMilliseconds - at < CrashVotes.VoteLifetime.TotalMilliseconds)
             ? proof
             : new Absence(process);
 
@@ -254,7 +256,7 @@ internal sealed class ExecutorConnections(
     public ExecutorSession? FindResponsiveSession(Incarnation process) =>
         sessions.TryGetValue(process, out var caller)
         && caller.IsAdmitted
-        && caller.Connection?.SilentSeconds <= timeouts.UnavailableAfterSeconds
+        && caller.Connection?.HeartbeatOverdueSeconds <= timeouts.UnavailableAfterSeconds
             ? caller
             : null;
 
@@ -265,7 +267,7 @@ internal sealed class ExecutorConnections(
         caller.Scheduler = sender;
         try
         {
-            caller.Connection?.Send(order, Lane.Scheduler);
+            caller.Connection?.Send(order, LinkStreamId.Scheduler);
         }
         catch (Exception e)
         {
@@ -302,12 +304,12 @@ internal sealed class ExecutorConnections(
         NameClashes.Tick();
     }
 
-    internal sealed record MessageReceived(LinkConnection Connection, object Message, Lane Lane);
+    internal sealed record MessageReceived(LinkConnection Connection, object Message, LinkStreamId StreamId);
 
     /// <param name="ProtocolViolation">Null if the connection just ended.</param>
     internal sealed record ConnectionLost(LinkConnection Connection, string? ProtocolViolation);
 
-    internal sealed record PortVerified(ExecutorSession Session, IPEndPoint? Port);
+    internal sealed record PortVerified(ExecutorSession Session, IPEndPoint? LivenessEndpoint);
 
     internal sealed record PortProbed(ExecutorSession Session, LinkCall LinkRequest, DateTimeOffset? RefusedSince);
 }

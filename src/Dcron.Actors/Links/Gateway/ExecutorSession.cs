@@ -9,14 +9,14 @@ internal sealed class ExecutorSession
     /// <summary>Beyond this limit, a new request evicts the oldest one, which has long since timed out.</summary>
     private const int MaxPendingRequests = 1000;
 
-    private Dictionary<Lane, IActorRef>? requestersByLane;
-    private Lane lastRequestLane;
+    private Dictionary<LinkStreamId, IActorRef>? requestersByStreamId;
+    private LinkStreamId lastRequestStreamId;
 
-    public ExecutorSession(ActorSystem system, ActorPath hub, LinkCall call)
+    public ExecutorSession(ActorSystem system, ActorPath gateway, LinkCall call)
     {
         LinkRequest = call;
-        HistoryReplyTo = new ForwardingRef(system, hub / $"{call.Node.Process}", (answer, _) =>
-            Connection?.Send(answer, Lane.History)
+        HistoryReplyTo = new ForwardingRef(system, gateway / $"{call.Node.Process}", (answer, _) =>
+            Connection?.Send(answer, LinkStreamId.History)
         );
     }
 
@@ -47,14 +47,14 @@ internal sealed class ExecutorSession
 
     public void SendRequest(object question, IActorRef asker)
     {
-        requestersByLane ??= [];
-        requestersByLane[++lastRequestLane] = asker;
-        requestersByLane.Remove(lastRequestLane - MaxPendingRequests);
-        Connection?.Send(question, lastRequestLane);
+        requestersByStreamId ??= [];
+        requestersByStreamId[++lastRequestStreamId] = asker;
+        requestersByStreamId.Remove(lastRequestStreamId - MaxPendingRequests);
+        Connection?.Send(question, lastRequestStreamId);
     }
 
     /// <summary>Removes and returns the actor that waits for the response with this request id. Null if none is
     /// waiting.</summary>
-    public IActorRef? TakeRequester(Lane lane) =>
-        requestersByLane is not null && requestersByLane.Remove(lane, out var asker) ? asker : null;
+    public IActorRef? TakeRequester(LinkStreamId streamId) =>
+        requestersByStreamId is not null && requestersByStreamId.Remove(streamId, out var asker) ? asker : null;
 }

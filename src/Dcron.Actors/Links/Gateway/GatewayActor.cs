@@ -94,7 +94,7 @@ internal sealed class GatewayActor : UntypedActor
                 connections.OnConnectionLost(m);
                 break;
             case ExecutorConnections.PortVerified m:
-                m.Session.VerifiedLivenessPort = m.Port;
+                m.Session.VerifiedLivenessPort = m.LivenessEndpoint;
                 break;
             case ExecutorConnections.PortProbed m:
                 connections.OnLivenessPortProbed(m);
@@ -122,7 +122,7 @@ internal sealed class GatewayActor : UntypedActor
 
             // Messages from this node's own actors.
             case Pulse m:
-                leaseResponder.OnMembershipVerdict(m);
+                leaseResponder.OnMembershipChecked(m);
                 break;
             case Wake:
                 Tick();
@@ -144,28 +144,28 @@ internal sealed class GatewayActor : UntypedActor
 
     private void OnMessageReceived(ExecutorConnections.MessageReceived heard)
     {
-        var (line, message, lane) = heard;
+        var (line, message, streamId) = heard;
         if (connections.ScreenIncomingMessage(line, message) is not { } caller)
             return;
-        switch (lane, message)
+        switch (streamId, message)
         {
-            case (Lane.Scheduler, ExecutorMessage):
+            case (LinkStreamId.Scheduler, ExecutorMessage):
                 caller.Scheduler.Tell(message);
                 break;
-            case (Lane.History, _):
+            case (LinkStreamId.History, _):
                 dependencies.History.Tell(message, caller.HistoryReplyTo);
                 break;
-            case (Lane.Hub, PulseRequest m):
+            case (LinkStreamId.Gateway, PulseRequest m):
                 leaseResponder.HandleLeaseRequest(caller, m);
                 break;
-            case (Lane.Hub, TrustReport m):
+            case (LinkStreamId.Gateway, TrustReport m):
                 trustRelay.OnTrustReport(line, m);
                 break;
-            case (Lane.Hub, LinkShutdown m):
+            case (LinkStreamId.Gateway, LinkShutdown m):
                 connections.OnExecutorShutdown(line, caller, m);
                 break;
             default:
-                caller.TakeRequester(lane)?.Tell(message);
+                caller.TakeRequester(streamId)?.Tell(message);
                 break;
         }
     }
@@ -178,7 +178,7 @@ internal sealed class GatewayActor : UntypedActor
         if (replica.Apply(update))
         {
             connections.RefreshGatewayView();
-            connections.ReviewAdmissions();
+            connections.AdmitOrRefuseSessions();
             foreach (var process in downedExecutors.Keys.Where(p => !replica.Registry.Nodes.ContainsKey(p)).ToList())
                 downedExecutors.Remove(process);
             ScheduleReport();
@@ -190,9 +190,9 @@ internal sealed class GatewayActor : UntypedActor
     private void Tick()
     {
         connections.CheckConnectionsAndPruneSessions(leaseResponder.ForgetClockOffset);
-        leaseResponder.RepeatVerdictRequest();
+        leaseResponder.RetryMembershipCheck();
         connections.RefreshGatewayView();
-        dependencies.Directory.Tell(linkedNodesBuilder.Build());
+        dependencies.NodeDirectory.Tell(linkedNodesBuilder.Build());
         tickTimer.WakeAt(clock.Now().AddSeconds(1));
     }
 
@@ -207,7 +207,7 @@ internal sealed class GatewayActor : UntypedActor
     {
         isReportScheduled = false;
         connections.RefreshGatewayView();
-        dependencies.Directory.Tell(linkedNodesBuilder.Build());
+        dependencies.NodeDirectory.Tell(linkedNodesBuilder.Build());
         SendConnectionsReport();
     }
 
@@ -216,7 +216,7 @@ internal sealed class GatewayActor : UntypedActor
         var calls = connections.PendingLinkRequests.Take(MaxLinkRequestsPerReport);
         var unresponsive = replica.Registry.Nodes.Keys.Where(p => connections.FindResponsiveSession(p) is null);
         var absent = unresponsive.Select(connections.GetAbsenceReport);
-        var version = replica.IsBehind ? 0 : replica.Registry.Version;
+        var version = replica.HasMissedChanges ? 0 : replica.Registry.Version;
         var downed = downedExecutors.Values;
         registryActor.Tell(new ConnectionsReport(ownIncarnation, version, [.. calls], [.. absent], [.. downed]));
     }
@@ -231,8 +231,8 @@ internal sealed class GatewayActor : UntypedActor
         else if (node is null && asked.Request is AskOutput)
             Sender.Tell(OutputRead.AttemptNotOnNode);
         else
-            foreach (var hub in new ClusterPeers(Context.System).GetGateways())
-                hub.Tell(asked with { IsForwarded = true }, Sender);
+            foreach (var gateway in new ClusterPeers(Context.System).GetGateways())
+                gateway.Tell(asked with { IsForwarded = true }, Sender);
     }
 
     // Records the downed executors. Each is included in every report, even to the next scheduler, until the executor
@@ -254,7 +254,7 @@ internal sealed class GatewayActor : UntypedActor
 /// <param name="Scheduler">The singleton's proxy.</param>
 /// <param name="Membership">Null if the node has no membership table.</param>
 internal sealed record GatewayDependencies(
-    IActorRef Directory,
+    IActorRef NodeDirectory,
     ICanTell History,
     IActorRef Scheduler,
     IActorRef? Membership,

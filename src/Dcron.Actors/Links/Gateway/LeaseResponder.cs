@@ -15,16 +15,16 @@ internal sealed class LeaseResponder(
     IBootClock bootClock
 )
 {
-    private const long VerdictCacheMilliseconds = 50;
+    private const long MembershipCacheMilliseconds = 50;
 
     /// <summary>A larger clock offset or round trip is invalid, and would overflow.</summary>
     private static readonly TimeSpan MaxPlausibleDuration = TimeSpan.FromDays(36_500);
 
     private readonly ClockOffsets clockOffsets = new();
-    private readonly HashSet<ExecutorSession> sessionsAwaitingVerdict = [];
+    private readonly HashSet<ExecutorSession> sessionsAwaitingMembershipCheck = [];
 
     /// <summary>The membership table's verdict on this node, with the boot clock time of the request.</summary>
-    private Pulse? ownMembershipVerdict;
+    private Pulse? lastMembershipCheck;
 
     public void HandleLeaseRequest(ExecutorSession caller, PulseRequest request)
     {
@@ -37,30 +37,32 @@ internal sealed class LeaseResponder(
             log.Warning("Node {0}: {1}.", request.Node, NodeView.FormatClockWarning(offset));
         caller.LastLeaseRequest = request;
         caller.ClockOffset = offset;
-        var verdictAgeMs = bootClock.Milliseconds - ownMembershipVerdict?.RequestBootClockMs;
-        if (membership is null || verdictAgeMs < VerdictCacheMilliseconds)
+        var verdictAgeMs = bootClock.ElapsedMilliseconds - lastMembershipCheck?.RequestBootClockMs;
+        if (membership is null || verdictAgeMs < MembershipCacheMilliseconds)
             SendLeaseResponse(caller);
-        else if (sessionsAwaitingVerdict.Add(caller) && sessionsAwaitingVerdict.Count == 1)
-            RequestMembershipVerdict();
+        else if (sessionsAwaitingMembershipCheck.Add(caller) && sessionsAwaitingMembershipCheck.Count == 1)
+            RequestMembershipCheck();
     }
 
-    public void RepeatVerdictRequest()
+    public void RetryMembershipCheck()
     {
-        if (sessionsAwaitingVerdict.Count > 0)
-            RequestMembershipVerdict();
+        if (sessionsAwaitingMembershipCheck.Count > 0)
+            RequestMembershipCheck();
     }
 
     public void ForgetClockOffset(Incarnation process) => clockOffsets.RemoveNode(process);
 
-    private void RequestMembershipVerdict() =>
-        membership.Tell(new CompleteLeaseConfirmation(new Pulse(replica.Term, ownIncarnation, bootClock.Milliseconds)));
+    private void RequestMembershipCheck() =>
+        membership.Tell(
+            new CompleteLeaseConfirmation(new Pulse(replica.Term, ownIncarnation, bootClock.ElapsedMilliseconds))
+        );
 
-    public void OnMembershipVerdict(Pulse verdict)
+    public void OnMembershipChecked(Pulse verdict)
     {
-        ownMembershipVerdict = verdict;
-        foreach (var caller in sessionsAwaitingVerdict)
+        lastMembershipCheck = verdict;
+        foreach (var caller in sessionsAwaitingMembershipCheck)
             SendLeaseResponse(caller);
-        sessionsAwaitingVerdict.Clear();
+        sessionsAwaitingMembershipCheck.Clear();
     }
 
     private void SendLeaseResponse(ExecutorSession caller)
@@ -68,9 +70,9 @@ internal sealed class LeaseResponder(
         if (caller is not { IsAdmitted: true, Connection: { } line, LastLeaseRequest: { } request })
             return;
         var verdict = MembershipVerdict.NoMembershipTable;
-        if (ownMembershipVerdict is { MembershipStatus: var status })
+        if (lastMembershipCheck is { MembershipStatus: var status })
         {
-            var age = TimeSpan.FromMilliseconds(bootClock.Milliseconds - ownMembershipVerdict.RequestBootClockMs);
+            var age = TimeSpan.FromMilliseconds(bootClock.ElapsedMilliseconds - lastMembershipCheck.RequestBootClockMs);
             verdict = status with { ObservationAge = status.ObservationAge + age };
         }
         line.Send(new Pulse(replica.Term, request.From, request.Stamp) { MembershipStatus = verdict });

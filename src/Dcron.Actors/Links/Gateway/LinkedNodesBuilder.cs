@@ -31,7 +31,7 @@ internal sealed class LinkedNodesBuilder(
 
         return new LinkedNodes(replica.Term, [.. NodeProblems.LimitProblemDetails(views)])
         {
-            NameClashes = connections.NameClashes.Problems,
+            NameClashes = connections.NameClashes.ProblemsByNode,
         };
     }
 

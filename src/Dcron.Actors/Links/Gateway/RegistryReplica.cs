@@ -8,7 +8,7 @@ internal sealed class RegistryReplica
     public long Term { get; private set; }
 
     /// <summary>Whether the last change could not be applied, because an earlier one is missing.</summary>
-    public bool IsBehind { get; private set; }
+    public bool HasMissedChanges { get; private set; }
 
     /// <summary>Returns true if the registry or the term has changed.</summary>
     public bool Apply(RegistryUpdate update)
@@ -16,7 +16,7 @@ internal sealed class RegistryReplica
         var before = (Registry, Term);
         Term = update.Term;
         Registry = update.Change.Version > Registry.Version ? Registry.WithChange(update.Change) : Registry;
-        IsBehind = Registry.Version < update.Change.Version;
+        HasMissedChanges = Registry.Version < update.Change.Version;
         return before != (Registry, Term);
     }
 }

@@ -20,7 +20,7 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
     }
 
     // Runs outside the actor, because checking thousands of certificates would delay lease renewals.
-    public void OnTrustChanged(IEnumerable<LinkConnection> connections, IActorRef hub)
+    public void OnTrustChanged(IEnumerable<LinkConnection> connections, IActorRef gateway)
     {
         var open = connections.ToList();
         var told = GetExcerpts(trust!);
@@ -28,11 +28,11 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
         {
             foreach (var line in open)
             {
-                line.Send(told.ForNode(line.Peer.Tls!.Peer.Name));
-                if (line.Peer.Tls.IsTrusted)
+                line.Send(told.ForNode(line.Peer.Tls!.PeerIdentity.Name));
+                if (line.Peer.Tls.IsPeerTrusted)
                     continue;
                 var lost = new ExecutorConnections.ConnectionLost(line, "its certificate is no longer trusted");
-                hub.Tell(lost, ActorRefs.NoSender);
+                gateway.Tell(lost, ActorRefs.NoSender);
             }
         });
     }
@@ -40,7 +40,7 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
     public void SendTrustExcerpt(LinkConnection line)
     {
         if (trust is not null)
-            line.Send(GetExcerpts(trust).ForNode(line.Peer.Tls!.Peer.Name));
+            line.Send(GetExcerpts(trust).ForNode(line.Peer.Tls!.PeerIdentity.Name));
     }
 
     private TrustExcerpts GetExcerpts(NodeTrust own) =>

@@ -24,23 +24,23 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
     /// <summary>Why there is no connection.</summary>
     public string? LastError { get; set; }
 
-    public IActorRef Gateway => field ??= CreateLaneActorRef(Lane.Hub);
+    public IActorRef Gateway => field ??= CreateStreamActorRef(LinkStreamId.Gateway);
 
-    public IActorRef History => field ??= CreateLaneActorRef(Lane.History);
+    public IActorRef History => field ??= CreateStreamActorRef(LinkStreamId.History);
 
-    private IActorRef Scheduler => field ??= CreateLaneActorRef(Lane.Scheduler);
+    private IActorRef Scheduler => field ??= CreateStreamActorRef(LinkStreamId.Scheduler);
 
     /// <summary>Returns an actor reference that sends to the scheduler-side actor or client request that a
-    /// <see cref="Lane"/> value identifies.</summary>
-    public IActorRef GetLaneActorRef(Lane lane) =>
-        lane switch
+    /// <see cref="LinkStreamId"/> value identifies.</summary>
+    public IActorRef GetStreamActorRef(LinkStreamId streamId) =>
+        streamId switch
         {
-            Lane.Hub => Gateway,
-            Lane.Scheduler => Scheduler,
-            Lane.History => History,
-            _ => CreateLaneActorRef(lane),
+            LinkStreamId.Gateway => Gateway,
+            LinkStreamId.Scheduler => Scheduler,
+            LinkStreamId.History => History,
+            _ => CreateStreamActorRef(streamId),
         };
 
-    private ForwardingRef CreateLaneActorRef(Lane lane) =>
-        new(system, rootPath / $"{lane}", (message, _) => Connection?.Send(message, lane));
+    private ForwardingRef CreateStreamActorRef(LinkStreamId streamId) =>
+        new(system, rootPath / $"{streamId}", (message, _) => Connection?.Send(message, streamId));
 }

@@ -24,7 +24,7 @@ internal sealed class UplinkActor : UntypedActor
     private readonly GatewayViews gatewayViews = new();
     private readonly CancellationTokenSource stopSource = new();
     private readonly ClusterContact contact;
-    private readonly Uplink uplink;
+    private readonly UplinkDependencies dependencies;
     private readonly TimeProvider clock;
     private readonly WakeTimer tickTimer;
     private LinkCall linkRequest;
@@ -35,11 +35,11 @@ internal sealed class UplinkActor : UntypedActor
     private int consecutiveDisconnects;
     private bool isShuttingDown;
 
-    public UplinkActor(ClusterContact contact, LinkCall call, Uplink uplink, TimeProvider clock)
+    public UplinkActor(ClusterContact contact, LinkCall call, UplinkDependencies uplink, TimeProvider clock)
     {
         this.contact = contact;
         linkRequest = call;
-        this.uplink = uplink;
+        this.dependencies = uplink;
         this.clock = clock;
         tickTimer = new WakeTimer(clock, Self);
     }
@@ -52,8 +52,8 @@ internal sealed class UplinkActor : UntypedActor
     {
         stopSource.Cancel();
         tickTimer.Dispose();
-        foreach (var hub in gateways.Values)
-            hub.Connection?.Dispose();
+        foreach (var gateway in gateways.Values)
+            gateway.Connection?.Dispose();
     }
 
     protected override void OnReceive(object message)
@@ -62,7 +62,7 @@ internal sealed class UplinkActor : UntypedActor
         {
             case MessageReceived m:
                 if (m.Gateway.Connection == m.Connection)
-                    OnMessageReceived(m.Gateway, m.Message, m.Lane);
+                    OnMessageReceived(m.Gateway, m.Message, m.StreamId);
                 break;
             case ConnectionLost m:
                 if (m.Gateway.Connection == m.Connection)
@@ -91,10 +91,10 @@ internal sealed class UplinkActor : UntypedActor
     {
         if (isShuttingDown)
             return;
-        foreach (var hub in gateways.Values)
-            hub.Connection?.CheckLivenessAndSendHeartbeat(timeouts.CloseAfterSeconds);
+        foreach (var gateway in gateways.Values)
+            gateway.Connection?.CheckLivenessAndSendHeartbeat(timeouts.CloseAfterSeconds);
         ConnectToMissingGateways();
-        secondsDisconnected = gateways.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsDisconnected + 1;
+        secondsDisconnected = gateways.Values.Any(gateway => gateway.IsAdmitted) ? 0 : secondsDisconnected + 1;
         var isWarningDue = secondsDisconnected % WarnEverySeconds == timeouts.CloseAfterSeconds % WarnEverySeconds;
         if (isWarningDue && secondsDisconnected > 0)
             log.Warning(
@@ -104,8 +104,8 @@ internal sealed class UplinkActor : UntypedActor
             );
         tickTimer.WakeAt(clock.Now().AddSeconds(1));
 
-        static string DescribeProblem(GatewayEndpoint hub) =>
-            $"{hub.Address}: {(hub.Connection is null ? hub.LastError?.TrimEnd('.') ?? "no response" : "it is waiting for the scheduler")}";
+        static string DescribeProblem(GatewayEndpoint gateway) =>
+            $"{gateway.Address}: {(gateway.Connection is null ? gateway.LastError?.TrimEnd('.') ?? "no response" : "it is waiting for the scheduler")}";
     }
 
     private void ConnectToMissingGateways()
@@ -114,21 +114,21 @@ internal sealed class UplinkActor : UntypedActor
         [
             .. gatewayViews.Gateways,
             .. gatewayViews.JoiningGateways,
-            .. gateways.Values.Any(hub => hub.Connection is not null)
+            .. gateways.Values.Any(gateway => gateway.Connection is not null)
                 ? []
-                : contact.FindSeeds().Concat(lastAdvertisedGateways),
+                : contact.RefreshSeeds().Concat(lastAdvertisedGateways),
         ];
-        foreach (var (address, hub) in gateways)
-            if (hub is { Connection: null, IsConnecting: false } && !wanted.Contains(address))
+        foreach (var (address, gateway) in gateways)
+            if (gateway is { Connection: null, IsConnecting: false } && !wanted.Contains(address))
                 gateways.Remove(address);
         var endpoints = wanted.Select(GetOrAddGateway);
-        foreach (var hub in endpoints.Where(hub => hub is { Connection: null, IsConnecting: false }))
+        foreach (var gateway in endpoints.Where(gateway => gateway is { Connection: null, IsConnecting: false }))
         {
-            hub.IsConnecting = true;
+            gateway.IsConnecting = true;
             // A new node connects immediately. Reconnects are jittered, as all executors lost the connection together.
             var isNewNode = linkRequest.Node.Ticket == 0;
             var delay = isNewNode ? TimeSpan.Zero : gatewayViews.ReconnectWindow * Random.Shared.NextDouble();
-            _ = ConnectAfterDelayAsync(hub.Address, delay, stopSource.Token).PipeTo(Self);
+            _ = ConnectAfterDelayAsync(gateway.Address, delay, stopSource.Token).PipeTo(Self);
         }
     }
 
@@ -144,16 +144,16 @@ internal sealed class UplinkActor : UntypedActor
     }
 
     private GatewayEndpoint GetOrAddGateway(string address) =>
-        gateways.TryGetValue(address, out var hub)
-            ? hub
+        gateways.TryGetValue(address, out var gateway)
+            ? gateway
             : gateways[address] = new GatewayEndpoint(Context.System, address);
 
-    private void OnConnectCompleted(GatewayEndpoint hub, GatewayConnectResult dial)
+    private void OnConnectCompleted(GatewayEndpoint gateway, GatewayConnectResult dial)
     {
-        hub.IsConnecting = false;
+        gateway.IsConnecting = false;
         if (dial is GatewayConnectResult.Failed failed)
         {
-            hub.LastError = failed.Reason;
+            gateway.LastError = failed.Reason;
             var wasDropped = failed.WasClosedByPeer && secondsDisconnected > 0 && linkRequest.Node.Ticket != 0;
             if (wasDropped && ++consecutiveDisconnects == MaxConsecutiveDisconnects)
                 ShutDownNode("no scheduler node accepts its link any more");
@@ -165,90 +165,90 @@ internal sealed class UplinkActor : UntypedActor
         lastAdvertisedGateways = view.Hubs;
         // A seed address may be an alias or a load balancer. Keep only a connection to a scheduler node's advertised
         // address, so that each node is counted once.
-        if (isShuttingDown || view.Self != hub.Address)
+        if (isShuttingDown || view.Self != gateway.Address)
         {
-            hub.LastError = $"its advertised address is {view.Self}";
+            gateway.LastError = $"its advertised address is {view.Self}";
             line.Dispose();
             return;
         }
 
         var actor = Self;
-        line.PulseIntervalSeconds = LeaseRenewalPacer.GetIntervalSeconds(linkRequest.Node.Lease);
+        line.LeaseRenewalSeconds = LeaseRenewalPacer.GetIntervalSeconds(linkRequest.Node.Lease);
         line.Send(linkRequest);
-        hub.Connection = line;
-        _ = Task.Run(() => ListenAsync(hub, line, actor));
-        OnGatewayView(hub, view);
+        gateway.Connection = line;
+        _ = Task.Run(() => ListenAsync(gateway, line, actor));
+        OnGatewayView(gateway, view);
     }
 
-    private async Task ListenAsync(GatewayEndpoint hub, LinkConnection line, IActorRef actor)
+    private async Task ListenAsync(GatewayEndpoint gateway, LinkConnection line, IActorRef actor)
     {
         NodeCredentials? checkedBy = null;
         try
         {
             while (true)
             {
-                var (message, lane) = await line.ReadAsync();
+                var (message, streamId) = await line.ReadAsync();
                 if (contact.Trust?.Current is { } present && !ReferenceEquals(present, checkedBy))
-                    checkedBy = line.Peer.Tls!.IsTrusted
+                    checkedBy = line.Peer.Tls!.IsPeerTrusted
                         ? present
                         : throw new InvalidDataException("its certificate is no longer trusted");
                 // Apply a trust update before the next read: if it revokes this node, the connection ends.
                 if (message is ClusterTrust told)
-                    uplink.ApplyTrust(told);
-                actor.Tell(new MessageReceived(hub, line, message, lane), ActorRefs.NoSender);
+                    dependencies.ApplyTrust(told);
+                actor.Tell(new MessageReceived(gateway, line, message, streamId), ActorRefs.NoSender);
             }
         }
         catch (Exception e)
         {
             line.Dispose();
             var reason = e is InvalidDataException ? e.Message : "the connection was lost";
-            actor.Tell(new ConnectionLost(hub, line, reason), ActorRefs.NoSender);
+            actor.Tell(new ConnectionLost(gateway, line, reason), ActorRefs.NoSender);
         }
     }
 
-    private void OnMessageReceived(GatewayEndpoint hub, object message, Lane lane)
+    private void OnMessageReceived(GatewayEndpoint gateway, object message, LinkStreamId streamId)
     {
         switch (message)
         {
             case GatewayView m:
-                OnGatewayView(hub, m);
+                OnGatewayView(gateway, m);
                 break;
             case LinkAdmitted m:
-                OnAdmitted(hub, m.Ticket);
+                OnAdmitted(gateway, m.Ticket);
                 break;
             case LinkRefused { IsFinal: true } m:
                 ShutDownNode(m.Why);
                 break;
             case LinkRefused m:
-                CloseConnection(hub, $"it rejected this node: {m.Why}");
+                CloseConnection(gateway, $"it rejected this node: {m.Why}");
                 break;
             case ClusterTrust m:
                 if (m.Version > trustRequest.Version)
                     trustRequest.Asker?.Tell(m);
                 break;
             case Hello m:
-                OnHello(hub, m);
+                OnHello(gateway, m);
                 break;
-            case OrderBatch when hub != currentSchedulerSession.By:
+            case OrderBatch when gateway != currentSchedulerSession.By:
                 break; // Superseded by a hello through another gateway.
             case AskOutput:
-                var liveOutput = Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name);
-                liveOutput.Tell(message, hub.GetLaneActorRef(lane));
+                var liveOutput = Context.ActorSelection(dependencies.Executor.Path / LiveOutputActor.Name);
+                liveOutput.Tell(message, gateway.GetStreamActorRef(streamId));
                 break;
             case LeaveCluster m:
-                OnLeaveCluster(m, hub.GetLaneActorRef(lane));
+                OnLeaveCluster(m, gateway.GetStreamActorRef(streamId));
                 break;
             default:
-                uplink.Executor.Tell(message, hub.GetLaneActorRef(lane));
+                dependencies.Executor.Tell(message, gateway.GetStreamActorRef(streamId));
                 break;
         }
     }
 
-    private void OnGatewayView(GatewayEndpoint hub, GatewayView view)
+    private void OnGatewayView(GatewayEndpoint gateway, GatewayView view)
     {
         const string membersOnly = "a scheduler node does not accept links (it may run an earlier release)";
         if (view.Offer == LinkOffer.Later)
-            CloseConnection(hub, "it is not currently in a cluster");
+            CloseConnection(gateway, "it is not currently in a cluster");
         else if (view.Offer == LinkOffer.MembersOnly)
             ShutDownNode(membersOnly);
         else
@@ -262,7 +262,7 @@ internal sealed class UplinkActor : UntypedActor
         }
     }
 
-    private void OnAdmitted(GatewayEndpoint hub, long ticket)
+    private void OnAdmitted(GatewayEndpoint gateway, long ticket)
     {
         // The ticket identifies one admission to the cluster. A different ticket means that this node was downed since
         // its first admission, so its attempts may have run elsewhere.
@@ -273,45 +273,45 @@ internal sealed class UplinkActor : UntypedActor
         }
 
         if (secondsDisconnected >= timeouts.CloseAfterSeconds)
-            log.Info("Connected to scheduler node {0}.", hub.Address);
+            log.Info("Connected to scheduler node {0}.", gateway.Address);
         linkRequest = linkRequest with { Node = linkRequest.Node with { Ticket = ticket } };
-        hub.IsAdmitted = true;
+        gateway.IsAdmitted = true;
         secondsDisconnected = 0;
         SetPeers();
     }
 
     // Each session uses one gateway, so that its orders arrive in sequence.
-    private void OnHello(GatewayEndpoint hub, Hello message)
+    private void OnHello(GatewayEndpoint gateway, Hello message)
     {
         var current = (currentSchedulerSession.Term, currentSchedulerSession.Session);
         if ((message.Term, message.Session).CompareTo(current) < 0)
             return;
-        currentSchedulerSession = (hub, message.Term, message.Session);
+        currentSchedulerSession = (gateway, message.Term, message.Session);
         linkRequest = linkRequest with { Term = message.Term };
-        uplink.Executor.Tell(message, hub.GetLaneActorRef(Lane.Scheduler));
-        uplink.OnReady();
+        dependencies.Executor.Tell(message, gateway.GetStreamActorRef(LinkStreamId.Scheduler));
+        dependencies.OnReady();
     }
 
     private void SetPeers()
     {
         // The hash spreads executors over the history nodes.
         var histories = gateways
-            .Values.Where(hub => hub.IsAdmitted)
-            .OrderBy(hub => StableHash.Compute($"{hub.Address} {linkRequest.Node.Name}"));
-        uplink.Peers.SetPeers(
+            .Values.Where(gateway => gateway.IsAdmitted)
+            .OrderBy(gateway => StableHash.Compute($"{gateway.Address} {linkRequest.Node.Name}"));
+        dependencies.Peers.SetPeers(
             [.. gatewayViews.Gateways.Select(a => GetOrAddGateway(a).Gateway)],
             [.. gatewayViews.JoiningGateways.Select(a => GetOrAddGateway(a).Gateway)],
-            [.. histories.Select(hub => hub.History)]
+            [.. histories.Select(gateway => gateway.History)]
         );
     }
 
-    private void CloseConnection(GatewayEndpoint hub, string why)
+    private void CloseConnection(GatewayEndpoint gateway, string why)
     {
-        hub.Connection?.Dispose();
-        hub.Connection = null;
-        hub.IsAdmitted = false;
-        hub.LastError = why;
-        gatewayViews.OnConnectionClosed(hub.Address);
+        gateway.Connection?.Dispose();
+        gateway.Connection = null;
+        gateway.IsAdmitted = false;
+        gateway.LastError = why;
+        gatewayViews.OnConnectionClosed(gateway.Address);
         SetPeers();
     }
 
@@ -319,13 +319,15 @@ internal sealed class UplinkActor : UntypedActor
     {
         log.Info("Leaving the cluster: {0}.", asked.Why);
         asker.Tell(new Departing());
-        uplink.ShutDown(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
+        dependencies.ShutDown(
+            asked.Rejoin ? RejoinShutdownReason.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance
+        );
     }
 
     private void SendShutdownNotice(LinkShutdown farewell)
     {
         isShuttingDown = true;
-        var open = gateways.Values.Select(hub => hub.Connection).OfType<LinkConnection>().ToList();
+        var open = gateways.Values.Select(gateway => gateway.Connection).OfType<LinkConnection>().ToList();
         foreach (var line in open)
             line.Send(farewell);
         _ = Task.WhenAll(open.Select(line => line.CloseAsync(clock))).PipeTo(Sender, success: () => Done.Instance);
@@ -337,16 +339,16 @@ internal sealed class UplinkActor : UntypedActor
             return;
         isShuttingDown = true;
         log.Error("This node is shutting down: {0}.", why);
-        foreach (var hub in gateways.Values.ToList())
-            CloseConnection(hub, why);
-        uplink.ShutDown(CoordinatedShutdown.ClusterDowningReason.Instance);
+        foreach (var gateway in gateways.Values.ToList())
+            CloseConnection(gateway, why);
+        dependencies.ShutDown(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
     private sealed record MessageReceived(
         GatewayEndpoint Gateway,
         LinkConnection Connection,
         object Message,
-        Lane Lane
+        LinkStreamId StreamId
     );
 
     private sealed record ConnectionLost(GatewayEndpoint Gateway, LinkConnection Connection, string Reason);
@@ -356,7 +358,7 @@ internal sealed class UplinkActor : UntypedActor
 /// <param name="OnReady">Called when a scheduler connects.</param>
 /// <param name="ShutDown">Shuts the node down.</param>
 /// <param name="ApplyTrust">Applies a trust update. It may write files.</param>
-internal sealed record Uplink(
+internal sealed record UplinkDependencies(
     IActorRef Executor,
     LinkedPeers Peers,
     Action OnReady,

@@ -19,7 +19,7 @@ internal sealed class CalendarActor(
     private const int SnapshotAfterEntries = 20;
 
     private readonly Queue<(CalendarCommand Command, IActorRef Asker)> queuedCommands = new();
-    private readonly Acknowledgements partitionAcknowledgements = new(partitions.Count);
+    private readonly PartitionAckTracker partitionAcknowledgements = new(partitions.Count);
     private CalendarCatalogue catalogue = CalendarCatalogue.Empty;
     private IActorRef? currentRequester;
     private CalendarDeletion? pendingDeletion;
@@ -46,7 +46,7 @@ internal sealed class CalendarActor(
     protected override void OnTermEntered()
     {
         SaveCatalogueSnapshot();
-        SendToAllPartitions();
+        BroadcastCatalogue();
     }
 
     protected override bool TryHandleMessage(object message)
@@ -64,7 +64,7 @@ internal sealed class CalendarActor(
                 return true;
             case PartitionUp m:
                 partitionAcknowledgements.RequestFromPartition(m.Index);
-                SendDueMessages();
+                SendPendingPartitionRequests();
                 return true;
             case CalendarsRecorded m:
                 partitionAcknowledgements.Acknowledge(m.Partition, m.Version, m.UnresponsiveNodes);
@@ -77,7 +77,7 @@ internal sealed class CalendarActor(
                 OnFormatDecided(m);
                 return true;
             case Wake:
-                SendDueMessages();
+                SendPendingPartitionRequests();
                 return true;
             default:
                 return false;
@@ -111,7 +111,7 @@ internal sealed class CalendarActor(
         if (command is CalendarCommand.Delete delete)
         {
             pendingDeletion = new CalendarDeletion(delete.Calendar, partitions.Count);
-            SendDueMessages();
+            SendPendingPartitionRequests();
         }
         else if (decision.CalendarToSave is { } calendar)
         {
@@ -148,7 +148,7 @@ internal sealed class CalendarActor(
         // Ignore a decision about a change that is no longer in progress, which can happen after this actor restarts.
         if (!decided.ReplyTo.Equals(currentRequester))
             return;
-        if (decided.Refusal is { } refusal)
+        if (decided.RefusalReason is { } refusal)
             ReplyAndStartNextChange(new CalendarReply.Refused(refusal));
         else
             PersistChange(new CalendarEntry(catalogue.Version + 1, [decided.Calendar], []), decided.Change);
@@ -157,7 +157,7 @@ internal sealed class CalendarActor(
     private void PersistChange(CalendarEntry entry, JobChange change) => Persist(entry, e =>
         {
             ApplyEntry(e);
-            SendToAllPartitions();
+            BroadcastCatalogue();
             ReplyWhenPartitionsAcknowledge(change);
             if (entriesSinceSnapshot >= SnapshotAfterEntries)
                 SaveCatalogueSnapshot();
@@ -192,7 +192,7 @@ internal sealed class CalendarActor(
         {
             // The partitions blocked new uses of the calendar during the deletion check. Resending the catalogue lifts
             // that block.
-            SendToAllPartitions();
+            BroadcastCatalogue();
             ReplyAndStartNextChange(new CalendarReply.Refused(refusal));
         }
         else
@@ -209,13 +209,13 @@ internal sealed class CalendarActor(
             StartChange(next.Command, next.Asker);
     }
 
-    private void SendToAllPartitions()
+    private void BroadcastCatalogue()
     {
         partitionAcknowledgements.RequestFromAllPartitions(catalogue.Version);
-        SendDueMessages();
+        SendPendingPartitionRequests();
     }
 
-    private void SendDueMessages()
+    private void SendPendingPartitionRequests()
     {
         var now = Clock.Now();
         var update = new CalendarsUpdate(catalogue, Self);
@@ -238,6 +238,6 @@ internal sealed class CalendarActor(
         CalendarDefinition Calendar,
         JobChange Change,
         IActorRef ReplyTo,
-        string? Refusal
+        string? RefusalReason
     );
 }

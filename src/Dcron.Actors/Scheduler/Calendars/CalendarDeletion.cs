@@ -6,13 +6,13 @@ namespace Dcron.Actors.Scheduler.Calendars;
 /// <summary>A pending calendar deletion. Collects from each partition the jobs that still use the calendar.</summary>
 internal sealed class CalendarDeletion
 {
-    private readonly Acknowledgements partitionAcknowledgements;
+    private readonly PartitionAckTracker partitionAcknowledgements;
     private readonly Dictionary<int, CalendarUsers> usersByPartition = [];
 
     public CalendarDeletion(CalendarId calendar, int partitions)
     {
         Calendar = calendar;
-        partitionAcknowledgements = new Acknowledgements(partitions);
+        partitionAcknowledgements = new PartitionAckTracker(partitions);
         partitionAcknowledgements.RequestFromAllPartitions(0);
     }
 

@@ -21,7 +21,7 @@ internal sealed class AttemptReports(Partition partition)
         round.EnsureCapacityForReports(reports.Reports.Length);
         foreach (var report in reports.Reports)
         {
-            partition.Sampler.RecordReport(reports.Process, report, round.Now);
+            partition.WorkSampler.RecordReport(reports.Process, report, round.Now);
             if (TryHandleReportFast(round, reports.Process, report))
                 continue;
             switch (report)
@@ -36,7 +36,7 @@ internal sealed class AttemptReports(Partition partition)
                     HandleDisarmed(round, x);
                     break;
                 case Report.DisarmRefused x:
-                    round.ApplyRuleToAttempt(x.Attempt, d => Results.HandleRevocationRefused(d, x.Attempt));
+                    round.ApplyRuleToAttempt(x.Attempt, d => AttemptResultRules.HandleRevocationRefused(d, x.Attempt));
                     break;
                 default:
                     throw new InvalidOperationException($"Unknown report {report.GetType().Name}.");
@@ -82,12 +82,14 @@ internal sealed class AttemptReports(Partition partition)
     {
         // Ignore a late answer to an earlier revocation: the attempt may have been armed and revoked again since.
         if (partition.RevocationNumbers.TryGetValue(report.Attempt, out var latest) && latest == report.RevocationId)
-            round.ApplyRuleToAttempt(report.Attempt, d => Results.HandleRevocationConfirmed(d, report.Attempt));
+            round.ApplyRuleToAttempt(report.Attempt, d =>
+                AttemptResultRules.HandleRevocationConfirmed(d, report.Attempt)
+            );
     }
 
     public void HandleStarted(PartitionRound round, Incarnation on, Report.Started report)
     {
-        if (partition.Jobs.Find(report.Attempt.Execution.Job)?.Find(report.Attempt.Execution) is null)
+        if (partition.Jobs.Find(report.Attempt.Execution.Job)?.FindOpenExecution(report.Attempt.Execution) is null)
             return;
         if (partition.Jobs.FindOpenAttempt(report.Attempt) is { } attempt && !MayReportOnAttempt(on, attempt, null))
             return;
@@ -105,7 +107,7 @@ internal sealed class AttemptReports(Partition partition)
                 return;
             round.ApplyRuleToAttempt(
                 report.Attempt,
-                d => Results.FinishAttempt(d, report.Attempt, report.Result),
+                d => AttemptResultRules.FinishAttempt(d, report.Attempt, report.Result),
                 byExecutor: true
             );
         }

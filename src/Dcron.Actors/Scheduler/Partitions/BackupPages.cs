@@ -18,11 +18,13 @@ internal static class BackupPages
             var (listed, more) = partition.DeletedJobs.ListAfter(asked.AfterJob, MaxJobsPerPage, now);
             var deleted = TakeWhileFits(listed.Select(job => partition.DeletedJobs.Find(job.Name, now)!), job =>
                 job.FlattenWithPredecessors()
-                    .Sum(one => SavedJobs.CreateBackupStateOfDeletedJob(one) is { } saved ? MessageSize.Of(saved) : 0)
+                    .Sum(one =>
+                        JobBackupRules.CreateBackupStateOfDeletedJob(one) is { } saved ? MessageSize.Of(saved) : 0
+                    )
             );
             var states = deleted
                 .SelectMany(job => job.FlattenWithPredecessors().Reverse())
-                .Select(SavedJobs.CreateBackupStateOfDeletedJob)
+                .Select(JobBackupRules.CreateBackupStateOfDeletedJob)
                 .OfType<JobState>();
             var hasMore = more || deleted.Length < listed.Length;
             return new BackupPage { Jobs = [.. states], Next = hasMore ? deleted[^1].Name : null };
@@ -30,7 +32,7 @@ internal static class BackupPages
 
         var all = partition.Jobs.ListAfter(asked.AfterJob, MaxJobsPerPage).ToList();
         var jobs = TakeWhileFits(
-            all.Select(job => (Saved: SavedJobs.CreateBackupState(job, now), UnderWay: GetUnderWay(job))),
+            all.Select(job => (Saved: JobBackupRules.CreateBackupState(job, now), UnderWay: GetUnderWay(job))),
             job => MessageSize.Of(job.Saved) + job.UnderWay.Sum(id => MessageSize.Of(id.ToString()))
         );
         return new BackupPage
@@ -41,7 +43,7 @@ internal static class BackupPages
         };
 
         List<ExecutionId> GetUnderWay(JobState job) =>
-            [.. SavedJobs.GetPossiblyStartedExecutions(job, now).Take(MaxInProgressExecutionsPerJob)];
+            [.. JobBackupRules.GetPossiblyStartedExecutions(job, now).Take(MaxInProgressExecutionsPerJob)];
     }
 
     public static BackupPage BuildIncidentPage(AlertState state, JobId? after)

@@ -23,18 +23,18 @@ internal sealed class ClosedExecutions
 
     private readonly Dictionary<ExecutionId, EndedExecution> executions = [];
     private readonly Queue<ExecutionId> evictionQueue = new();
-    private readonly Dictionary<ExecutionId, DateTimeOffset> unrecordedCheckTimes = [];
+    private readonly Dictionary<ExecutionId, DateTimeOffset> historyCheckTimes = [];
 
     // Fast-path results far outnumber queries, so they are converted to executions only when a query matches them.
     private Queue<SteadyEnd> fastPathResults = new();
     private DateTimeOffset nextBatchAllowedAt = DateTimeOffset.MinValue;
 
     /// <summary>Executions whose history record may be incomplete.</summary>
-    public IReadOnlyCollection<ExecutionId> NotYetInHistory => unrecordedCheckTimes.Keys;
+    public IReadOnlyCollection<ExecutionId> NotYetInHistory => historyCheckTimes.Keys;
 
     /// <summary>Null if no check is pending.</summary>
     public DateTimeOffset? NextHistoryCheckAt =>
-        unrecordedCheckTimes.Count == 0 ? null : Instants.Later(unrecordedCheckTimes.Values.Min(), nextBatchAllowedAt);
+        historyCheckTimes.Count == 0 ? null : Instants.Later(historyCheckTimes.Values.Min(), nextBatchAllowedAt);
 
     /// <param name="before">The job before the event.</param>
     public void Apply(JobState before, JobEvent e)
@@ -43,7 +43,7 @@ internal sealed class ClosedExecutions
             RemoveExecutionsOfJob(before.Name);
         if (e is JobEvent.MarkedSucceeded mark)
             Add(CreateFromMarkedSucceeded(mark, before), mark.At);
-        if (e is JobEvent.ExecutionEnded end && before.Find(end.Execution) is { } open)
+        if (e is JobEvent.ExecutionEnded end && before.FindOpenExecution(end.Execution) is { } open)
             Add(HasSingleFinalizedAttempt(before, open) ? open : WithFinalResults(before, open, end), end.At);
     }
 
@@ -67,12 +67,12 @@ internal sealed class ClosedExecutions
         else
             executions[ended.Id] = new EndedExecution(ended, at);
         if (ended.Attempts.Length > 1)
-            unrecordedCheckTimes[ended.Id] = at + FirstCheckDelay;
+            historyCheckTimes[ended.Id] = at + FirstCheckDelay;
         for (var left = evictionQueue.Count; evictionQueue.Count > MaxCachedExecutions; left--)
         {
             var id = evictionQueue.Dequeue();
             // Evict fully recorded executions before unrecorded ones.
-            if (left > 0 && unrecordedCheckTimes.ContainsKey(id) && unrecordedCheckTimes.Count < MaxCachedExecutions)
+            if (left > 0 && historyCheckTimes.ContainsKey(id) && historyCheckTimes.Count < MaxCachedExecutions)
                 evictionQueue.Enqueue(id);
             else
                 Remove(id);
@@ -106,14 +106,14 @@ internal sealed class ClosedExecutions
     {
         if (NextHistoryCheckAt is not { } next || next > now)
             return [];
-        var due = unrecordedCheckTimes
+        var due = historyCheckTimes
             .Where(u => u.Value <= now)
             .OrderBy(u => u.Value)
             .Take(MaxChecksPerBatch)
             .Select(u => u.Key)
             .ToList();
         foreach (var id in due)
-            unrecordedCheckTimes[id] = now + RecheckInterval;
+            historyCheckTimes[id] = now + RecheckInterval;
         nextBatchAllowedAt = now + BatchInterval;
         return due;
     }
@@ -122,12 +122,12 @@ internal sealed class ClosedExecutions
     /// <returns>True if the execution is no longer tracked as unrecorded.</returns>
     public bool ConfirmRecorded(ExecutionId id, RecordedRange recorded, DateTimeOffset now)
     {
-        if (!unrecordedCheckTimes.ContainsKey(id) || !executions.TryGetValue(id, out var closed))
+        if (!historyCheckTimes.ContainsKey(id) || !executions.TryGetValue(id, out var closed))
             return false;
         var found = recorded.Executions.FirstOrDefault(e => e.Id == id);
         var isComplete = found is not null && closed.Execution.Attempts.All(a => found.Attempts.Any(r => r.Id == a.Id));
         return (isComplete || recorded.TrimmedThrough >= id.Due || now - closed.EndedAt > MaxHistoryWait)
-            && unrecordedCheckTimes.Remove(id);
+            && historyCheckTimes.Remove(id);
     }
 
     private IEnumerable<EndedExecution> FindFastPathExecutions(DateTimeOffset now, Func<SteadyEnd, bool> wanted) =>
@@ -137,8 +137,8 @@ internal sealed class ClosedExecutions
             .Where(closed => IsRetained(closed, now));
 
     private bool IsRetained(EndedExecution closed, DateTimeOffset now) =>
-        now - closed.EndedAt <= ExecutionFacts.RecordingGracePeriod
-        || unrecordedCheckTimes.ContainsKey(closed.Execution.Id);
+        now - closed.EndedAt <= ExecutionMerger.RecordingGracePeriod
+        || historyCheckTimes.ContainsKey(closed.Execution.Id);
 
     // Executions that were deleted from the history must not reappear from this cache.
     private void RemoveExecutionsOfJob(JobId job)
@@ -151,7 +151,7 @@ internal sealed class ClosedExecutions
     private void Remove(ExecutionId id)
     {
         executions.Remove(id);
-        unrecordedCheckTimes.Remove(id);
+        historyCheckTimes.Remove(id);
     }
 
     private static bool HasSingleFinalizedAttempt(JobState job, OpenExecution open) =>

@@ -39,7 +39,7 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
             .Concat(node.LinesInPartition.Values.Select(line => DescribeVersionConflict(line.Job)).OfType<string>());
         var executions = mirrors
             .SelectMany(job => job.Open)
-            .Where(open => open.KillReason is not null || Mirrors.ShouldSendManualRun(open, now));
+            .Where(open => open.KillReason is not null || MirrorJobRules.ShouldSendManualRun(open, now));
         var deferring = duplicates.Where(one => one.DefersToOriginalJob);
         var orders = CreateEmptyOrders(report) with
         {
@@ -53,7 +53,7 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
         var recordedJobs = report.Results.Records.Select(record => record.Id.Execution.Job);
         return new CrontabsAnswered(orders)
         {
-            Revisions = mirrors.ToImmutableDictionary(job => job.Name, job => job.Revision),
+            RevisionsByJob = mirrors.ToImmutableDictionary(job => job.Name, job => job.Revision),
             NameClashingJobs = [.. recordedJobs.Where(id => partition.Jobs.Find(id) is { Definition.IsLocal: false })],
         };
     }
@@ -117,10 +117,10 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
         {
             if (equal.Key is not { } key)
                 continue;
-            if (partition.Crontabs.FindOrdinaryJobsMatching(key) is not { Count: > 0 } imports)
+            if (partition.Crontabs.FindNonCrontabJobsMatching(key) is not { Count: > 0 } imports)
                 continue;
             var hasSeveralUsers = equal.DistinctBy(line => ((ShellWork)line.Work).User).Count() > 1;
-            var site = new LineSite(node.Node, node.Declaration.Host, isOnlyNode, hasSeveralUsers);
+            var site = new CrontabLineHost(node.Node, node.Declaration.Host, isOnlyNode, hasSeveralUsers);
             // One imported job must not stop a line such as log rotation on every machine.
             var isOnOneMachine = partition.Crontabs.GetNodesWithLine(key).Count == 1;
             foreach (var line in equal)

@@ -7,7 +7,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan AbsentNodeRetention = TimeSpan.FromDays(7);
 
-    private readonly HashSet<Incarnation> syncRequestedInRound = [];
+    private readonly HashSet<Incarnation> nodesAskedToSync = [];
 
     // The once lines that differ between nodes. The active variant depends on which nodes are up.
     private readonly HashSet<JobId> conflictingOnceLines = [];
@@ -16,7 +16,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     private Dictionary<JobId, DateTimeOffset> nodesAbsentSinceByJob = [];
     private DateTimeOffset nextSweepAt;
 
-    public void BeginRound() => syncRequestedInRound.Clear();
+    public void BeginRound() => nodesAskedToSync.Clear();
 
     public void HandleReport(PartitionRound round, CrontabsReported reported)
     {
@@ -57,7 +57,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         // node synchronize, because the line is no longer on only one machine.
         foreach (var line in node.Declaration.Lines)
         {
-            if (ImportedLines.GetMatchKey(line.Job) is not { } key || table.FindOrdinaryJobsMatching(key).Count == 0)
+            if (ImportedLines.GetMatchKey(line.Job) is not { } key || table.FindNonCrontabJobsMatching(key).Count == 0)
                 continue;
             if (table.GetNodesWithLine(key) is { Count: 1 } alone)
                 RequestCrontabSync(alone.First());
@@ -78,11 +78,13 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         // Rewind the jobs whose cursor is ahead of the node. This happens if the node's clock was reset or its state
         // was lost.
         var ownJobs = table.GetJobsOfNode(name).Where(id => IsPerNodeJobOf(name, id));
-        foreach (var id in ownJobs.Where(id => ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest)).ToList())
+        foreach (
+            var id in ownJobs.Where(id => ClockResets.IsTooFarAhead(partition.Jobs.Find(id)!.Cursor, latest)).ToList()
+        )
             round.ApplyRuleToJob(id, decision => ClockResets.RewindTimestamps(decision, report.Clock));
         var reportedSkips = report.Results.Skips.Where(skip => IsPerNodeJobOf(name, skip.Job));
         foreach (var skip in reportedSkips.Concat(FindUnreportedDueTimes(node, report)).OrderBy(skip => skip.Through))
-            round.ApplyRuleToJob(skip.Job, decision => Mirrors.RecordNodeReport(decision, skip));
+            round.ApplyRuleToJob(skip.Job, decision => MirrorJobRules.RecordNodeReport(decision, skip));
         foreach (var run in report.Results.Runs.Where(run => IsPerNodeJobOf(name, run.Job)))
             RecordLocalRun(round, run, report.Clock);
 
@@ -97,14 +99,16 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             if (!report.IsComplete || !IsPerNodeJobOf(name, id))
                 continue;
             bool IsUnknown(OpenExecution open) =>
-                !known.Contains(open.Id) && (line is null || !Mirrors.ShouldSendManualRun(open, round.Now));
-            round.ApplyRuleToJob(id, decision => Mirrors.EndExecutionsUnknownToNode(decision, IsUnknown, report.Clock));
+                !known.Contains(open.Id) && (line is null || !MirrorJobRules.ShouldSendManualRun(open, round.Now));
+            round.ApplyRuleToJob(id, decision =>
+                MirrorJobRules.EndExecutionsUnknownToNode(decision, IsUnknown, report.Clock)
+            );
             if (line is null)
                 round.DeleteJob(id);
             else
                 round.SaveCrontabLineJob(line, round.Now);
             round.ApplyRuleToJob(id, decision =>
-                Mirrors.SkipUnreportedDueTimes(decision, report.Clock, paused.Contains(id))
+                MirrorJobRules.SkipUnreportedDueTimes(decision, report.Clock, paused.Contains(id))
             );
         }
     }
@@ -133,7 +137,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             where IsPerNodeJobOf(node.Node.Name, runs.Key)
             let job = partition.Jobs.Find(runs.Key)!
             where job.Definition.Equals(node.LinesInPartition.GetValueOrDefault(runs.Key)?.Job)
-            from gap in Mirrors.CreateSkipsForReportGaps(job, skips[runs.Key], runs)
+            from gap in MirrorJobRules.CreateSkipsForReportGaps(job, skips[runs.Key], runs)
             select gap;
         return [.. gaps];
     }
@@ -155,15 +159,18 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 
     private void RecordLocalRun(PartitionRound round, LocalRun run, DateTimeOffset nodeClock)
     {
-        round.ApplyRuleToJob(run.Job, decision => Mirrors.RecordNodeReport(decision, run, nodeClock));
+        round.ApplyRuleToJob(run.Job, decision => MirrorJobRules.RecordNodeReport(decision, run, nodeClock));
         if (run.Execution.Attempts is [.., var last] && (run.StartedAt ?? last.Result?.StartedAt) is { } start)
-            partition.Sampler.RecordReport(Incarnation.Local, new Report.Started(last.Id, start), round.Now);
+            partition.WorkSampler.RecordReport(Incarnation.LocalPlanner, new Report.Started(last.Id, start), round.Now);
         if (run.StartedAt is not { } at)
             return;
-        if (partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsFinished: false } attempt])
+        if (
+            partition.Jobs.Find(run.Job)?.FindOpenExecution(run.Execution.Id)?.Attempts
+            is not [.., { IsFinished: false } attempt]
+        )
             return;
-        if (!partition.HasStarted(attempt.Id))
-            partition.AttemptReports.HandleStarted(round, Incarnation.Local, new Report.Started(attempt.Id, at));
+        if (!partition.IsAttemptStarted(attempt.Id))
+            partition.AttemptReports.HandleStarted(round, Incarnation.LocalPlanner, new Report.Started(attempt.Id, at));
     }
 
     // The node no longer watches crontabs, for example because cron was reinstalled, so remove its lines.
@@ -228,7 +235,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             .ToList();
         var since = declared
             .Select(one => one.Line.Since)
-            .Where(at => at < round.Now + MisfirePolicy.Threshold)
+            .Where(at => at < round.Now + MisfirePolicy.MisfireThreshold)
             .Append(round.Now)
             .Max();
         var pauses = declared.Select(one => GetOwnPause(round, one.Node, one.Line));
@@ -245,12 +252,12 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         if (conflictingOnceLines.Count > 0)
             foreach (var id in conflictingOnceLines.ToList())
                 ElectOnceLineVariant(round, id);
-        if (!round.Now.HasReached(nextSweepAt, SweepInterval))
+        if (!round.Now.HasReachedDeadline(nextSweepAt, SweepInterval))
             return;
         nextSweepAt = round.Now + SweepInterval;
         var before = nodesAbsentSinceByJob;
         nodesAbsentSinceByJob = table
-            .AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(table.HasDeclaredLines))
+            .CrontabJobIds.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(table.HasDeclaredLines))
             .ToDictionary(id => id, id => before.GetValueOrDefault(id, round.Now));
         foreach (var (id, since) in nodesAbsentSinceByJob.Where(absent => before.ContainsKey(absent.Key)))
             RemoveIfAbandoned(round, partition.Jobs.Find(id)!, since);
@@ -265,7 +272,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             return;
         if (job.Definition.IsLocal)
             round.ApplyRuleToJob(job.Name, decision =>
-                Mirrors.EndExecutionsUnknownToNode(decision, _ => true, job.Cursor)
+                MirrorJobRules.EndExecutionsUnknownToNode(decision, _ => true, job.Cursor)
             );
         round.DeleteJob(job.Name);
     }
@@ -300,10 +307,10 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 
     public void RequestCrontabSync(WatchingNode? node)
     {
-        if (node is not null && syncRequestedInRound.Add(node.Node.Incarnation))
+        if (node is not null && nodesAskedToSync.Add(node.Node.Incarnation))
             partition.Nodes.QueueOrder(node.Node.Incarnation, new Order.SyncCrontabs());
     }
 
     private bool IsAwaitingDeclarations(DateTimeOffset now) =>
-        !now.HasReached(partition.ActiveSince + DeclarationTimeout, DeclarationTimeout);
+        !now.HasReachedDeadline(partition.ActiveSince + DeclarationTimeout, DeclarationTimeout);
 }

@@ -12,9 +12,9 @@ internal sealed class CrontabTable(JobTable jobs)
     private readonly MultiMap<string, JobId> jobsByNode = new();
 
     // Built on demand, because most clusters watch no crontabs.
-    private MultiMap<LineKey, JobId>? ordinaryJobsByLine;
+    private MultiMap<LineKey, JobId>? nonCrontabJobsByLine;
 
-    public IEnumerable<JobId> AllJobs => jobsByNode.Values.Distinct();
+    public IEnumerable<JobId> CrontabJobIds => jobsByNode.Values.Distinct();
 
     public WatchingNode? FindNode(string node) => nodes.GetValueOrDefault(node);
 
@@ -31,14 +31,14 @@ internal sealed class CrontabTable(JobTable jobs)
 
     public IReadOnlyCollection<WatchingNode> GetNodesWithLine(JobId onceLine) => nodesByOnceJob[onceLine];
 
-    public IReadOnlyCollection<JobId> FindOrdinaryJobsMatching(LineKey line)
+    public IReadOnlyCollection<JobId> FindNonCrontabJobsMatching(LineKey line)
     {
-        if (ordinaryJobsByLine is not null)
-            return ordinaryJobsByLine[line];
-        ordinaryJobsByLine = new();
-        foreach (var job in jobs.All)
+        if (nonCrontabJobsByLine is not null)
+            return nonCrontabJobsByLine[line];
+        nonCrontabJobsByLine = new();
+        foreach (var job in jobs.AllJobs)
             UpdateIndexEntries(job.Definition, isPresent: true);
-        return ordinaryJobsByLine[line];
+        return nonCrontabJobsByLine[line];
     }
 
     public void AddOrReplaceNode(WatchingNode node)
@@ -87,8 +87,8 @@ internal sealed class CrontabTable(JobTable jobs)
     {
         foreach (var node in job.Crontab?.Nodes ?? [])
             jobsByNode.AddOrRemove(node, job.Name, isPresent);
-        if (ordinaryJobsByLine is not null && job.Crontab is null && ImportedLines.GetMatchKey(job) is { } key)
-            ordinaryJobsByLine.AddOrRemove(key, job.Name, isPresent);
+        if (nonCrontabJobsByLine is not null && job.Crontab is null && ImportedLines.GetMatchKey(job) is { } key)
+            nonCrontabJobsByLine.AddOrRemove(key, job.Name, isPresent);
     }
 
     private void UpdateIndexEntries(WatchingNode node, bool isPresent)

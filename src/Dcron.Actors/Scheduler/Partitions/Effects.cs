@@ -15,14 +15,20 @@ internal static class Effects
             case JobEvent.AttemptPlanned x:
                 QueueArmOrder(partition, job, x.Execution, GetTrigger(job, x.Execution), x.Attempt);
                 break;
-            case JobEvent.AttemptMoved { To: { } to } x:
-                QueueArmOrder(partition, job, x.From.Execution, GetTrigger(job, x.From.Execution), to);
+            case JobEvent.AttemptMoved { Replacement: { } to } x:
+                QueueArmOrder(
+                    partition,
+                    job,
+                    x.OriginalAttempt.Execution,
+                    GetTrigger(job, x.OriginalAttempt.Execution),
+                    to
+                );
                 break;
             case JobEvent.AttemptsRevoked x:
                 foreach (var id in x.Attempts)
                     StartRevocation(partition, job, id);
                 break;
-            case JobEvent.ExecutionKilled x when job.Find(x.Execution) is { } open:
+            case JobEvent.ExecutionKilled x when job.FindOpenExecution(x.Execution) is { } open:
                 foreach (var attempt in open.Attempts)
                     QueueKillOrderIfKilled(partition, open, attempt);
                 break;
@@ -82,7 +88,9 @@ internal static class Effects
                 partition.HistoryOutbox.Add(
                     new AttemptRecord(id, Trigger.After, job.Revision, skipped, "", 0, job.Definition.History)
                     {
-                        Request = inputs is null ? null : new RunRequest(Forced: false, inputs.WithSecretsMasked()),
+                        ManualRunRequest = inputs is null
+                            ? null
+                            : new RunRequest(Forced: false, inputs.WithSecretsMasked()),
                     }
                 );
                 break;
@@ -93,20 +101,20 @@ internal static class Effects
                     new AttemptRecord(only.Id, mark.Trigger, mark.Revision, only.Result!, "", 0, job.Definition.History)
                     {
                         PlannedAt = x.At,
-                        Request = RunRequests.FromExecution(mark),
+                        ManualRunRequest = RunRequests.FromExecution(mark),
                     }
                 );
                 break;
             // The scheduler records attempts without a known start. An executor persists only the attempts that it
             // started, so its record of an unstarted one is lost if its process ends.
             case JobEvent.AttemptFinished { Result.StartedAt: null } x:
-                var open = job.Find(x.Attempt.Execution)!;
+                var open = job.FindOpenExecution(x.Attempt.Execution)!;
                 var result = x.Result with { StartedAt = startedAt };
                 partition.HistoryOutbox.Add(
                     new AttemptRecord(x.Attempt, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                     {
-                        PlannedAt = open.Find(x.Attempt)?.PlannedAt,
-                        Request = RunRequests.FromExecution(open),
+                        PlannedAt = open.FindAttempt(x.Attempt)?.PlannedAt,
+                        ManualRunRequest = RunRequests.FromExecution(open),
                     }
                 );
                 break;
@@ -124,7 +132,7 @@ internal static class Effects
             _ => 0,
         };
         if (newResults > 0)
-            foreach (var end in job.ParentOutbox.GetEvictedBy(newResults))
+            foreach (var end in job.ParentOutbox.GetResultsToEvict(newResults))
                 RecordSkipForUndeliveredResult(partition, e, end);
     }
 
@@ -153,7 +161,7 @@ internal static class Effects
 
     private static void RecordDisarmedAttempts(Partition partition, JobEvent.ExecutionEnded e, JobState job)
     {
-        if (job.Find(e.Execution) is not { } open)
+        if (job.FindOpenExecution(e.Execution) is not { } open)
             return;
         var result = new AttemptResult(Outcome.Cancelled, null, e.Reason, null, e.At);
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Disarmed))
@@ -161,7 +169,7 @@ internal static class Effects
                 new AttemptRecord(attempt.Id, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                 {
                     PlannedAt = attempt.PlannedAt,
-                    Request = RunRequests.FromExecution(open),
+                    ManualRunRequest = RunRequests.FromExecution(open),
                 }
             );
     }
@@ -171,7 +179,7 @@ internal static class Effects
     private static void RecordSkipForUndeliveredResult(Partition partition, JobEvent e, UndeliveredEnd end)
     {
         var reason =
-            $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, and {ParentOutbox.MaxUndelivered} later ends wait to be told";
+            $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, and {ParentOutbox.MaxUndeliveredResults} later ends wait to be told";
         var schedule = new AfterSchedule([e.Job], AfterOn.Success, AfterJoin.All).Text;
         foreach (var dependent in end.Dependents)
             partition.HistoryOutbox.Add(
@@ -193,9 +201,9 @@ internal static class Effects
         // The same decision may have withdrawn the attempt: a retry that found no node is recorded on the old node,
         // which must not start it.
         var id = new AttemptId(execution, planned.Node, planned.Number);
-        if (job.Find(execution) is not { } open)
+        if (job.FindOpenExecution(execution) is not { } open)
             return;
-        if (open.Find(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On)
+        if (open.FindAttempt(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On)
             return;
         var askedAt = partition.SlotState.GetLastRequestTime(id);
         var turnAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, askedAt, planned.StartAt);
@@ -253,14 +261,14 @@ internal static class Effects
     {
         if (open.KillReason is { } reason && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
             partition.Nodes.QueueOrder(
-                partition.Nodes.GetResponsibleProcess(attempt.On),
+                partition.Nodes.GetSuccessorOrSelf(attempt.On),
                 new Order.Kill(attempt.Id, reason)
             );
     }
 
     private static void StartRevocation(Partition partition, JobState job, AttemptId id)
     {
-        var attempt = job.Find(id.Execution)?.Find(id);
+        var attempt = job.FindOpenExecution(id.Execution)?.FindAttempt(id);
         if (attempt is not { Phase: AttemptPhase.Revoking })
             return;
         partition.RevocationNumbers[id] = partition.NextRevocationNumber();
@@ -277,5 +285,6 @@ internal static class Effects
         partition.Nodes.QueueOrder(attempt.On, new Order.Disarm(attempt.Id, revocation));
     }
 
-    private static Trigger GetTrigger(JobState job, ExecutionId id) => job.Find(id)?.Trigger ?? Trigger.Schedule;
+    private static Trigger GetTrigger(JobState job, ExecutionId id) =>
+        job.FindOpenExecution(id)?.Trigger ?? Trigger.Schedule;
 }

@@ -18,7 +18,7 @@ internal sealed record FiringAlerts(
         [
             .. from alert in watch.Open
             where alert.At >= since
-            select new JobAlert(alert.Kind.ToName(), alert.At, AlertWords.FormatCurrentCause(alert))
+            select new JobAlert(alert.Kind.ToName(), alert.At, AlertFormatter.FormatCurrentCause(alert))
             {
                 Reason = alert.Reason,
             },

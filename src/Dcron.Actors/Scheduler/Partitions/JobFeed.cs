@@ -57,13 +57,15 @@ internal sealed class JobFeed(int partitionIndex)
         DependentsKnown known
     )
     {
-        if (listeners.Count == 0 || ReferenceEquals(before, known.Dependents))
+        if (listeners.Count == 0 || ReferenceEquals(before, known.DependentsByParent))
             return;
-        foreach (var job in (IEnumerable<JobId>?)known.ChangedParents ?? before.Keys.Concat(known.Dependents.Keys))
+        foreach (
+            var job in (IEnumerable<JobId>?)known.ChangedParents ?? before.Keys.Concat(known.DependentsByParent.Keys)
+        )
         {
             if (jobs.Find(job) is null)
                 continue;
-            if (!before.GetValueOrDefault(job, []).SequenceEqual(known.Dependents.GetValueOrDefault(job, [])))
+            if (!before.GetValueOrDefault(job, []).SequenceEqual(known.DependentsByParent.GetValueOrDefault(job, [])))
                 changedJobs.Add(job);
         }
     }
@@ -97,7 +99,8 @@ internal sealed class JobFeed(int partitionIndex)
             changedJobs.Clear();
 
         var changes =
-            changedJobs.Count > 0 && (sendImmediately || now.HasReached(lastBatchSentAt + BatchInterval, BatchInterval))
+            changedJobs.Count > 0
+            && (sendImmediately || now.HasReachedDeadline(lastBatchSentAt + BatchInterval, BatchInterval))
                 ? TakeChangedJobs(partition, now)
                 : Part.None;
         if (changes != Part.None)
@@ -108,7 +111,7 @@ internal sealed class JobFeed(int partitionIndex)
             if (changes != Part.None || listener.AwaitsReply)
                 Send(listener, changes);
             if (!listener.HasAllJobs)
-                Send(listener, TakeNextInitialPart(listener, partition, now));
+                Send(listener, TakeNextFullLoadPart(listener, partition, now));
         }
 
         return sendImmediately || listeners.Values.Any(l => !l.HasAllJobs);
@@ -161,7 +164,7 @@ internal sealed class JobFeed(int partitionIndex)
         return part.Build();
     }
 
-    private Part TakeNextInitialPart(Listener listener, Partition partition, DateTimeOffset now)
+    private Part TakeNextFullLoadPart(Listener listener, Partition partition, DateTimeOffset now)
     {
         var part = new PartBuilder(partition, now, listener.IsRemote);
         var more = false;

@@ -17,7 +17,7 @@ internal sealed class JobTable
 
     /// <summary>Builds the state of every fast-path job. With thousands of them, <see cref="SlowPathJobs"/> and
     /// <see cref="GetJobsOnProcess"/> are far cheaper.</summary>
-    public IEnumerable<JobState> All => jobs.Values.Select(GetCurrentState);
+    public IEnumerable<JobState> AllJobs => jobs.Values.Select(GetCurrentState);
 
     /// <summary>Jobs that are not on the fast path, including all that are paused, deleted or revoking.</summary>
     public IEnumerable<JobState> SlowPathJobs => jobs.Values.Where(job => !fastPathJobs.ContainsKey(job.Name));
@@ -58,7 +58,7 @@ internal sealed class JobTable
 
     public OpenAttempt? FindOpenAttempt(AttemptId id)
     {
-        if (Find(id.Execution.Job)?.Find(id.Execution) is not { } open)
+        if (Find(id.Execution.Job)?.FindOpenExecution(id.Execution) is not { } open)
             return null;
         foreach (var attempt in open.Attempts)
             if (attempt.Id == id)
@@ -87,7 +87,7 @@ internal sealed class JobTable
             jobs[id] = job.State;
     }
 
-    public void Set(JobId id, JobState? state)
+    public void SetJobState(JobId id, JobState? state)
     {
         state = state?.BindCalendars(Calendars);
         if (FindFastPathJob(id)?.IsCurrentState(state) == true)
@@ -113,7 +113,7 @@ internal sealed class JobTable
     }
 
     /// <summary>For recovery, where events are applied one by one.</summary>
-    public void Apply(JobEvent e) => Set(e.Job, JobState.Apply(Find(e.Job), e));
+    public void Apply(JobEvent e) => SetJobState(e.Job, JobState.Apply(Find(e.Job), e));
 
     /// <summary>Returns a page sorted by name, with one job beyond <paramref name="limit"/> if more exist.</summary>
     public IEnumerable<JobState> ListAfter(JobId? after, int limit)
@@ -129,7 +129,7 @@ internal sealed class JobTable
         return sortedJobIds.Skip(start).Select(name => Find(name)!).Where(j => !j.Deleted).Take(limit + 1);
     }
 
-    public ImmutableArray<JobState> Snapshot() => [.. All];
+    public ImmutableArray<JobState> Snapshot() => [.. AllJobs];
 
     public int CountOpenExecutions() =>
         jobs.Values.Sum(job => job.Open.Length) + fastPathJobs.Values.Sum(job => job.ArmedCount);

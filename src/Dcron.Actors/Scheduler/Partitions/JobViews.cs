@@ -41,7 +41,7 @@ internal static class JobViews
             NextExcludedDueTimes = excluded,
             CooldownUntil = job.CooldownUntil,
             QuarantineReason = fault,
-            Dependents = partition.Dependents.GetValueOrDefault(job.Name, []),
+            Dependents = partition.DependentsByParent.GetValueOrDefault(job.Name, []),
             WaitingJoins = job.DependentInbox.Joins.IsEmpty ? [] : GetWaitingJoins(job),
             Backfill = job.Backfill,
         };
@@ -157,7 +157,7 @@ internal static class JobViews
             if (waits is not null)
                 return waits;
             if (attempt.Phase == AttemptPhase.Unplaced)
-                return PendingPlacement.WhyUnplaced(job, partition.CreateContext(now), open, attempt);
+                return PendingPlacement.WhyUnplaced(job, partition.CreatePlanningContext(now), open, attempt);
             var isArmedButNotStarted = attempt.Phase == AttemptPhase.Armed && started is null;
             if (isArmedButNotStarted && partition.Adoption.IsAwaitingReturn(attempt.On))
                 return StartInDoubtReason;

@@ -4,7 +4,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// them are durable.</summary>
 internal sealed class KnownNodes
 {
-    private readonly Dictionary<Incarnation, ExecutorEntry> entries = [];
+    private readonly Dictionary<Incarnation, ExecutorEntry> entriesByProcess = [];
     private readonly Dictionary<string, List<ExecutorEntry>> entriesByNodeName = [];
     private readonly Dictionary<Incarnation, List<ExecutorEntry>> entriesByPredecessor = [];
     private readonly List<ExecutorEntry> entriesWithPendingOrders = [];
@@ -21,13 +21,13 @@ internal sealed class KnownNodes
     public IReadOnlyList<NodeInfo> EligibleNodes => eligibleNodes;
 
     public void ExpectLedgersFrom(IEnumerable<Incarnation> processes) =>
-        processesWithoutLedger = [.. processes.Where(process => !entries.ContainsKey(process))];
+        processesWithoutLedger = [.. processes.Where(process => !entriesByProcess.ContainsKey(process))];
 
     /// <summary>Returns at least the jobs that the current <see cref="PartitionRound"/> placed on the process. Disarm
     /// orders count, because an attempt that is planned and revoked in one decision gets no arm order.</summary>
     public IEnumerable<JobId> GetJobsWithPendingOrders(Incarnation on)
     {
-        foreach (var order in entries.GetValueOrDefault(on)?.PendingOrders ?? [])
+        foreach (var order in entriesByProcess.GetValueOrDefault(on)?.PendingOrders ?? [])
         {
             if (order is Order.Arm arm)
                 yield return arm.Attempt.Id.Execution.Job;
@@ -41,7 +41,7 @@ internal sealed class KnownNodes
     {
         RemoveEntry(node.Incarnation);
         processesWithoutLedger?.ExceptWith(predecessors.Add(node.Incarnation));
-        var entry = entries[node.Incarnation] = new ExecutorEntry(node, link, session, predecessors);
+        var entry = entriesByProcess[node.Incarnation] = new ExecutorEntry(node, link, session, predecessors);
         AddToIndex(entriesByNodeName, node.Name, entry);
         foreach (var predecessor in predecessors)
             AddToIndex(entriesByPredecessor, predecessor, entry);
@@ -52,7 +52,7 @@ internal sealed class KnownNodes
     public void MarkUnavailable(Incarnation on, NodeStanding why)
     {
         processesWithoutLedger?.Remove(on);
-        if (!entries.TryGetValue(on, out var entry))
+        if (!entriesByProcess.TryGetValue(on, out var entry))
             return;
         entry.IsEligible = false;
         entry.Availability = why;
@@ -63,7 +63,7 @@ internal sealed class KnownNodes
     /// process is unknown.</summary>
     public RosterChange? GetNodeAvailability(Incarnation on, DateTimeOffset at)
     {
-        if (!entries.TryGetValue(on, out var entry))
+        if (!entriesByProcess.TryGetValue(on, out var entry))
             return null;
         var able = eligibleNodes.Find(entry.Node.Name);
         var standing =
@@ -78,7 +78,7 @@ internal sealed class KnownNodes
     {
         var before = drainedNodeNames;
         drainedNodeNames = [.. drains.Nodes.Select(drain => drain.Node)];
-        var changed = entries
+        var changed = entriesByProcess
             .Values.Select(s => s.Node)
             .Where(node => drainedNodeNames.Contains(node.Name) != before.Contains(node.Name))
             .ToList();
@@ -89,15 +89,17 @@ internal sealed class KnownNodes
 
     /// <summary>The process's node. Null if it is drained or the process is unknown.</summary>
     public NodeInfo? FindNodeIfNotDrained(Incarnation on) =>
-        entries.TryGetValue(on, out var entry) && !drainedNodeNames.Contains(entry.Node.Name) ? entry.Node : null;
+        entriesByProcess.TryGetValue(on, out var entry) && !drainedNodeNames.Contains(entry.Node.Name)
+            ? entry.Node
+            : null;
 
-    public bool ContainsProcess(Incarnation on) => entries.ContainsKey(on);
+    public bool ContainsProcess(Incarnation on) => entriesByProcess.ContainsKey(on);
 
     /// <summary>Whether the process is reachable and not stopping. Its node may be drained.</summary>
-    public bool IsEligible(Incarnation on) => entries.TryGetValue(on, out var entry) && entry.IsEligible;
+    public bool IsEligible(Incarnation on) => entriesByProcess.TryGetValue(on, out var entry) && entry.IsEligible;
 
     public bool IsDrained(Incarnation on) =>
-        entries.TryGetValue(on, out var entry) && drainedNodeNames.Contains(entry.Node.Name);
+        entriesByProcess.TryGetValue(on, out var entry) && drainedNodeNames.Contains(entry.Node.Name);
 
     /// <summary>Removes the process and returns its predecessors, which are left without a successor.</summary>
     public ImmutableArray<Incarnation> RemoveProcess(Incarnation on)
@@ -113,11 +115,11 @@ internal sealed class KnownNodes
 
     /// <summary>Whether the process can report what an earlier process of its node started.</summary>
     public bool IsSuccessorOf(Incarnation on, Incarnation earlier) =>
-        entries.TryGetValue(on, out var entry) && entry.Predecessors.Contains(earlier);
+        entriesByProcess.TryGetValue(on, out var entry) && entry.Predecessors.Contains(earlier);
 
     /// <summary>Returns the process that is responsible for the given process's attempts: its successor if it has one,
     /// or else the given process itself.</summary>
-    public Incarnation GetResponsibleProcess(Incarnation on)
+    public Incarnation GetSuccessorOrSelf(Incarnation on)
     {
         // Choose the successor that has no successor itself. A dead process may still be known here, and its ledger may
         // even have arrived last.
@@ -129,12 +131,12 @@ internal sealed class KnownNodes
     /// missing.</summary>
     public void QueueOrder(Incarnation to, Order order)
     {
-        if (!entries.TryGetValue(to, out var entry))
+        if (!entriesByProcess.TryGetValue(to, out var entry))
             return;
         if (entry.PendingOrders.Count == 0)
             entriesWithPendingOrders.Add(entry);
         entry.PendingOrders.Add(order);
-        if (order is Order.Arm && entry.PlacedSinceLoadReport++ == entry.PlacementsIncludedInLoad)
+        if (order is Order.Arm && entry.PlacementsSinceLoadReport++ == entry.PlacementsIncludedInLoad)
             entriesWithStaleLoad.Add(entry);
     }
 
@@ -150,7 +152,7 @@ internal sealed class KnownNodes
             {
                 // Reset the local count: the attempts placed since the previous load report are included in this report
                 // or the next.
-                entry.PlacedSinceLoadReport = 0;
+                entry.PlacementsSinceLoadReport = 0;
                 entry.Node = entry.Node with
                 {
                     AssignedAttemptCount = armed + running,
@@ -168,7 +170,7 @@ internal sealed class KnownNodes
     {
         foreach (var entry in entriesWithStaleLoad)
         {
-            entry.PlacementsIncludedInLoad = entry.PlacedSinceLoadReport;
+            entry.PlacementsIncludedInLoad = entry.PlacementsSinceLoadReport;
             RefreshEligibility(entry.Node.Name);
         }
 
@@ -181,7 +183,7 @@ internal sealed class KnownNodes
         {
             if (entry.PendingOrders.Count == 0)
                 continue;
-            entry.Link.Tell(new SendOrders(entry.Session, [.. entry.PendingOrders]), self);
+            entry.Link.Tell(new SendOrders(entry.SessionNumber, [.. entry.PendingOrders]), self);
             entry.PendingOrders.Clear();
         }
 
@@ -201,17 +203,17 @@ internal sealed class KnownNodes
         }
 
         var node = entry.Node;
-        if (entry.PlacedSinceLoadReport != 0)
-            node = node with { AssignedAttemptCount = node.AssignedAttemptCount + entry.PlacedSinceLoadReport };
+        if (entry.PlacementsSinceLoadReport != 0)
+            node = node with { AssignedAttemptCount = node.AssignedAttemptCount + entry.PlacementsSinceLoadReport };
         eligibleNodes.AddOrReplace(node);
     }
 
     private ExecutorEntry? RemoveEntry(Incarnation on)
     {
-        if (!entries.Remove(on, out var entry))
+        if (!entriesByProcess.Remove(on, out var entry))
             return null;
         entry.PendingOrders.Clear();
-        if (entry.PlacedSinceLoadReport != entry.PlacementsIncludedInLoad)
+        if (entry.PlacementsSinceLoadReport != entry.PlacementsIncludedInLoad)
             entriesWithStaleLoad.Remove(entry);
         RemoveFromIndex(entriesByNodeName, entry.Node.Name, entry);
         foreach (var predecessor in entry.Predecessors)
@@ -248,12 +250,12 @@ internal sealed class KnownNodes
         public NodeInfo Node { get; set; } = node;
 
         /// <summary>Counts only the attempts that this partition has armed.</summary>
-        public int PlacedSinceLoadReport { get; set; }
+        public int PlacementsSinceLoadReport { get; set; }
 
         public int PlacementsIncludedInLoad { get; set; }
 
         public IActorRef Link { get; } = link;
-        public long Session { get; } = session;
+        public long SessionNumber { get; } = session;
         public bool IsEligible { get; set; } = true;
 
         /// <summary>The executor's availability status, which gives the reason if it is not eligible for new

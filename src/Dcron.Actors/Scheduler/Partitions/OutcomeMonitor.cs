@@ -5,7 +5,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// problems again.</summary>
 internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 {
-    private readonly StallTimes stallThresholds = new(partition.Settings.StallThreshold);
+    private readonly StallThresholds stallThresholds = new(partition.Settings.StallThreshold);
 
     // Caches each job's next due time. Most jobs are rarely due, and evaluating every schedule in every pass would keep
     // an idle node busy.
@@ -15,7 +15,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     > firstDueTimeCache = [];
     private Dictionary<JobId, DateTimeOffset> problemFirstSeenAt = [];
     private Dictionary<JobId, JobProblem> confirmedProblems = [];
-    private bool wasFullPass;
+    private bool wasFullScan;
 
     public DateTimeOffset Now { get; private set; }
 
@@ -47,9 +47,9 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         var lasting = new Dictionary<JobId, JobProblem>();
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
         // Scanning all jobs is memory-bound, so every second pass checks only known problems.
-        wasFullPass = !wasFullPass;
+        wasFullScan = !wasFullScan;
         var late = stallThresholds.LateThreshold;
-        var jobs = wasFullPass
+        var jobs = wasFullScan
             ? partition.Jobs.GetPossiblyLateJobs(now - late, PlanningHorizon + late)
             : problemFirstSeenAt.Keys.Select(partition.Jobs.Find).OfType<JobState>();
         foreach (var job in jobs)
@@ -88,8 +88,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
     public bool IsNodeActive(string node) => Targeting.FindNode(partition.Nodes.EligibleNodes, node) is not null;
 
-    public bool IsWaitingInMovingSlotQueue(string node, SlotPool pool, DateTimeOffset ready) =>
-        partition.Sampler.IsInProgressingQueue(node, pool, ready);
+    public bool IsInProgressingQueue(string node, SlotPool pool, DateTimeOffset ready) =>
+        partition.WorkSampler.IsInProgressingQueue(node, pool, ready);
 
     public bool HasConcurrencyLimit(JobDefinition job) => partition.SlotState.HasConcurrencyLimit(job);
 
@@ -98,11 +98,11 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
             ? TimeSpan.Zero
             : partition.Settings.NoEligibleNodeGrace;
 
-    public string? WhyCrontabLineInactive(JobState job) => partition.Crontabs.GetInactiveReason(job.Definition);
+    public string? GetInactiveLineReason(JobState job) => partition.Crontabs.GetInactiveReason(job.Definition);
 
     public DateTimeOffset? GetClockSuspensionEnd(string node) => partition.Crontabs.FindNode(node)?.SuspendedUntil;
 
-    public string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt) =>
+    public string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt) =>
         StoredReason.ToDisplayText(JobViews.CreateAttemptView(job, open, attempt, partition, Now).Reason);
 
     // Quarantined jobs have their own finding, and their schedule may throw.

@@ -37,7 +37,7 @@ internal sealed class Partition(
 
     public KnownNodes Nodes { get; } = new();
 
-    public StoppedNodes StoppedNodes { get; } = new(Draining.GetMaxDuration(settings));
+    public StoppedNodes StoppedNodes { get; } = new(ShutdownDrain.GetMaxDuration(settings));
 
     public NodeRoster Roster { get; } = new();
 
@@ -52,10 +52,10 @@ internal sealed class Partition(
 
     public ClosedExecutions ClosedExecutions { get; } = new();
 
-    public DeletedJobs DeletedJobs { get; } = new(settings.TrashMaxAge);
+    public DeletedJobs DeletedJobs { get; } = new(settings.DeletedJobRetention);
 
     /// <summary>Results that still need an external notification.</summary>
-    public PendingNotifications Notifications { get; } = new();
+    public PendingNotifications PendingNotifications { get; } = new();
 
     /// <summary>The latest revocation number of each attempt being revoked, to recognize answers to earlier
     /// revocations.</summary>
@@ -88,14 +88,14 @@ internal sealed class Partition(
 
     public PartitionDependencies Dependencies => field ??= new(Jobs, Quarantine);
 
-    public UndeliveredEnds UndeliveredParentResults => Dependencies.UndeliveredParentResults;
+    public ParentResultOutbox UndeliveredParentResults => Dependencies.UndeliveredParentResults;
 
     public UpstreamProbeTracker UpstreamProbes => Dependencies.UpstreamProbes;
 
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> DependentsByParent
     {
-        get => Dependencies.Dependents;
-        set => Dependencies.Dependents = value;
+        get => Dependencies.DependentsByParent;
+        set => Dependencies.DependentsByParent = value;
     }
 
     public FiringAlerts Alerts { get; set; } = FiringAlerts.None;
@@ -107,7 +107,7 @@ internal sealed class Partition(
 
     public ReturnGraces ReturnGraces => Adoption.ReturnGraces;
 
-    public WorkSampler Sampler { get; } = new(new StallTimes(settings.StallThreshold));
+    public WorkSampler WorkSampler { get; } = new(new StallThresholds(settings.StallThreshold));
 
     public OutcomeMonitor OutcomeMonitor => field ??= new(this);
 
@@ -123,24 +123,24 @@ internal sealed class Partition(
 
     private static readonly TimeSpan LedgerTimeout = TimeSpan.FromSeconds(8);
 
-    public PlanningContext CreateContext(DateTimeOffset now)
+    public PlanningContext CreatePlanningContext(DateTimeOffset now)
     {
         var armAhead = Settings.ArmAhead > TimeSpan.Zero ? Settings.ArmAhead + PlanningOffset : TimeSpan.Zero;
         return new PlanningContext(now, armAhead, Settings.NoEligibleNodeGrace, Nodes.EligibleNodes)
         {
-            ActiveSince = ActiveSince,
+            SchedulerActiveSince = ActiveSince,
             IsAwaitingExecutorReports =
                 Settings.AcceptsLinkedExecutors
                 && Nodes.MissingLedgerCount != 0
-                && !now.HasReached(ActiveSince + LedgerTimeout, LedgerTimeout),
-            HasAttemptStarted = HasStarted,
+                && !now.HasReachedDeadline(ActiveSince + LedgerTimeout, LedgerTimeout),
+            HasAttemptStarted = IsAttemptStarted,
             StoppedNodes = StoppedNodes.GetStoppedNodes(now),
             Calendars = Jobs.Calendars,
             PauseRules = PauseRules,
-            Rollback = Options.Rollback,
+            LatestStoreRollback = Options.Rollback,
             RunawayLimits = Settings.RunawayProtection,
             Slots = SlotState,
-            Dependents = Dependents,
+            Dependents = DependentsByParent,
         };
     }
 
@@ -151,8 +151,8 @@ internal sealed class Partition(
         Roster.BeginTerm(now);
         // Based on the clock, so that the numbers keep increasing if the partition restarts within a term.
         lastRevocationNumber = now.UtcTicks;
-        var context = CreateContext(now);
-        foreach (var job in Jobs.All)
+        var context = CreatePlanningContext(now);
+        foreach (var job in Jobs.AllJobs)
         {
             RescheduleJob(job.Name, job, context);
             Crontabs.UpdateIndexes(null, job.Definition);
@@ -174,7 +174,7 @@ internal sealed class Partition(
 
     public long NextRevocationNumber() => ++lastRevocationNumber;
 
-    public bool HasStarted(AttemptId id) => AttemptStartTimes.ContainsKey(id);
+    public bool IsAttemptStarted(AttemptId id) => AttemptStartTimes.ContainsKey(id);
 
     /// <summary>Builds the journal entry for the events, including the state that must be durable no later than they
     /// are.</summary>
@@ -193,7 +193,7 @@ internal sealed class Partition(
     {
         Roster.Recover(entry.RosterChanges);
         ReturnGraces.Recover(entry.ReturnGraceChanges);
-        Notifications.Apply(entry);
+        PendingNotifications.Apply(entry);
         foreach (var e in entry.Events)
         {
             var before = Jobs.Find(e.Job);
@@ -232,7 +232,7 @@ internal sealed class Partition(
         if (snapshot.Calendars is { } calendars)
             Jobs.Calendars = calendars.ApplyTo(CalendarCatalogue.Empty);
         foreach (var job in snapshot.Jobs)
-            Jobs.Set(job.Name, job);
+            Jobs.SetJobState(job.Name, job);
         foreach (var attempt in snapshot.UnrecordedAttempts)
             HistoryOutbox.Add(attempt);
         foreach (var skip in snapshot.UnrecordedSkips)
@@ -244,7 +244,7 @@ internal sealed class Partition(
         PauseRules = snapshot.PauseRules;
         Roster.Recover(snapshot.Roster);
         ReturnGraces.Recover(snapshot.ReturnGraces);
-        Notifications.Recover(snapshot.PendingNotifications);
+        PendingNotifications.Recover(snapshot.PendingNotifications);
     }
 
     public PartitionSnapshot Snapshot(long term, DateTimeOffset now)
@@ -258,7 +258,7 @@ internal sealed class Partition(
             ReturnGraces = ReturnGraces.Snapshot(Nodes, Jobs),
             RecentlyEndedExecutions = ClosedExecutions.Snapshot(now),
             DeletedJobs = DeletedJobs.Snapshot(now),
-            PendingNotifications = Settings.HasNotifier ? Notifications.AllPendingResults : [],
+            PendingNotifications = Settings.HasNotifier ? PendingNotifications.AllPendingResults : [],
             Term = term,
         };
     }
@@ -279,7 +279,7 @@ internal sealed class Partition(
 
     public WorkSample SampleWork(DateTimeOffset now)
     {
-        var jobs = Jobs.GetJobsWithOpenExecutions(Sampler.GetSamplingCutoff(now))
+        var jobs = Jobs.GetJobsWithOpenExecutions(WorkSampler.GetSamplingCutoff(now))
             .Where(job =>
                 job.Definition.Crontab is not { IsLocal: true } line || OutcomeMonitor.IsNodeActive(line.Nodes[0])
             )
@@ -292,7 +292,7 @@ internal sealed class Partition(
             Jobs.Find,
             Adoption.IsAwaitingReturn
         );
-        return Sampler.TakeSample(jobs, context) with
+        return WorkSampler.TakeSample(jobs, context) with
         {
             QuarantinedJobs = [.. Quarantine.Jobs.Where(id => Jobs.Find(id) is { Pause: null, Deleted: false })],
             MissedRuns = OutcomeMonitor.ScanForMisses(now),

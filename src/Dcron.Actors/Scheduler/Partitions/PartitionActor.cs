@@ -47,7 +47,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private DateTimeOffset? resendRevocationsAt;
     private (long Through, bool HasGap) replayProgress;
     private long lastSnapshotSequenceNr;
-    private bool hasRequestedLoads;
+    private bool hasRequestedNodeLoads;
 
     public PartitionActor(
         int index,
@@ -155,9 +155,9 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private SlotsReported BuildSlotReport()
     {
-        var context = partition.CreateContext(clock.Now());
+        var context = partition.CreatePlanningContext(clock.Now());
         var slots = partition.SlotState;
-        var usage = partition.Jobs.All.Select(j => slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>();
+        var usage = partition.Jobs.AllJobs.Select(j => slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>();
         return new SlotsReported(index, partition.StartSequenceNr, 0, [.. usage]) { Limits = slots.Limits };
     }
 
@@ -230,7 +230,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     // Checks whether the history has all attempts of recent executions. Until it does, API nodes must know that its
     // record is partial.
-    private void CheckHistory(DateTimeOffset now)
+    private void CheckExecutionsRecorded(DateTimeOffset now)
     {
         foreach (var id in partition.ClosedExecutions.TakeDueHistoryChecks(now))
             _ = history
@@ -245,7 +245,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private void OnHistoryChecked(HistoryChecked answer)
     {
-        if (answer.Range is not { } range)
+        if (answer.RecordedRange is not { } range)
             return;
         if (!partition.ClosedExecutions.ConfirmRecorded(answer.Execution, range, clock.Now()))
             return;
@@ -255,8 +255,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private void OnDependentsKnown(DependentsKnown known)
     {
-        partition.JobFeed.MarkChangedDependents(partition.Jobs, partition.Dependents, known);
-        partition.Dependents = known.Dependents;
+        partition.JobFeed.MarkChangedDependents(partition.Jobs, partition.DependentsByParent, known);
+        partition.DependentsByParent = known.DependentsByParent;
         hasReceivedDependents = true;
         RequestRound();
     }
@@ -295,7 +295,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         writeStartedAt = now;
         List<object> entries = [];
         foreach (var part in round.Events.InBatches(MaxEventsInEntry))
-            entries.Add(partition.CreateJournalEntry(part).WithAllowedFormat(FormatGate));
+            entries.Add(partition.CreateJournalEntry(part).WithCompressionIfAllowed(FormatGate));
         if (partition.ReturnGraces.NeedsImmediateSave)
             entries.Add(partition.CreateJournalEntry([]));
         if (completedNotifications.Count > 0)
@@ -312,7 +312,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
             if (entry is PartitionEvents events)
             {
                 snapshotTrigger.RecordEntry(events);
-                partition.Notifications.Apply(events);
+                partition.PendingNotifications.Apply(events);
             }
 
             if (--left > 0)
@@ -327,7 +327,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
             OutcomeMeters.CountOutcomes(round.Events);
             round.TraceSpans?.Emit(term, writing, durable);
             if (snapshotTrigger.TryBeginSnapshot())
-                SaveSnapshot(partition.Snapshot(term, clock.Now()).WithAllowedFormat(FormatGate));
+                SaveSnapshot(partition.Snapshot(term, clock.Now()).WithCompressionIfAllowed(FormatGate));
         });
     }
 
@@ -344,7 +344,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private void ResendRevocationsIfDue(PartitionRound round, DateTimeOffset now)
     {
-        if (resendRevocationsAt is not { } at || !now.HasReached(at, RevocationResendInterval))
+        if (resendRevocationsAt is not { } at || !now.HasReachedDeadline(at, RevocationResendInterval))
             return;
         resendRevocationsAt = round.ResendRevocations() ? now + RevocationResendInterval : null;
     }
@@ -367,7 +367,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
             scheduler.Tell(inquiry);
         foreach (var send in partition.HistoryOutbox.TakeBatchesToSend(now))
             history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
-        CheckHistory(now);
+        CheckExecutionsRecorded(now);
         if (partition.Settings.HasNotifier)
             SendExecutionNotifications(updates, now);
         var reportsFailures = partition.Options.ShouldReportFailures?.Invoke() == true;
@@ -386,7 +386,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 resendRevocationsAt,
                 partition.UndeliveredParentResults.NextResendAt,
                 partition.UpstreamProbes.NextCheckAt,
-                partition.Notifications.NextResendAt,
+                partition.PendingNotifications.NextResendAt,
                 partition.ClosedExecutions.NextHistoryCheckAt
             )
         );
@@ -401,15 +401,15 @@ internal sealed class PartitionActor : UntypedPersistentActor
         ImmutableArray<ExecutionId> started = [.. firstAttempts.Select(u => u.Attempt.Execution)];
         if (!started.IsEmpty)
             notifier.Tell(new ExecutionsStarted(started), Self);
-        if (partition.Notifications.TakeResultsToSend(now) is { IsEmpty: false } ended)
+        if (partition.PendingNotifications.TakeResultsToSend(now) is { IsEmpty: false } ended)
             notifier.Tell(new ExecutionsEnded(ended), Self);
     }
 
     private void RequestNodeLoadsIfNeeded()
     {
-        if (hasRequestedLoads || !partition.NeedsNodeLoads)
+        if (hasRequestedNodeLoads || !partition.NeedsNodeLoads)
             return;
-        hasRequestedLoads = true;
+        hasRequestedNodeLoads = true;
         scheduler.Tell(new LoadsWanted());
     }
 
@@ -430,8 +430,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
         public static readonly StartRound Instance = new();
     }
 
-    /// <param name="Range">The history's records for the execution's due time. Null if it did not answer.</param>
-    private sealed record HistoryChecked(ExecutionId Execution, RecordedRange? Range)
+    /// <param name="RecordedRange">The history's records for the execution's due time. Null if it did not answer.</param>
+    private sealed record HistoryChecked(ExecutionId Execution, RecordedRange? RecordedRange)
         : INoSerializationVerificationNeeded,
             IDeadLetterSuppression;
 }

@@ -10,14 +10,14 @@ internal sealed class PartitionAdoption(
     ILoggingAdapter log
 )
 {
-    private readonly UncertainNodes awaitedProcesses = new();
+    private readonly AwaitedProcesses awaitedProcesses = new();
     private bool isEndingWait;
 
     public ReturnGraces ReturnGraces { get; } = new();
 
     public DateTimeOffset? NextDeadline => awaitedProcesses.NextDeadline;
 
-    /// <inheritdoc cref="UncertainNodes.IsAwaited"/>
+    /// <inheritdoc cref="AwaitedProcesses.IsAwaited"/>
     public bool IsAwaitingReturn(Incarnation on) => awaitedProcesses.IsAwaited(on);
 
     /// <summary>Until when a departed process's attempts stay open for a successor to adopt. Null if they are not
@@ -57,7 +57,7 @@ internal sealed class PartitionAdoption(
             // This process's commands were adopted by a successor. Without the grace period, the successor's departure
             // no longer resolves their attempts, so resolve them now.
             if (record.Supervisor != record.Process)
-                round.NodeChanges.HandleNodeGone(new NodeGone(record.Process));
+                round.NodeChangeHandler.HandleNodeGone(new NodeGone(record.Process));
             awaitedProcesses.ExpireWait(record.Process, round.Now);
         }
     }
@@ -82,11 +82,11 @@ internal sealed class PartitionAdoption(
 
     private void HandleWaitExpired(PartitionRound round, NodeGone gone)
     {
-        if (ReturnGraces.Find(gone.Process) is { } process && round.NodeChanges.HasOpenAttemptsOn(gone.Process))
+        if (ReturnGraces.Find(gone.Process) is { } process && round.NodeChangeHandler.HasOpenAttemptsOn(gone.Process))
             graceLog.LogWaitExpired(log, process);
         isEndingWait = true;
-        round.NodeChanges.ApplyRuleToJobsOnProcess(gone.Process, d =>
-            Results.HandleNodeGone(d, gone.Process, gone.StoppedNoLaterThan, InDoubtPolicy.KeepNoneOpen)
+        round.NodeChangeHandler.ApplyRuleToJobsOnProcess(gone.Process, d =>
+            AttemptResultRules.HandleNodeGone(d, gone.Process, gone.StoppedNoLaterThan, InDoubtPolicy.KeepNoneOpen)
         );
         isEndingWait = false;
         ReturnGraces.RemoveProcess(gone.Process);

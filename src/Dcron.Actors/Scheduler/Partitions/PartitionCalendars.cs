@@ -17,7 +17,7 @@ internal sealed class PartitionCalendars(Partition partition)
             ApplyCalendars(round, update);
         // Wait for revocations even if the update is a repeat, because those of the original update may still be
         // unconfirmed.
-        var revoking = partition.Jobs.All.Where(job => job.IsRevoking).Select(job => job.Name).ToList();
+        var revoking = partition.Jobs.AllJobs.Where(job => job.IsRevoking).Select(job => job.Name).ToList();
         round.QueueReply(_ =>
             partition.HeldReplies.HoldUntilRevocationsConfirmed(
                 revoking,
@@ -32,7 +32,7 @@ internal sealed class PartitionCalendars(Partition partition)
     {
         calendarBeingDeleted = ask.Calendar;
         var users = partition
-            .Jobs.All.Where(job => !job.Deleted && job.Definition.Calendars.Contains(ask.Calendar))
+            .Jobs.AllJobs.Where(job => !job.Deleted && job.Definition.Calendars.Contains(ask.Calendar))
             .Select(job => job.Name)
             .Order()
             .ToList();
@@ -50,12 +50,12 @@ internal sealed class PartitionCalendars(Partition partition)
     private void ApplyCalendars(PartitionRound round, CalendarsUpdate update)
     {
         round.SetCalendars(update.Catalogue);
-        foreach (var job in partition.Jobs.All.ToList())
+        foreach (var job in partition.Jobs.AllJobs.ToList())
         {
             if (ReferenceEquals(job.BindCalendars(update.Catalogue), job))
                 continue;
             var known = round.Context with { QuarantineReason = partition.Quarantine.GetQuarantineReason(job.Name) };
-            round.DecideAndCommit(job.Name, before => JobDecisions.CalendarsChanged(before!, known));
+            round.DecideAndCommit(job.Name, before => JobDecisions.HandleCalendarsChanged(before!, known));
         }
     }
 }

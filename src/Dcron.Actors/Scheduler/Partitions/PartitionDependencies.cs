@@ -4,18 +4,18 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine)
 {
     /// <summary>Results that dependent jobs have not acknowledged yet.</summary>
-    public UndeliveredEnds UndeliveredParentResults { get; } = new();
+    public ParentResultOutbox UndeliveredParentResults { get; } = new();
 
     /// <summary>The jobs that wait for their parents.</summary>
     public UpstreamProbeTracker UpstreamProbes { get; } = new();
 
     /// <summary>The dependents of each job in the whole cluster.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } =
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> DependentsByParent { get; set; } =
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     /// <summary>The parents of each dependent job of this partition.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> ParentsByJob =>
-        jobs.All.Where(j => !j.Deleted && !j.Parents.IsEmpty).ToImmutableDictionary(j => j.Name, j => j.Parents);
+        jobs.AllJobs.Where(j => !j.Deleted && !j.Parents.IsEmpty).ToImmutableDictionary(j => j.Name, j => j.Parents);
 
     public void TrackJob(JobId id, JobState? job, DateTimeOffset now)
     {
@@ -86,7 +86,7 @@ internal sealed class PartitionDependencies(JobTable jobs, Quarantine quarantine
                     d,
                     inquiry.Parent,
                     inquiry.Due,
-                    inquiry.Suffix,
+                    inquiry.ExecutionSuffix,
                     inquiry.MissingResultCause!
                 )
             );

@@ -45,7 +45,7 @@ internal static class PartitionQueries
     public static object Evaluate(this AskOpen query, Partition partition, DateTimeOffset now)
     {
         var job = partition.Jobs.Find(query.Id.Job);
-        if (job?.Find(query.Id) is { } open)
+        if (job?.FindOpenExecution(query.Id) is { } open)
             return new OpenFound(JobViews.CreateOpenExecutionView(job, open, partition, now));
         var closed = partition.ClosedExecutions.Find(query.Id, now);
         return new OpenFound(null) { Closed = closed is null ? null : JobViews.CreateEndedExecutionView(closed) };

@@ -12,18 +12,18 @@ internal sealed class PartitionRound
     private static readonly TimeSpan RebootJobGraceMargin = TimeSpan.FromSeconds(5);
 
     private readonly Partition partition;
-    private readonly CalendarCatalogue calendarsBefore;
+    private readonly CalendarCatalogue initialCalendars;
     private readonly List<Update> updates = [];
     private readonly List<Action<IActorRef>> replies = [];
     private readonly List<object> messagesToScheduler = [];
-    private NodeChanges? nodeChanges;
+    private NodeChangeHandler? nodeChangeHandler;
 
     public PartitionRound(Partition partition, DateTimeOffset now)
     {
         this.partition = partition;
-        calendarsBefore = partition.Jobs.Calendars;
+        initialCalendars = partition.Jobs.Calendars;
         Now = now;
-        Context = partition.CreateContext(now);
+        Context = partition.CreatePlanningContext(now);
         TraceSpans = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
         partition.CrontabReconciler.BeginRound();
         partition.SlotUsage.BeginRound();
@@ -34,7 +34,7 @@ internal sealed class PartitionRound
     public PlanningContext Context { get; private set; }
 
     /// <summary>Created on demand, because most rounds change no node.</summary>
-    public NodeChanges NodeChanges => nodeChanges ??= new(partition, this);
+    public NodeChangeHandler NodeChangeHandler => nodeChangeHandler ??= new(partition, this);
 
     public List<JobEvent> Events { get; } = [];
 
@@ -74,28 +74,28 @@ internal sealed class PartitionRound
                 partition.CrontabReconciler.HandleReport(this, m);
                 break;
             case NodeReady m:
-                NodeChanges.HandleNodeReady(m);
+                NodeChangeHandler.HandleNodeReady(m);
                 break;
             case NodeUnavailable m:
-                NodeChanges.HandleNodeUnavailable(m);
+                NodeChangeHandler.HandleNodeUnavailable(m);
                 break;
             case NodeLeaving m:
-                NodeChanges.HandleNodeLeaving(m);
+                NodeChangeHandler.HandleNodeLeaving(m);
                 break;
             case NodeGone m:
-                NodeChanges.HandleNodeGone(m);
+                NodeChangeHandler.HandleNodeGone(m);
                 break;
             case DownNodes m:
                 partition.Adoption.HandleDownNodes(this, m);
                 break;
             case Drains m:
-                NodeChanges.HandleDrains(m);
+                NodeChangeHandler.HandleDrains(m);
                 break;
             case NodesAwaited m:
-                NodeChanges.HandleNodesAwaited(m);
+                NodeChangeHandler.HandleNodesAwaited(m);
                 break;
             case NodesKnown m:
-                NodeChanges.HandleNodesKnown(m);
+                NodeChangeHandler.HandleNodesKnown(m);
                 break;
             case ParentResults m:
                 partition.Dependencies.HandleParentResults(this, m);
@@ -133,7 +133,11 @@ internal sealed class PartitionRound
             case PartitionQuery m:
                 replies.Add(self =>
                     m.ReplyTo.Tell(
-                        ResponseSizeLimiter.FitForRecipient(m.ReplyTo, m.BuildResponse(partition, Now), partition.Log),
+                        ResponseSizeLimiter.LimitSizeIfRemote(
+                            m.ReplyTo,
+                            m.BuildResponse(partition, Now),
+                            partition.Log
+                        ),
                         self
                     )
                 );
@@ -152,7 +156,7 @@ internal sealed class PartitionRound
     /// node did not return in time.</summary>
     public void ProcessNodeWaits()
     {
-        nodeChanges?.PlanWaitingJobs();
+        nodeChangeHandler?.PlanWaitingJobs();
         partition.Adoption.ExpireWaits(this);
     }
 
@@ -161,7 +165,7 @@ internal sealed class PartitionRound
         Events.EnsureCapacity(Events.Count + due.Count);
         foreach (var job in due)
         {
-            if (TryPlanFast(job))
+            if (TryPlanOnFastPath(job))
                 continue;
             DecideAndCommit(job, before =>
             {
@@ -200,7 +204,7 @@ internal sealed class PartitionRound
         if (partition.Jobs.Find(id) is not { } job)
             return;
         TimeSpan GetGrace() => partition.Adoption.GetLongestGracePeriod(job) + RebootJobGraceMargin;
-        DecideAndCommit(id, _ => JobDecisions.ClusterStarted(job, Context, GetGrace()));
+        DecideAndCommit(id, _ => JobDecisions.HandleClusterStarted(job, Context, GetGrace()));
     }
 
     /// <summary>Creates or updates the job of a crontab line. If the line was removed and has reappeared, its job is
@@ -273,13 +277,13 @@ internal sealed class PartitionRound
     }
 
     /// <summary>Call it after a change of the partition's state that the rules depend on.</summary>
-    public void RefreshContext() => Context = partition.CreateContext(Now);
+    public void RefreshPlanningContext() => Context = partition.CreatePlanningContext(Now);
 
     public void SetCalendars(CalendarCatalogue catalogue)
     {
-        CalendarChanges = CalendarEntry.FromDifference(calendarsBefore, catalogue);
+        CalendarChanges = CalendarEntry.FromDifference(initialCalendars, catalogue);
         partition.Jobs.Calendars = catalogue;
-        RefreshContext();
+        RefreshPlanningContext();
     }
 
     /// <summary>Queues a reply, which is called with its sender once the events are durable.</summary>
@@ -299,7 +303,7 @@ internal sealed class PartitionRound
         var id = command.Job;
         var known = Context with { QuarantineReason = partition.Quarantine.GetQuarantineReason(id) };
         var job = partition.Jobs.Find(id);
-        var answer = LabelLimits.CheckScope(command, job?.Definition, partition.DeletedJobs.Find(id, Now))
+        var answer = LabelScopeRules.CheckScope(command, job?.Definition, partition.DeletedJobs.Find(id, Now))
             ?? WatchedJobs.RefuseIfRestricted(command, job, partition.Crontabs.HasDeclaredLines)
             ?? partition.CrontabReconciler.TryRequestClockReset(command)
             ?? partition.CalendarHandler.RefuseIfCalendarIsBeingDeleted(command)
@@ -324,7 +328,7 @@ internal sealed class PartitionRound
 
     private void HandleClusterStarted()
     {
-        foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
+        foreach (var job in partition.Jobs.AllJobs.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
             RunRebootJob(job.Name);
     }
 
@@ -334,19 +338,19 @@ internal sealed class PartitionRound
         if (request.Rules.Version > partition.PauseRules.Version)
         {
             NewPauseRules = partition.PauseRules = request.Rules;
-            RefreshContext();
+            RefreshPlanningContext();
         }
 
         // Evaluate only the jobs that a pause can affect. This runs in every term, and with 100,000 jobs, evaluating
         // all of them would take a quarter of the restart time.
-        var affected = partition.Jobs.All.Where(j =>
+        var affected = partition.Jobs.AllJobs.Where(j =>
             j.Pause is not null || partition.PauseRules.FindFor(j.Definition) is not null
         );
         foreach (var job in affected.ToList())
             DecideAndCommit(job.Name, before => ApplyPauseRulesToJob(before!));
         replies.Add(_ =>
             partition.HeldReplies.HoldUntilRevocationsConfirmed(
-                [.. partition.Jobs.All.Where(IsRevoking).Select(j => j.Name)],
+                [.. partition.Jobs.AllJobs.Where(IsRevoking).Select(j => j.Name)],
                 Now + partition.Settings.RevocationTimeout,
                 (unreached, self) =>
                     request.ReplyTo.Tell(new PausesApplied(partition.Index, request.Rules.Version, unreached), self)
@@ -365,7 +369,7 @@ internal sealed class PartitionRound
 
     // Plans a routine run without the general scheduling rules. If it returns false, the caller applies those rules to
     // the job's current state.
-    private bool TryPlanFast(JobId id)
+    private bool TryPlanOnFastPath(JobId id)
     {
         if (Context.IsAwaitingExecutorReports)
             return false;
@@ -373,7 +377,7 @@ internal sealed class PartitionRound
         {
             return partition.Quarantine.GetQuarantineReason(id) is null
                 && partition.Jobs.TryEnterFastPath(id, Context) is { } job
-                && TryPlanFast(id, job);
+                && TryPlanOnFastPath(id, job);
         }
         catch (Exception e)
         {
@@ -382,7 +386,7 @@ internal sealed class PartitionRound
         }
     }
 
-    private bool TryPlanFast(JobId id, SteadyJob job)
+    private bool TryPlanOnFastPath(JobId id, SteadyJob job)
     {
         while (job.TryPlanNextExecution(Context) is { } planned)
         {
@@ -426,10 +430,10 @@ internal sealed class PartitionRound
         }
 
         if (decision.Steps.Count > 0 && decision.State?.Definition.Target.Place == PlacementPolicy.LeastRunning)
-            RefreshLoads();
+            RefreshNodeLoads();
         PartitionDependencies.ReportParentChanges(this, id, partition.Jobs.Find(id), decision.State);
         partition.Crontabs.UpdateIndexes(partition.Jobs.Find(id)?.Definition, decision.State?.Definition);
-        partition.Jobs.Set(id, decision.State);
+        partition.Jobs.SetJobState(id, decision.State);
         if (decision.Steps.Count > 0 || partition.Quarantine.GetQuarantineReason(id) is not null)
             partition.JobFeed.MarkChanged(id);
         partition.Quarantine.Release(id);
@@ -438,10 +442,10 @@ internal sealed class PartitionRound
     }
 
     // Makes this decision's placements visible to the round's next decision.
-    private void RefreshLoads()
+    private void RefreshNodeLoads()
     {
         partition.Nodes.AddPlacementsToLoads();
-        RefreshContext();
+        RefreshPlanningContext();
     }
 
     private void QuarantineJob(JobId id, Exception cause)

@@ -6,7 +6,7 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
 {
     // These three fields are reset in each PartitionRound.
     private readonly List<JobSlots> slotUsageChanges = [];
-    private long lastAppliedGrant;
+    private long lastAppliedGrantNumber;
     private bool needsFullReport;
 
     public SlotState State { get; } = new(limits);
@@ -14,7 +14,7 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
     public void BeginRound()
     {
         slotUsageChanges.Clear();
-        lastAppliedGrant = 0;
+        lastAppliedGrantNumber = 0;
         needsFullReport = false;
     }
 
@@ -23,12 +23,12 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
     public SlotsReported? BuildReport(int partition, long startSequenceNr)
     {
         if (needsFullReport)
-            return new(partition, startSequenceNr, lastAppliedGrant, [.. State.ReportedUsage])
+            return new(partition, startSequenceNr, lastAppliedGrantNumber, [.. State.ReportedUsage])
             {
                 Limits = State.Limits,
             };
-        if (slotUsageChanges.Count > 0 || lastAppliedGrant > 0)
-            return new(partition, StartSequenceNr: null, lastAppliedGrant, [.. slotUsageChanges])
+        if (slotUsageChanges.Count > 0 || lastAppliedGrantNumber > 0)
+            return new(partition, StartSequenceNr: null, lastAppliedGrantNumber, [.. slotUsageChanges])
             {
                 Limits = State.Limits,
             };
@@ -47,7 +47,7 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
     /// <summary>Places the attempts that were granted a slot. Those that cannot be placed wait again.</summary>
     public void HandleSlotsGranted(PartitionRound round, SlotsGranted granted)
     {
-        lastAppliedGrant = granted.LastGrantNumber;
+        lastAppliedGrantNumber = granted.LastGrantNumber;
         foreach (var attempt in granted.Attempts)
             State.GrantSlot(attempt);
         round.PlanDueJobs(granted.Attempts.Select(a => a.Execution.Job).Distinct().ToList());
@@ -62,9 +62,9 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
             return;
         State.Limits = after;
         // Grant numbers start again in the scheduler's new queue.
-        lastAppliedGrant = 0;
+        lastAppliedGrantNumber = 0;
         needsFullReport = true;
-        var affected = jobs.All.Where(job =>
+        var affected = jobs.AllJobs.Where(job =>
             !before.GetLimitNames(job.Definition).SequenceEqual(after.GetLimitNames(job.Definition))
         );
         foreach (var job in affected.ToList())
@@ -77,7 +77,11 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
             round.ApplyRuleToJob(job.Name, decision =>
             {
                 if (isNewlyLimited)
-                    Results.RevokeUnstartedAttempts(decision, on: null, "a new concurrency limit applies to it");
+                    AttemptResultRules.RevokeUnstartedAttempts(
+                        decision,
+                        on: null,
+                        "a new concurrency limit applies to it"
+                    );
             });
         }
     }

@@ -26,9 +26,9 @@ internal sealed class UpstreamProbeTracker
     public List<UpstreamProbe> TakeDueProbes(JobTable jobs, DateTimeOffset now)
     {
         var due = new List<UpstreamProbe>();
-        if (NextCheckAt is not { } at || !now.HasReached(at, RepeatInterval))
+        if (NextCheckAt is not { } at || !now.HasReachedDeadline(at, RepeatInterval))
             return due;
-        if (now.HasReached(nextResendAt, RepeatInterval))
+        if (now.HasReachedDeadline(nextResendAt, RepeatInterval))
         {
             sentProbes.Clear();
             nextResendAt = now + RepeatInterval;

@@ -124,12 +124,12 @@ internal static class RecordBatches
         result.Reason = ended.Reason;
         result.FinishedAt = ToMillis(ended.FinishedAt);
         proto.Trigger = MapEnum(record.Trigger);
-        proto.Revision = record.Revision;
+        proto.Revision = record.JobRevision;
         proto.Output = record.Output;
         proto.OutputCut = record.TruncatedOutputBytes;
         proto.Keep = keep;
         keep.Keep = record.RetentionPolicy.Keep;
-        proto.Request = record.Request.ToProto();
+        proto.Request = record.ManualRunRequest.ToProto();
         result.Usage = ended.Usage?.ToProto();
         if (record.RetentionPolicy.MaxAge is { } age)
             keep.MaxAge = ToMillis(age);

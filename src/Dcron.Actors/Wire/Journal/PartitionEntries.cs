@@ -28,13 +28,13 @@ internal static class PartitionEntries
         new(manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
 
     /// <summary>Disables compression for a large entry if the store's format does not allow it yet.</summary>
-    public static PartitionEvents WithAllowedFormat(this PartitionEvents entry, FormatGate? gate)
+    public static PartitionEvents WithCompressionIfAllowed(this PartitionEvents entry, FormatGate? gate)
     {
         var mustSkip = IsLargeEnoughToCompress(entry) && gate?.TryEnable(StoreFormat.V2) == false;
         return mustSkip ? entry with { SkipCompression = true } : entry;
     }
 
-    public static PartitionSnapshot WithAllowedFormat(this PartitionSnapshot snapshot, FormatGate? gate)
+    public static PartitionSnapshot WithCompressionIfAllowed(this PartitionSnapshot snapshot, FormatGate? gate)
     {
         var mustSkip = IsLargeEnoughToCompress(snapshot) && gate?.TryEnable(StoreFormat.V2) == false;
         return mustSkip ? snapshot with { SkipCompression = true } : snapshot;

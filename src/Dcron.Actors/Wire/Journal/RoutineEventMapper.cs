@@ -36,7 +36,7 @@ internal sealed class RoutineEventMapper
                 Outcome: Outcome.Succeeded,
                 Reason: "",
                 Dependents.IsEmpty: true,
-                IsOrphan: false
+                BelongsToDeletedJob: false
             } e when IsSameJobWithoutSuffix(e, e.Execution) => FillProto(reusedEndedEvent ??= e.ToProto(), e),
             _ => fact.ToProto(),
         };

@@ -16,7 +16,7 @@ internal sealed class ExportedJobs(
     {
         var response = httpContext.Response;
         var cancel = httpContext.RequestAborted;
-        response.ContentType = JobsBulkApi.NdjsonType;
+        response.ContentType = JobsBulkApi.NdjsonMediaType;
         if (omissionWarnings.Count > 0)
             response.Headers["X-Dcron-Note"] = omissionWarnings.ToArray();
         foreach (var calendar in calendars ?? [])
@@ -31,7 +31,7 @@ internal sealed class ExportedJobs(
 
     private static void Write(Utf8JsonWriter json, CalendarDefinition calendar)
     {
-        json.WriteStartObject(JobsApply.CalendarPropertyName);
+        json.WriteStartObject(BulkJobApplier.CalendarPropertyName);
         CalendarDocument.Write(json, calendar);
         json.WriteEndObject();
     }

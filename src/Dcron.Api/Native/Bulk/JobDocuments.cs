@@ -30,7 +30,7 @@ internal static class JobDocuments
         {
             while (await MoveToNextDocumentAsync(documents))
             {
-                measured.Reset();
+                measured.ResetByteCount();
                 yield return documents.Current;
             }
         }
@@ -67,7 +67,7 @@ internal static class JobDocuments
             set => throw new NotSupportedException();
         }
 
-        public void Reset() => bytesSinceReset = 0;
+        public void ResetByteCount() => bytesSinceReset = 0;
 
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer,

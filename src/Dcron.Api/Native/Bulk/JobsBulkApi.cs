@@ -7,12 +7,17 @@ namespace Dcron.Api.Native.Bulk;
 /// <summary>Endpoints that apply and export jobs in bulk. Documents are streamed in both directions.</summary>
 internal static class JobsBulkApi
 {
-    public const string NdjsonType = "application/x-ndjson";
+    public const string NdjsonMediaType = "application/x-ndjson";
 
     /// <summary>100,000 jobs take about 30 MB.</summary>
     private const long MaxApplyBodyBytes = 1L << 30;
 
-    private static readonly string[] AcceptedNdjsonMediaTypes = [NdjsonType, "application/ndjson", "application/jsonl"];
+    private static readonly string[] AcceptedNdjsonMediaTypes =
+    [
+        NdjsonMediaType,
+        "application/ndjson",
+        "application/jsonl",
+    ];
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -47,7 +52,7 @@ internal static class JobsBulkApi
                 )
             )
             .WithBody("NamedJob", many: true)
-            .WithBody("NamedJob", NdjsonType)
+            .WithBody("NamedJob", NdjsonMediaType)
             .Returns(200, "Applied");
         api.MapGet("/jobs:export", ExportAsync)
             .Needs(Right.See)
@@ -66,19 +71,19 @@ internal static class JobsBulkApi
                         + "`paused` field. Earlier releases reject these lines."
                 )
             )
-            .Returns(200, "ExportedLine", type: NdjsonType);
+            .Returns(200, "ExportedLine", type: NdjsonMediaType);
     }
 
     private static async Task<IResult> ApplyAsync(
         HttpContext http,
         CallerContext access,
         GuardedClient client,
-        JobWarner warner,
+        JobWarningProvider warner,
         TimeProvider clock
     )
     {
         var query = new QueryReader(http.Request, "owner", "prune", "dryRun", "paused");
-        var owner = ReadOwner(query);
+        var owner = ReadOwnerLabel(query);
         var prune = query.GetFlag("prune");
         var dryRun = query.GetFlag("dryRun");
         var paused = query.GetFlag("paused");
@@ -91,7 +96,7 @@ internal static class JobsBulkApi
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
             size.MaxRequestBodySize = MaxApplyBodyBytes;
 
-        var apply = new JobsApply(access.RequirePermission(Right.Edit), client, clock, owner, dryRun, paused);
+        var apply = new BulkJobApplier(access.RequirePermission(Right.Edit), client, clock, owner, dryRun, paused);
         var documents = JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted);
         await apply.ApplyAsync(documents, http.RequestAborted);
         if (prune)
@@ -108,8 +113,8 @@ internal static class JobsBulkApi
     private static AppliedJobResponse ToResponse(AppliedJob applied) =>
         new(
             applied.ItemNumber,
-            applied.Job.Length > 0 ? applied.Job : null,
-            applied.Calendar,
+            applied.JobName.Length > 0 ? applied.JobName : null,
+            applied.CalendarName,
             applied.Result,
             applied.UnconfirmedNodes,
             applied.Warnings,
@@ -124,23 +129,23 @@ internal static class JobsBulkApi
     )
     {
         var query = new QueryReader(http.Request, "owner", "full");
-        var owner = ReadOwner(query);
+        var owner = ReadOwnerLabel(query);
         var full = query.GetFlag("full");
         if (query.ValidationError is { } refusal)
             return refusal;
-        var all = (await JobReads.ReadAllAsync(http, projection, clock)).Jobs;
+        var all = (await JobReader.ReadAllAsync(http, projection, clock)).Jobs;
         IReadOnlyCollection<JobView> jobs = owner is { } label ? [.. all.Where(j => label.IsSetOn(j.Definition))] : all;
         return await JobsExport.CreateAsync(jobs, full, client, http.RequestAborted);
     }
 
-    private static JobLabel? ReadOwner(QueryReader query)
+    private static JobLabel? ReadOwnerLabel(QueryReader query)
     {
         if (query.GetText("owner") is not { } text)
             return null;
         var wrong = text.Length == 0 ? "is empty" : JobLabel.WhyInvalidValue(text);
         if (wrong is not null)
             query.AddError("owner", wrong, "team-a");
-        return new JobLabel(JobsApply.OwnerLabel, text);
+        return new JobLabel(BulkJobApplier.OwnerLabel, text);
     }
 
     private static ApiProblem? ValidateContentType(HttpRequest request, out bool asLines)
@@ -148,6 +153,6 @@ internal static class JobsBulkApi
         asLines =
             MediaTypeHeaderValue.TryParse(request.ContentType, out var type)
             && AcceptedNdjsonMediaTypes.Contains(type.MediaType.Value, StringComparer.OrdinalIgnoreCase);
-        return asLines ? null : JsonBody.ValidateContentType(request, NdjsonType);
+        return asLines ? null : JsonBody.ValidateContentType(request, NdjsonMediaType);
     }
 }

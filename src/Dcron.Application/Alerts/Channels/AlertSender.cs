@@ -6,7 +6,7 @@ namespace Dcron.Application.Alerts.Channels;
 public sealed partial class AlertSender(
     AlertSettings settings,
     HttpSender http,
-    OAuthTokens oauthTokens,
+    OAuthTokenProvider oauthTokens,
     TimeProvider clock,
     ILogger<AlertSender> log
 ) : IAlertSender
@@ -21,15 +21,15 @@ public sealed partial class AlertSender(
 
     public required Func<RunReportQuery, CancellationToken, Task<RunReportDigest>> DigestGenerator { get; init; }
 
-    public async Task<Receipt> SendAsync(AlertMessage message, CancellationToken cancel)
+    public async Task<DeliveryResult> SendAsync(AlertMessage message, CancellationToken cancel)
     {
         var delivery = message.Delivery;
         var channel = settings.Policy.FindChannel(delivery.Channel);
         if (channel is null || (channel.DigestSchedule is null) == message.Alerts.IsEmpty)
-            return new Receipt(DeliveryState.Failed, "the channel is no longer configured on the sending node");
+            return new DeliveryResult(DeliveryState.Failed, "the channel is no longer configured on the sending node");
         // Report a retryable state, so that the notification is delivered once the channel is repaired.
         if (settings.ErrorsByChannel.TryGetValue(channel.Name, out var problem))
-            return new Receipt(DeliveryState.Sending, $"the channel is broken: {problem}");
+            return new DeliveryResult(DeliveryState.Sending, $"the channel is broken: {problem}");
         try
         {
             return channel.DigestSchedule is null
@@ -38,7 +38,7 @@ public sealed partial class AlertSender(
         }
         catch (SchedulerUnavailableException e)
         {
-            return new Receipt(DeliveryState.Sending, $"the digest could not be generated. {e.Message}");
+            return new DeliveryResult(DeliveryState.Sending, $"the digest could not be generated. {e.Message}");
         }
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
@@ -48,7 +48,7 @@ public sealed partial class AlertSender(
         }
     }
 
-    private Task<Receipt> SendAlertsAsync(AlertChannel channel, AlertMessage message, CancellationToken cancel)
+    private Task<DeliveryResult> SendAlertsAsync(AlertChannel channel, AlertMessage message, CancellationToken cancel)
     {
         var notification = new Notification(message, ClusterName, PublicUrl)
         {
@@ -61,7 +61,7 @@ public sealed partial class AlertSender(
                 MaxSections = MaxMailSections,
                 MaxNamesPerField = Routing.MaxAlertsPerMessage,
             };
-            var content = (mail.Subject, mail.Text, MailTemplate.RenderHtml(mail));
+            var content = (mail.Subject, mail.PlainTextBody, MailTemplate.RenderHtml(mail));
             return SendMailAsync(channel, message.Delivery, content, cancel);
         }
 
@@ -69,7 +69,7 @@ public sealed partial class AlertSender(
         return http.SendAsync(target, RenderBody(notification), withoutOutput, message.Delivery.Id, cancel);
 
         byte[] RenderBody(Notification full) =>
-            SizeLimit.RenderWithinLimit(full, target.MaxBodyBytes, fitted => channel.Type switch
+            NotificationSizeLimiter.RenderWithinLimit(full, target.MaxBodyBytes, fitted => channel.Type switch
                 {
                     "slack" => JsonPayloads.RenderSlack(fitted),
                     "teams" => JsonPayloads.RenderTeams(fitted),
@@ -78,20 +78,24 @@ public sealed partial class AlertSender(
                 });
     }
 
-    private async Task<Receipt> SendDigestAsync(AlertChannel channel, Delivery delivery, CancellationToken cancel)
+    private async Task<DeliveryResult> SendDigestAsync(
+        AlertChannel channel,
+        Delivery delivery,
+        CancellationToken cancel
+    )
     {
         var digest = settings.DigestsByChannel[channel.Name];
         if (
             !RunReportWindow.TryParse(digest.ReportWindow, delivery.CreatedAt, digest.Zone, out var window, out var why)
         )
-            return new Receipt(DeliveryState.Failed, why);
-        var query = new RunReportQuery(window) { Label = digest.Label, Owner = digest.Owner };
+            return new DeliveryResult(DeliveryState.Failed, why);
+        var query = new RunReportQuery(window) { Label = digest.LabelFilter, Owner = digest.OwnerFilter };
         var letter = await DigestGenerator(query, cancel);
         var content = ($"[{ClusterName}] {letter.Subject}", letter.Text, letter.Html);
         return await SendMailAsync(channel, delivery, content, cancel);
     }
 
-    private Task<Receipt> SendMailAsync(
+    private Task<DeliveryResult> SendMailAsync(
         AlertChannel channel,
         Delivery delivery,
         (string, string, string) content,

@@ -28,11 +28,15 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
 
     /// <param name="delivery">The delivery id, which stays the same across retries so that the receiver can
     /// deduplicate. Null omits it.</param>
-    public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel) =>
-        (await SendRequestAsync(target, body, delivery, cancel)).Receipt;
+    public async Task<DeliveryResult> SendAsync(
+        HttpTarget target,
+        byte[] body,
+        string? delivery,
+        CancellationToken cancel
+    ) => (await SendRequestAsync(target, body, delivery, cancel)).Receipt;
 
     /// <summary>After HTTP 400 or 413, retries once without job output, the part most often rejected.</summary>
-    public async Task<Receipt> SendAsync(
+    public async Task<DeliveryResult> SendAsync(
         HttpTarget target,
         byte[] body,
         Func<byte[]> withoutOutput,
@@ -77,7 +81,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
     private static bool IsContentType((string Name, string Value) header) =>
         header.Name.Equals(ContentTypeHeader, StringComparison.OrdinalIgnoreCase);
 
-    private async Task<(Receipt Receipt, int? Status)> SendRequestAsync(
+    private async Task<(DeliveryResult Receipt, int? Status)> SendRequestAsync(
         HttpTarget target,
         byte[] body,
         string? delivery,
@@ -92,12 +96,12 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
             var status = (int)answer.StatusCode;
             var code =
-                status >= 400 && target.ReturnsErrorCodes ? await ReadErrorCodeAsync(answer, target, both.Token) : "";
+                status >= 400 && target.HasErrorCodeInBody ? await ReadErrorCodeAsync(answer, target, both.Token) : "";
             var receipt = status switch
             {
-                < 300 => new Receipt(DeliveryState.Delivered, $"HTTP {status}"),
+                < 300 => new DeliveryResult(DeliveryState.Delivered, $"HTTP {status}"),
                 < 400 => Failed($"HTTP {status}; redirects are not followed, so configure the target URL"),
-                >= 500 or 408 or 429 => new Receipt(DeliveryState.Sending, $"HTTP {status} {code}".TrimEnd())
+                >= 500 or 408 or 429 => new DeliveryResult(DeliveryState.Sending, $"HTTP {status} {code}".TrimEnd())
                 {
                     RetryAfter = GetRetryAfterDelay(answer),
                 },
@@ -109,15 +113,18 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         }
         catch (HttpRequestException e)
         {
-            return (new Receipt(DeliveryState.Sending, DescribeConnectionError(e) + DescribeProxy(target.Url)), null);
+            return (
+                new DeliveryResult(DeliveryState.Sending, DescribeConnectionError(e) + DescribeProxy(target.Url)),
+                null
+            );
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             var detail = $"timed out after {RequestTimeout.TotalSeconds:0} s{DescribeProxy(target.Url)}";
-            return (new Receipt(DeliveryState.Sending, detail), null);
+            return (new DeliveryResult(DeliveryState.Sending, detail), null);
         }
 
-        static Receipt Failed(string reason) => new(DeliveryState.Failed, reason);
+        static DeliveryResult Failed(string reason) => new(DeliveryState.Failed, reason);
     }
 
     private TimeSpan? GetRetryAfterDelay(HttpResponseMessage answer)

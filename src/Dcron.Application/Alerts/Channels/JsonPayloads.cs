@@ -41,7 +41,7 @@ internal static class JsonPayloads
             (section.Link is null ? $"*{Escape(section.Headline)}*" : $"*<{section.Link}|{Escape(section.Headline)}>*")
             + $" ({Escape(notification.ClusterName)})"
             + string.Concat(section.Fields.Select(fact => $"\n{fact.Name}: {Escape(fact.Value)}"))
-            + (section.Output.Length > 0 ? $"\n```\n{Escape(section.Output)}\n```" : "")
+            + (section.OutputTail.Length > 0 ? $"\n```\n{Escape(section.OutputTail)}\n```" : "")
         );
         var body = new { text = string.Join("\n\n", sections), unfurl_links = false };
         return JsonSerializer.SerializeToUtf8Bytes(body, Options);
@@ -60,8 +60,8 @@ internal static class JsonPayloads
             var headline = $"{section.Headline} ({notification.ClusterName})";
             body.Add(Line(headline, "Large", "Bolder", section.IsProblem ? "Attention" : "Good"));
             body.AddRange(section.Fields.Select(fact => Line($"{fact.Name}: {fact.Value}")));
-            if (section.Output.Length > 0)
-                body.Add(Line(section.Output, "Small", fontType: "Monospace"));
+            if (section.OutputTail.Length > 0)
+                body.Add(Line(section.OutputTail, "Small", fontType: "Monospace"));
             var actions = section
                 .Fields.Where(fact => fact.Name == Notification.RunbookFieldName)
                 .Prepend((Name: "Open", Value: section.Link ?? ""))

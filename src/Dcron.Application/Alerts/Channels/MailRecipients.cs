@@ -25,9 +25,9 @@ internal sealed class MailRecipients
     public List<MailboxAddress> ValidAddresses { get; } = [];
 
     public void RecordRejection(MailboxAddress mailbox, SmtpStatusCode status, string text) =>
-        rejections.Add((mailbox.Address, SmtpReplies.IsPermanentFailure(status), $"{(int)status} {text}"));
+        rejections.Add((mailbox.Address, SmtpReplyRecorder.IsPermanentFailure(status), $"{(int)status} {text}"));
 
-    public Receipt CreateAcceptedReceipt()
+    public DeliveryResult CreateAcceptedReceipt()
     {
         var detail = string.Join(", ", DescribeProblems().Prepend("accepted by the mail server"));
         var deferred = rejections.Where(one => !one.IsPermanent).Select(one => configuredTextByAddress[one.Address]);
@@ -36,7 +36,7 @@ internal sealed class MailRecipients
 
     /// <summary>Creates the receipt for a message that no recipient accepted. The whole message is retried, unless
     /// every rejection is permanent.</summary>
-    public Receipt CreateAllRejectedReceipt() =>
+    public DeliveryResult CreateAllRejectedReceipt() =>
         new(
             rejections.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending,
             string.Join(", ", DescribeProblems())

@@ -10,7 +10,7 @@ using MimeKit;
 namespace Dcron.Application.Alerts.Channels;
 
 /// <summary>Submits one email to the SMTP server.</summary>
-public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeProvider clock)
+public sealed class MailSender(SmtpSettings smtp, OAuthTokenProvider oauthTokens, TimeProvider clock)
 {
     private static readonly TimeSpan SubmitTimeout = TimeSpan.FromSeconds(30),
         QuitTimeout = TimeSpan.FromSeconds(5);
@@ -24,7 +24,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
             ? mailbox
             : null;
 
-    public async Task<Receipt> SendAsync(
+    public async Task<DeliveryResult> SendAsync(
         string delivery,
         IReadOnlyList<string> to,
         (string Subject, string Text, string Html) content,
@@ -32,10 +32,10 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
     )
     {
         if (to.Count == 0)
-            return new Receipt(DeliveryState.Failed, "the channel no longer has any recipients");
+            return new DeliveryResult(DeliveryState.Failed, "the channel no longer has any recipients");
         var recipients = new MailRecipients(to);
         if (recipients.ValidAddresses.Count == 0)
-            return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
+            return new DeliveryResult(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
         var body = new BodyBuilder { TextBody = content.Text, HtmlBody = content.Html }.ToMessageBody();
         var subject = content.Subject.ReplaceLineEndings(" ");
         using var mail = new MimeMessage([smtp.From], recipients.ValidAddresses, subject, body)
@@ -45,7 +45,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
         };
         mail.Headers.Add("Auto-Submitted", "auto-generated");
         using var deadline = new Deadline(clock, cancel);
-        var replies = new SmtpReplies(smtp.User, smtp.Password);
+        var replies = new SmtpReplyRecorder(smtp.User, smtp.Password);
         try
         {
             await SubmitAsync(mail, recipients, replies, deadline);
@@ -57,13 +57,18 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
         }
         catch (SmtpCommandException e)
         {
-            var state = SmtpReplies.IsPermanentFailure(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending;
-            return new Receipt(state, $"the mail server returned {(int)e.StatusCode} {replies.Sanitize(e.Message)}");
+            var state = SmtpReplyRecorder.IsPermanentFailure(e.StatusCode)
+                ? DeliveryState.Failed
+                : DeliveryState.Sending;
+            return new DeliveryResult(
+                state,
+                $"the mail server returned {(int)e.StatusCode} {replies.Sanitize(e.Message)}"
+            );
         }
         catch (Exception e)
             when (!cancel.IsCancellationRequested && DescribeRetryableError(e, replies, deadline) is { } detail)
         {
-            return new Receipt(DeliveryState.Sending, detail);
+            return new DeliveryResult(DeliveryState.Sending, detail);
         }
     }
 
@@ -89,7 +94,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
     }
 
     // Configuration errors are retried too, so that delivery succeeds once they are fixed.
-    private string? DescribeRetryableError(Exception e, SmtpReplies replies, Deadline deadline) =>
+    private string? DescribeRetryableError(Exception e, SmtpReplyRecorder replies, Deadline deadline) =>
         e switch
         {
             OAuthException => $"cannot get an OAuth token: {e.Message}; check {smtp.ConfigSection}.oauth",
@@ -107,7 +112,12 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
             _ => null,
         };
 
-    private async Task SubmitAsync(MimeMessage mail, MailRecipients recipients, SmtpReplies replies, Deadline deadline)
+    private async Task SubmitAsync(
+        MimeMessage mail,
+        MailRecipients recipients,
+        SmtpReplyRecorder replies,
+        Deadline deadline
+    )
     {
         var token = smtp.OAuth is { } oauth ? await oauthTokens.GetAsync(oauth, deadline.Token) : null;
         // Connect the socket here, because EHLO may need its local address.
@@ -134,7 +144,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
     private async Task AuthenticateAsync(
         SmtpClient client,
         string? token,
-        SmtpReplies replies,
+        SmtpReplyRecorder replies,
         CancellationToken cancel
     )
     {
@@ -176,7 +186,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens oauthTokens, TimeP
     }
 
     /// <summary>Continues after a refused recipient, where MailKit would abort the message for everyone.</summary>
-    private sealed class Client(MailRecipients recipients, SmtpReplies replies) : SmtpClient(replies)
+    private sealed class Client(MailRecipients recipients, SmtpReplyRecorder replies) : SmtpClient(replies)
     {
         protected override void OnRecipientNotAccepted(
             MimeMessage message,

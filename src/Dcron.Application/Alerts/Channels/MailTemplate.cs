@@ -27,8 +27,8 @@ internal static class MailTemplate
                 section.IsProblem ? "#d9453d" : "#2e9960"
             )}">
             <h2 style="margin:0 0 6px;font-size:18px">{HtmlEncode(section.Headline)}</h2>
-            <table style="border-collapse:collapse">{string.Concat(section.Fields.Select(RenderFact))}</table>
-            {RenderOutput(section.Output)}{(
+            <table style="border-collapse:collapse">{string.Concat(section.Fields.Select(RenderField))}</table>
+            {RenderOutput(section.OutputTail)}{(
                 section.Link is { } link
                     ? $"<p style=\"margin:8px 0 0\"><a href=\"{HtmlEncode(link)}\">Open in Dcron</a></p>"
                     : ""
@@ -36,7 +36,7 @@ internal static class MailTemplate
             </div>
             """;
 
-    private static string RenderFact((string Name, string Value) fact) =>
+    private static string RenderField((string Name, string Value) fact) =>
         $"""<tr valign="top"><td style="width:96px;padding:1px 12px 1px 0;white-space:nowrap;opacity:.75">{fact.Name}</td>"""
         + (
             fact.Name == Notification.RunbookFieldName

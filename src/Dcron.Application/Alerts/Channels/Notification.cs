@@ -9,7 +9,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
     private const int ShortListMaxNames = 30,
         ShortListMaxChars = 800;
 
-    private readonly List<List<Alert>> alertsByReason = AlertWords.GroupByReason(Message.Alerts);
+    private readonly List<List<Alert>> alertsByReason = AlertFormatter.GroupByReason(Message.Alerts);
 
     /// <summary>The time zone in which times are shown.</summary>
     public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
@@ -46,7 +46,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
         }
     }
 
-    public string Text => string.Join("\n\n", Sections.Select(section => string.Join('\n', ToLines(section))));
+    public string PlainTextBody => string.Join("\n\n", Sections.Select(section => string.Join('\n', ToLines(section))));
 
     public string? GetPageUrl(string page) => PublicUrl is null ? null : $"{PublicUrl.AbsoluteUri.TrimEnd('/')}/{page}";
 
@@ -75,7 +75,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
         [
             section.Headline,
             .. section.Fields.Select(fact => $"{fact.Name}: {fact.Value}"),
-            .. section.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => "    " + line),
+            .. section.OutputTail.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => "    " + line),
             .. section.Link is null ? [] : new[] { section.Link },
         ];
 
@@ -117,7 +117,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
             ("Affected", isLong ? affected : ""),
             ("Output from", many && GetOutputTail(first).Length > 0 ? first.Subject : ""),
         ];
-        var headline = AlertWords.FormatHeadline(first, same.Count);
+        var headline = AlertFormatter.FormatHeadline(first, same.Count);
         var fields = facts.Where(fact => fact.Value.Length > 0);
         return new Section(headline, IsProblem(first), [.. fields], GetOutputTail(first), GetPageUrl(first.Page));
 
@@ -148,7 +148,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
         string Headline,
         bool IsProblem,
         IReadOnlyList<(string Name, string Value)> Fields,
-        string Output,
+        string OutputTail,
         string? Link
     );
 }

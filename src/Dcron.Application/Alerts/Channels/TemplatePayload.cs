@@ -12,7 +12,7 @@ public static class TemplatePayload
         ["Id"] = b => b.Message.Delivery.Id,
         ["Cluster"] = b => b.ClusterName,
         ["Title"] = b => b.Title,
-        ["Text"] = b => b.Text,
+        ["Text"] = b => b.PlainTextBody,
         ["Count"] = b => $"{b.Message.Alerts.Length + b.Message.Delivery.Omitted}",
         ["Kind"] = b => b.PrimaryAlert.Kind.ToName(),
         ["Action"] = b => b.PrimaryAlert.Kind == AlertKind.Recovered ? "resolve" : "trigger",

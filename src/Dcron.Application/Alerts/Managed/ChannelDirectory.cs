@@ -9,18 +9,18 @@ public sealed partial class ChannelDirectory
 {
     private readonly Lock refreshLock = new();
     private readonly Reloadable<AlertSettings> fileSettings;
-    private readonly ChannelCopy managedChannelCache;
+    private readonly ChannelReplica managedChannelCache;
     private readonly ILogger log;
     private volatile AlertSettings effectiveSettings;
     private HashSet<(string Channel, string Problem)> loggedProblems = [];
 
-    public ChannelDirectory(Reloadable<AlertSettings> files, ChannelCopy copy, ILogger<ChannelDirectory> log)
+    public ChannelDirectory(Reloadable<AlertSettings> files, ChannelReplica copy, ILogger<ChannelDirectory> log)
     {
         fileSettings = files;
         managedChannelCache = copy;
         this.log = log;
         effectiveSettings = files.Value;
-        Policies = new(effectiveSettings.Policy);
+        EffectivePolicy = new(effectiveSettings.Policy);
         files.Subscribe(_ => Refresh());
         copy.Current.Subscribe(_ => Refresh());
     }
@@ -32,7 +32,7 @@ public sealed partial class ChannelDirectory
 
     public AlertSettings EffectiveSettings => effectiveSettings;
 
-    public Reloadable<AlertPolicy> Policies { get; }
+    public Reloadable<AlertPolicy> EffectivePolicy { get; }
 
     private void Refresh()
     {
@@ -42,7 +42,7 @@ public sealed partial class ChannelDirectory
             var managed = managedChannelCache.Current.Value;
             var isOverridden = managed.Channels.ToLookup(channel => own.Policy.FindChannel(channel.Name) is not null);
             effectiveSettings = MergeManagedChannels(own, [.. isOverridden[false]], managed.EncryptionKeys);
-            Policies.Set(effectiveSettings.Policy);
+            EffectivePolicy.Set(effectiveSettings.Policy);
 
             HashSet<(string Channel, string Problem)> problems =
             [

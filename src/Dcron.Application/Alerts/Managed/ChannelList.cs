@@ -13,14 +13,14 @@ public enum ChannelStatus
 
 /// <summary>A notification channel and its status.</summary>
 /// <param name="ManagedDefinition">Null if the channel is defined in a configuration file.</param>
-/// <param name="Problem">Empty if the status is ok.</param>
+/// <param name="StatusReason">Empty if the status is ok.</param>
 public sealed record ChannelInfo(
     string Name,
     string Type,
     string SubscriptionSummary,
     ManagedChannel? ManagedDefinition,
     ChannelStatus Status,
-    string Problem
+    string StatusReason
 )
 {
     public Delivery? LatestDelivery { get; init; }
@@ -29,7 +29,7 @@ public sealed record ChannelInfo(
 /// <summary>Lists the notification channels with their status. It performs no authorization.</summary>
 public sealed class ChannelList(
     IChannelClient client,
-    ChannelCopy channelReplica,
+    ChannelReplica channelReplica,
     ChannelDirectory directory,
     IAlertClient alerts
 )
@@ -81,6 +81,6 @@ public sealed class ChannelList(
         if (info.Status != ChannelStatus.Ok || latest is null or { State: DeliveryState.Delivered })
             return info with { LatestDelivery = latest };
         var problem = $"its latest delivery {(latest.IsOver ? "failed" : "is being retried")}: {latest.Detail}";
-        return info with { LatestDelivery = latest, Status = ChannelStatus.Failing, Problem = problem };
+        return info with { LatestDelivery = latest, Status = ChannelStatus.Failing, StatusReason = problem };
     }
 }

@@ -13,7 +13,7 @@ public sealed record ChannelSaved(ChannelInfo Channel, JobChange Change, Immutab
 public sealed class ChannelService(
     CallerContext access,
     IChannelClient client,
-    ChannelCopy channelReplica,
+    ChannelReplica channelReplica,
     ChannelDirectory directory,
     ChannelList channelList
 )

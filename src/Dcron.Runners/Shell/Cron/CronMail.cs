@@ -9,14 +9,14 @@ namespace Dcron.Runners.Shell.Cron;
 /// <param name="MaxOutputBytes">Maximum bytes of output, or 0 for no limit.</param>
 internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
 {
-    /// <summary>Null if <see cref="Problem"/> prevents sending.</summary>
+    /// <summary>Null if <see cref="UndeliverableReason"/> prevents sending.</summary>
     public Launch? SendmailLaunch { get; init; }
 
     /// <summary>The unmasked headers, including the terminating empty line.</summary>
     public string Headers { get; init; } = "";
 
     /// <summary>Why the mail cannot be sent. It appears in the output only if the run has something to mail.</summary>
-    public string Problem { get; init; } = "";
+    public string UndeliverableReason { get; init; } = "";
 
     /// <summary>Blocks on the file system and the account database.</summary>
     /// <returns>Null if the run sends no mail.</returns>
@@ -28,11 +28,11 @@ internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
         if (to?.Trim() is "")
             return null;
 
-        var mail = new CronMail(cron.MailsOnlyFailures, run.Rules.Policy.OutputFileLimit);
+        var mail = new CronMail(cron.MailsOnlyFailures, run.Rules.Policy.MaxOutputFileBytes);
         try
         {
             var account = CronEnvironment.ApplyCrontabVariables(work, cron).User is { } user
-                ? Launch.FindAccount(user, Unix.Current, run.Node)
+                ? Launch.FindAccount(user, Unix.Current, run.NodeName)
                 : CronEnvironment.GetNodeAccount();
             const StringSplitOptions trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
             var recipients = (to ?? account.Name).Split(',', trimmed);
@@ -43,7 +43,7 @@ internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
             to = string.Join(',', recipients);
             // Headers use the unresolved secret references, because a short secret cannot be masked.
             var headers = FormatHeaders(run.UnresolvedWork as ShellWork ?? work, to, account, cron.Flavor);
-            var sendmail = CreateSendmailLaunch(program, to, account, run.Node);
+            var sendmail = CreateSendmailLaunch(program, to, account, run.NodeName);
             return mail with { SendmailLaunch = sendmail, Headers = headers };
         }
         catch (CannotStartException fault)
@@ -51,7 +51,7 @@ internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
             return WithProblem(fault.Message);
         }
 
-        CronMail WithProblem(string problem) => mail with { Problem = problem };
+        CronMail WithProblem(string problem) => mail with { UndeliverableReason = problem };
     }
 
     // Omits the crontab's variables, because setpriv starts as root and sendmail is often setuid.

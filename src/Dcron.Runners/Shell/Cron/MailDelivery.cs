@@ -7,7 +7,7 @@ internal static class MailDelivery
 {
     /// <summary>How long an attempt's result waits for sendmail, so that a failure can be added to its
     /// output.</summary>
-    public static readonly TimeSpan MaxResultDelay = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan MaxAttemptResultDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>The timeout is long, because some sendmail programs have no queue and talk directly to a slow
     /// server.</summary>
@@ -23,7 +23,12 @@ internal static class MailDelivery
         {
             using var child = ChildProcess.Start(sendmail with { SamplesMemory = false });
             var sendmailOutput = new OutputBuffer(MaxErrorBytes);
-            var pipe = new OutputPipe(child.Output[0], new EncodedOutput(Encoding.UTF8, sendmailOutput), null, clock);
+            var pipe = new OutputPipe(
+                child.Output[0],
+                new TranscodingOutputWriter(Encoding.UTF8, sendmailOutput),
+                null,
+                clock
+            );
             var isComplete = await WriteAsync(child.Input!, headers, body, timeout.Token);
             var exit = await child.Exited.WaitAsync(timeout.Token);
             await pipe

@@ -17,8 +17,8 @@ internal enum PamUse
 /// <param name="WrapperCommandLine">The wrapper's command line.</param>
 internal sealed record PamRequest(ImmutableArray<string> WrapperCommandLine, Account Account, PamUse PamMode)
 {
-    /// <summary>A <see cref="TextBlock"/> of variables that PAM's variables override. The launch's variables override
-    /// both.</summary>
+    /// <summary>A <see cref="NulTerminatedStrings"/> of variables that PAM's variables override. The launch's variables
+    /// override both.</summary>
     public ReadOnlyMemory<byte> InheritedEnvironment { get; init; }
 
     /// <summary>Used if the user cannot enter the working directory. If empty, the command fails to start
@@ -43,19 +43,19 @@ internal sealed record PamRequest(ImmutableArray<string> WrapperCommandLine, Acc
             return null;
         if (wrapper.IsDefaultOrEmpty)
             throw new CannotStartException(
-                $"node {run.Node} cannot open a PAM session, which needs root on Linux; remove 'pam' or target another node"
+                $"node {run.NodeName} cannot open a PAM session, which needs root on Linux; remove 'pam' or target another node"
             );
         return new(wrapper, account ?? CronEnvironment.GetNodeAccount(), PamUse.Required);
     }
 
-    /// <summary>Encodes four length-prefixed <see cref="TextBlock"/>s, which the wrapper passes unchanged to the C
-    /// library. Only ever append strings and blocks, because an upgrade replaces the wrapper under a running
+    /// <summary>Encodes four length-prefixed <see cref="NulTerminatedStrings"/>s, which the wrapper passes unchanged to
+    /// the C library. Only ever append strings and blocks, because an upgrade replaces the wrapper under a running
     /// shim.</summary>
     public byte[] Encode(Launch launch)
     {
         ReadOnlyMemory<byte>[] blocks =
         [
-            TextBlock.Encode([
+            NulTerminatedStrings.Encode([
                 $"{(int)PamMode}",
                 Account.Name,
                 $"{Account.Uid}",
@@ -63,9 +63,9 @@ internal sealed record PamRequest(ImmutableArray<string> WrapperCommandLine, Acc
                 launch.WorkingDirectory,
                 FallbackDirectory,
             ]),
-            TextBlock.Encode([launch.Program, .. launch.Arguments]),
+            NulTerminatedStrings.Encode([launch.Program, .. launch.Arguments]),
             InheritedEnvironment,
-            launch.EncodedEnvironment ?? TextBlock.Encode(launch.Environment),
+            launch.EncodedEnvironment ?? NulTerminatedStrings.Encode(launch.Environment),
         ];
         using var bytes = new MemoryStream();
         foreach (var block in blocks)

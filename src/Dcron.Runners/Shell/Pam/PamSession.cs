@@ -8,12 +8,12 @@ namespace Dcron.Runners.Shell.Pam;
 /// <summary>Opens a PAM session, forks the command, waits for it and closes the session.</summary>
 /// <remarks>pam_limits may leave this process far above its own memory and file limits, and without CAP_SYS_RESOURCE it
 /// cannot raise them again. The runtime and posix_spawn fail in that state, but fork does not. So the methods marked
-/// <see cref="Precompiled"/> must not need the runtime: they call only each other and a <see cref="NativeFunction"/>,
-/// and never allocate or throw. That also makes them safe in the forked child.</remarks>
+/// <see cref="PrecompiledMethodOptions"/> must not need the runtime: they call only each other and a
+/// <see cref="NativeFunction"/>, and never allocate or throw. That also makes them safe in the forked child.</remarks>
 internal sealed unsafe class PamSession
 {
     // These options make a method bypass its ReadyToRun code, which would bind its calls lazily.
-    private const MethodImplOptions Precompiled =
+    private const MethodImplOptions PrecompiledMethodOptions =
         MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining;
 
     private const int PamSilent = 0x8000,
@@ -67,9 +67,9 @@ internal sealed unsafe class PamSession
     private readonly nint user,
         uid,
         gid,
-        directory,
+        workingDirectory,
         fallbackDirectory,
-        service,
+        pamServiceName,
         nullDevice;
     private readonly PamUse pamMode;
     private nint pamHandle;
@@ -85,14 +85,14 @@ internal sealed unsafe class PamSession
         user = settings[1];
         uid = ParseNumber(settings[2]);
         gid = ParseNumber(settings[3]);
-        directory = settings[4];
+        workingDirectory = settings[4];
         fallbackDirectory = settings[5];
         nullDevice = FromLibC("fcntl").Call(PamProgram.LastReservedDescriptor, duplicateCloseOnExec);
 
         nint pam = 0;
         var name = pamMode == PamUse.Off ? null : PamProgram.FindService();
         if (name is not null && NativeLibrary.TryLoad("libpam.so.0", out pam))
-            service = Marshal.StringToCoTaskMemUTF8(name);
+            pamServiceName = Marshal.StringToCoTaskMemUTF8(name);
         pamStart = FromLibrary(pam, "pam_start");
         pamSetItem = FromLibrary(pam, "pam_set_item");
         pamAcctMgmt = FromLibrary(pam, "pam_acct_mgmt");
@@ -116,18 +116,18 @@ internal sealed unsafe class PamSession
     private static nint ParseNumber(nint text) =>
         (nint)uint.Parse(Marshal.PtrToStringUTF8(text)!, CultureInfo.InvariantCulture);
 
-    [MethodImpl(Precompiled)]
+    [MethodImpl(PrecompiledMethodOptions)]
     private void RunPrecompiled()
     {
         for (var reserved = PamProgram.ChannelDescriptor + 1; reserved <= PamProgram.LastReservedDescriptor; reserved++)
             close.Call(reserved);
-        if (service == 0 && pamMode == PamUse.Required)
+        if (pamServiceName == 0 && pamMode == PamUse.Required)
             ReportErrnoAndExit(PamReport.NotInstalled);
         // Set groups before PAM, whose modules add more. Root in a restricted container may fail here.
         if (initgroups.Call(user, gid) != 0 && uid != 0)
             ReportErrnoAndExit(PamReport.UserSwitchFailed);
-        if (service != 0)
-            Open();
+        if (pamServiceName != 0)
+            OpenSession();
 
         // Ignore signals, so that a signal sent to all of the service's processes cannot end this process before it
         // closes the session.
@@ -142,7 +142,7 @@ internal sealed unsafe class PamSession
         else
             SendTextReport(PamReport.ProgramStartFailed, strerror.CallForPointer(*errno));
 
-        if (service != 0)
+        if (pamServiceName != 0)
         {
             pamCloseSession.Call(pamHandle, PamSilent);
             pamEnd.Call(pamHandle, pamSetCred.Call(pamHandle, DeleteCredentials | PamSilent));
@@ -151,12 +151,12 @@ internal sealed unsafe class PamSession
         exit.Call(0);
     }
 
-    [MethodImpl(Precompiled)]
-    private void Open()
+    [MethodImpl(PrecompiledMethodOptions)]
+    private void OpenSession()
     {
-        SendTextReport(PamReport.ServiceSelected, service);
+        SendTextReport(PamReport.ServiceSelected, pamServiceName);
         nint started = 0;
-        ExitOnPamError(pamStart.Call(service, user, conversation, (nint)(&started)), PamReport.SessionFailed);
+        ExitOnPamError(pamStart.Call(pamServiceName, user, conversation, (nint)(&started)), PamReport.SessionFailed);
         pamHandle = started;
         ExitOnPamError(pamSetItem.Call(pamHandle, TerminalItem, ttyName), PamReport.SessionFailed);
         ExitOnPamError(pamAcctMgmt.Call(pamHandle, PamSilent), PamReport.AccountDenied);
@@ -168,7 +168,7 @@ internal sealed unsafe class PamSession
     }
 
     // The user's directory and variables are applied only after the change of user.
-    [MethodImpl(Precompiled)]
+    [MethodImpl(PrecompiledMethodOptions)]
     private void ExecCommand()
     {
         for (var number = 1; number <= LastSignal; number++)
@@ -178,7 +178,7 @@ internal sealed unsafe class PamSession
             exit.Call(1);
         if (setgid.Call(gid) != 0 || setuid.Call(uid) != 0)
             ReportErrnoAndExit(PamReport.UserSwitchFailed);
-        if (chdir.Call(directory) != 0)
+        if (chdir.Call(workingDirectory) != 0)
         {
             if (*(byte*)fallbackDirectory == 0)
                 ReportErrnoAndExit(PamReport.ChangeDirectoryFailed);
@@ -188,14 +188,14 @@ internal sealed unsafe class PamSession
 
         clearenv.Call();
         SetEnvironmentVariables(inheritedVariables);
-        if (service != 0)
+        if (pamServiceName != 0)
             SetEnvironmentVariables((nint*)pamGetEnvList.CallForPointer(pamHandle));
         SetEnvironmentVariables(variables);
         execv.Call(arguments[0], (nint)arguments);
         ReportErrnoAndExit(PamReport.ProgramStartFailed);
     }
 
-    [MethodImpl(Precompiled)]
+    [MethodImpl(PrecompiledMethodOptions)]
     private void SetEnvironmentVariables(nint* list)
     {
         if (list is null)
@@ -207,7 +207,7 @@ internal sealed unsafe class PamSession
         }
     }
 
-    [MethodImpl(Precompiled)]
+    [MethodImpl(PrecompiledMethodOptions)]
     private void WaitForChildAndReport(int child)
     {
         for (var stream = 0; stream <= 2; stream++)
@@ -223,7 +223,7 @@ internal sealed unsafe class PamSession
         SendReport(PamReport.CommandExited, status, (nint)(&used), sizeof(Rusage));
     }
 
-    [MethodImpl(Precompiled)]
+    [MethodImpl(PrecompiledMethodOptions)]
     private void ExitOnPamError(int result, PamReport failure)
     {
         if (result == 0)
@@ -234,18 +234,18 @@ internal sealed unsafe class PamSession
         exit.Call(1);
     }
 
-    [MethodImpl(Precompiled)]
+    [MethodImpl(PrecompiledMethodOptions)]
     private void ReportErrnoAndExit(PamReport failure)
     {
         SendTextReport(failure, strerror.CallForPointer(*errno));
         exit.Call(1);
     }
 
-    [MethodImpl(Precompiled)]
+    [MethodImpl(PrecompiledMethodOptions)]
     private void SendTextReport(PamReport kind, nint text) => SendReport(kind, 0, text, strlen.Call(text));
 
     // Uses a single write, so that a killed child leaves no partial report.
-    [MethodImpl(Precompiled)]
+    [MethodImpl(PrecompiledMethodOptions)]
     private bool SendReport(PamReport kind, int value, nint data, int length)
     {
         var header = stackalloc int[] { (int)kind, value, length };

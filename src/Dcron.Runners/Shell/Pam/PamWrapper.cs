@@ -52,7 +52,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
     {
         var variables = new Dictionary<string, string>
         {
-            ["PATH"] = Programs.DefaultPath,
+            ["PATH"] = ProgramResolver.DefaultPath,
             [PamProgram.MarkerVariableName] = "1",
         };
         string[] off = ["gcServer", "gcConcurrent", "TieredCompilation", "EnableDiagnostics", "EnableWriteXorExecute"];

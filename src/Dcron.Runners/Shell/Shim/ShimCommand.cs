@@ -12,13 +12,13 @@ public sealed class ShimCommand
     private readonly TaskCompletionSource<(RunEnd End, ResourceUsage? Usage)> resultSource = new(
         TaskCreationOptions.RunContinuationsAsynchronously
     );
-    private readonly Held description;
+    private readonly Held commandInfo;
 
     internal ShimCommand(ShimConnection shim, AttemptId id, Held description, OutputBuffer output)
     {
         Shim = shim;
         Id = id;
-        this.description = description;
+        this.commandInfo = description;
         Output = output;
     }
 
@@ -27,10 +27,10 @@ public sealed class ShimCommand
     /// <summary>The executor process that started the command.</summary>
     public Incarnation OwnerIncarnation => Shim.OwnerIncarnation;
 
-    public DateTimeOffset StartedAt => DateTimeOffset.FromUnixTimeMilliseconds(description.StartedAt);
+    public DateTimeOffset StartedAt => DateTimeOffset.FromUnixTimeMilliseconds(commandInfo.StartedAt);
 
-    /// <inheritdoc cref="Handover.EncodedAttempt"/>
-    public ReadOnlyMemory<byte> HandoverContext => description.Context.Memory;
+    /// <inheritdoc cref="AdoptionInfo.EncodedAttempt"/>
+    public ReadOnlyMemory<byte> EncodedAttempt => commandInfo.Context.Memory;
 
     /// <summary>A replica of the shim's buffer, with the same offsets.</summary>
     public OutputBuffer Output { get; }
@@ -46,7 +46,7 @@ public sealed class ShimCommand
 
     internal ShimConnection Shim { get; }
 
-    internal ulong Key => description.Key;
+    internal ulong Key => commandInfo.Key;
 
     internal Action<int>? OnProcessStarted { get; init; }
 

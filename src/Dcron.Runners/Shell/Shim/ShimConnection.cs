@@ -8,7 +8,7 @@ namespace Dcron.Runners.Shell.Shim;
 
 /// <summary>A node's connection to one shim and its commands. If the shim dies, this kills the commands, which would
 /// otherwise run unsupervised.</summary>
-internal sealed class ShimConnection(ShimChannel channel, Action killShim, string node, TimeProvider clock)
+internal sealed class ShimConnection(ShimChannel channel, Action killShim, string nodeName, TimeProvider clock)
 {
     /// <summary>Unanswered pings after which a shim is considered frozen. It is a count and not a timeout, because the
     /// whole machine may have been paused.</summary>
@@ -39,7 +39,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
     /// <summary>Whether the node's next process can attach to the shim, which then keeps each result until the node
     /// releases it.</summary>
-    public bool IsListening { get; set; }
+    public bool SupportsAdoption { get; set; }
 
     public Incarnation OwnerIncarnation { get; private set; }
 
@@ -114,8 +114,8 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
     public void Send(Frame frame) => channel.Send(frame);
 
-    /// <summary>Call this every second. Pings also serve as the heartbeat that resets the shim's <see cref="Fence"/>
-    /// deadlines.</summary>
+    /// <summary>Call this every second. Pings also serve as the heartbeat that resets the shim's
+    /// <see cref="FencingDeadlines"/> deadlines.</summary>
     public void Ping(long stamp)
     {
         int count;
@@ -197,7 +197,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
                 break;
             case Frame.KindOneofCase.Welcome:
                 OwnerIncarnation = new Incarnation(frame.Welcome.Owner);
-                IsListening &= frame.Welcome.WhyNoSocket.Length == 0;
+                SupportsAdoption &= frame.Welcome.WhyNoSocket.Length == 0;
                 handshakeCompletion.TrySetResult(frame.Welcome);
                 break;
             case Frame.KindOneofCase.Began when runningCommands.TryGetValue(frame.Began.Key, out var started):
@@ -217,19 +217,19 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         var unreported = new UnrecordedProcessFinder();
         foreach (var command in abandoned)
         {
-            var reason = $"killed because the shim of node {node} ended while it ran";
+            var reason = $"killed because the shim of node {nodeName} ended while it ran";
             try
             {
                 if ((command.Process ?? unreported.Find(command.Id)) is not { } process)
                     reason =
-                        $"the shim of node {node} ended before it confirmed the start; the command may not have run";
+                        $"the shim of node {nodeName} ended before it confirmed the start; the command may not have run";
                 else if (Session.HasLiveLeaderOrMembers(process, Unix.Current))
                     Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
             }
             catch (IOException fault)
             {
                 reason =
-                    $"the shim of node {node} ended while it ran, and its processes could not be found: {fault.Message}";
+                    $"the shim of node {nodeName} ended while it ran, and its processes could not be found: {fault.Message}";
             }
 
             command.SetResult(new RunEnd(Outcome.Lost, null, reason) { OutputFileResults = [] }, null);

@@ -28,12 +28,12 @@ internal sealed class ShimLauncher(
     /// <summary>Why commands would not survive a node restart although adoption is on, or null.</summary>
     public string? AdoptionProblem { get; private set; }
 
-    private bool ShouldListen => options is { IsAdoptionEnabled: true, SocketFolder: not null };
+    private bool ShouldSupportAdoption => options is { IsAdoptionEnabled: true, SocketFolder: not null };
 
     /// <exception cref="CannotStartException"/>
     public async Task<ShimConnection> StartAsync()
     {
-        var service = ShouldListen ? SystemdService.FindCurrent() : null;
+        var service = ShouldSupportAdoption ? SystemdService.FindCurrent() : null;
         if (service is not null && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped)
             return scoped;
         return await StartAsync(options.ShimCommandLine, hasScope: false);
@@ -77,18 +77,18 @@ internal sealed class ShimLauncher(
         var channel = new ShimChannel(process.Output[0], process.Input!, process.Input!.Dispose);
         var init = new Init
         {
-            Node = options.Node,
+            Node = options.NodeName,
             Owner = options.OwnerIncarnation.Value,
-            SocketFolder = ShouldListen ? ChooseSocketFolder() : "",
+            SocketFolder = ShouldSupportAdoption ? ChooseSocketFolder() : "",
             HasScope = hasScope,
         };
         channel.Send(new Frame { Init = init });
 
-        var connection = new ShimConnection(channel, process.Kill, options.Node, clock)
+        var connection = new ShimConnection(channel, process.Kill, options.NodeName, clock)
         {
             Pid = process.Pid,
             HasSystemdScope = hasScope,
-            IsListening = ShouldListen,
+            SupportsAdoption = ShouldSupportAdoption,
         };
         if (await connection.OpenAsync(options.AttachTimeout) is not { } welcome)
         {

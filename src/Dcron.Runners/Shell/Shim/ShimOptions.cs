@@ -7,7 +7,7 @@ namespace Dcron.Runners.Shell.Shim;
 /// <param name="SocketFolder">An absolute path, or null if the node has no data directory.</param>
 public sealed record ShimOptions(
     ImmutableArray<string> ShimCommandLine,
-    string Node,
+    string NodeName,
     Incarnation OwnerIncarnation,
     string? SocketFolder,
     bool IsAdoptionEnabled

@@ -7,7 +7,7 @@ namespace Dcron.Runners.Shell.Shim;
 /// output.</summary>
 public static class ShimProgram
 {
-    public const string Verb = "shim";
+    public const string SubcommandName = "shim";
 
     /// <summary>Differs from the node's name, so that <c>pkill dcrond</c> stops only the node.</summary>
     public const string ProcessName = "dcron-shim";
@@ -15,7 +15,7 @@ public static class ShimProgram
     /// <summary>Starting a process blocks a thread, and many may be due in the same second.</summary>
     private const int MinWorkerThreads = 16;
 
-    public static ImmutableArray<string> CommandLine => OwnProgram.CommandLine.Add(Verb);
+    public static ImmutableArray<string> CommandLine => CurrentExecutable.CommandLine.Add(SubcommandName);
 
     [UnsupportedOSPlatform("windows")]
     public static int Run()

@@ -18,8 +18,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private static readonly TimeSpan DetachWindow = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
-    private readonly Dictionary<ulong, HeldCommand> commandsByKey = [];
-    private readonly HashSet<HeldCommand> runningCommands = [];
+    private readonly Dictionary<ulong, SupervisedCommand> commandsByKey = [];
+    private readonly HashSet<SupervisedCommand> runningCommands = [];
     private readonly HashSet<Task> outputClosedTasks = [];
     private readonly ConcurrentDictionary<string, Cgroups> cgroupsByFolder = [];
     private Init initMessage = new();
@@ -27,7 +27,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private Socket? listener;
     private ShimChannel? nodeChannel;
     private ITimer? tickTimer;
-    private bool isTicking;
+    private bool isTickScheduled;
     private bool isNodeConfirmedByScheduler;
     private long lastHeartbeatAt = long.MinValue;
     private long terminatedAt;
@@ -201,21 +201,21 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
 
     private void StartCommand(Start start)
     {
-        var command = new HeldCommand(start, clock);
+        var command = new SupervisedCommand(start, clock);
         commandsByKey.Add(command.Key, command);
         runningCommands.Add(command);
         var never = Timeout.InfiniteTimeSpan;
         tickTimer ??= clock.CreateTimer(_ => EnforceDeadlinesAndSendUpdates(), null, never, never);
-        if (!isTicking)
+        if (!isTickScheduled)
             ScheduleTick();
         // Check the fence deadlines before starting. This process may have been frozen since the start request was
         // sent, and the scheduler may have abandoned the attempt.
-        command.EnforceFence(lastHeartbeatAt, bootClock.Milliseconds, initMessage.Node);
+        command.EnforceFencingDeadlines(lastHeartbeatAt, bootClock.ElapsedMilliseconds, initMessage.Node);
         // Starting a process blocks its thread, indefinitely on a hung file system.
         _ = Task.Run(() => RunCommandAsync(command, start));
     }
 
-    private async Task RunCommandAsync(HeldCommand command, Start start)
+    private async Task RunCommandAsync(SupervisedCommand command, Start start)
     {
         try
         {
@@ -229,14 +229,14 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     }
 
     private void ScheduleTick() =>
-        isTicking = runningCommands.Count > 0 && tickTimer!.Change(TickInterval, Timeout.InfiniteTimeSpan);
+        isTickScheduled = runningCommands.Count > 0 && tickTimer!.Change(TickInterval, Timeout.InfiniteTimeSpan);
 
     private Cgroups GetCgroups(string folder) =>
         cgroupsByFolder.GetOrAdd(folder, static its =>
             Cgroups.FromOpenedFolder(its.Length > 0 ? its : Cgroups.FindCurrentFolder())
         );
 
-    private void CompleteCommand(HeldCommand command, Ended result)
+    private void CompleteCommand(SupervisedCommand command, Ended result)
     {
         lock (gate)
         {
@@ -255,7 +255,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
 
     private void EnforceDeadlinesAndSendUpdates()
     {
-        var now = bootClock.Milliseconds;
+        var now = bootClock.ElapsedMilliseconds;
         lock (gate)
         {
             // Check the backlog once per tick and not once per command. Otherwise one verbose command would keep all
@@ -265,7 +265,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
             {
                 command.EnforceTimeout();
                 if (!isNodeConfirmedByScheduler)
-                    command.EnforceFence(lastHeartbeatAt, now, initMessage.Node);
+                    command.EnforceFencingDeadlines(lastHeartbeatAt, now, initMessage.Node);
                 if (command.Result is null && listening is not null)
                     command.SendUpdates(listening);
             }

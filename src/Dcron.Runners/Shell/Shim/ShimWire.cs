@@ -26,9 +26,9 @@ internal static class ShimWire
         {
             start.Limits = new()
             {
-                Memory = limits.MemoryBytes,
+                Memory = limits.MaxMemoryBytes,
                 CpuPercent = limits.CpuPercent,
-                CpuTime = limits.CpuTime.ToWholeMilliseconds(),
+                CpuTime = limits.MaxCpuTime.ToWholeMilliseconds(),
             };
             start.Limits.Processes = limits.MaxProcesses;
             if (limits.Cgroups is { } cgroups)
@@ -106,7 +106,7 @@ internal static class ShimWire
             Job = file.Job.Value,
             Folder = file.Folder,
             FullPath = file.FullPath,
-            RealFolder = file.RealFolder,
+            RealFolder = file.ResolvedFolder,
         };
         proto.Limit = file.MaxBytes;
         proto.IsPrivate = file.IsPrivate;
@@ -149,7 +149,7 @@ internal static class ShimWire
         };
         foreach (var argument in launch.Arguments)
             proto.Arguments.Add(argument);
-        proto.Environment = UnsafeByteOperations.UnsafeWrap(TextBlock.Encode(launch.Environment));
+        proto.Environment = UnsafeByteOperations.UnsafeWrap(NulTerminatedStrings.Encode(launch.Environment));
         if (launch.Stdin is { } stdin)
             proto.Stdin = stdin;
         if (launch.RunAsUser is { } account)
@@ -214,7 +214,7 @@ internal static class ShimWire
         {
             Sendmail = mail.SendmailLaunch is { } sendmail ? ToProto(sendmail) : null,
             Headers = mail.Headers,
-            Problem = mail.Problem,
+            Problem = mail.UndeliverableReason,
             OnlyFailures = mail.MailsOnlyFailures,
             Limit = mail.MaxOutputBytes,
         };
@@ -224,6 +224,6 @@ internal static class ShimWire
         {
             SendmailLaunch = proto.Sendmail is { } sendmail ? ToLaunch(sendmail) : null,
             Headers = proto.Headers,
-            Problem = proto.Problem,
+            UndeliverableReason = proto.Problem,
         };
 }

@@ -27,7 +27,7 @@ public sealed class Shims
     private List<ShimCommand> adoptedCommands = [];
     private Task<ShimConnection>? currentShim;
     private volatile string? startupProblem;
-    private volatile Death? lastCrash;
+    private volatile ShimCrash? lastCrash;
     private bool isDetached;
 
     public Shims(ShimOptions options, TimeProvider clock, IBootClock bootClock, Action<string> warn)
@@ -38,11 +38,11 @@ public sealed class Shims
         logWarning = warn;
         pingTimer = clock.CreateTimer(PingAll, null, PingInterval, PingInterval);
 
-        void PingAll(object? state) => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds));
+        void PingAll(object? state) => GetConnections().ForEach(shim => shim.Ping(bootClock.ElapsedMilliseconds));
     }
 
     /// <summary>The number of running commands that the node's next process could adopt.</summary>
-    public int AdoptableCount
+    public int AdoptableCommandCount
     {
         get
         {
@@ -121,7 +121,7 @@ public sealed class Shims
     /// <summary>Reports that the scheduler has confirmed the adoption, so the shims need not fence the
     /// commands.</summary>
     public void ConfirmAdoption() =>
-        GetConnections().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
+        GetConnections().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.ElapsedMilliseconds }));
 
     /// <summary>Marks a result as acknowledged by the scheduler and the history.
     /// <see cref="ReleaseAcknowledgedResults"/> then notifies its shim.</summary>
@@ -171,7 +171,7 @@ public sealed class Shims
     internal async Task<RunEnd> RunAsync(Command command, Run run, CancellationToken stop)
     {
         if (!TryGetOrStartShim(out var starting))
-            return new RunEnd(Outcome.Lost, null, CutOff.FormatReason(run.Node));
+            return new RunEnd(Outcome.Lost, null, CutOff.FormatReason(run.NodeName));
         var responding = GetResponsiveShimAsync(starting);
         await ((Task)responding).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stop.IsCancellationRequested)
@@ -179,12 +179,12 @@ public sealed class Shims
         if (await responding is not { } shim)
             return await RunAsync(command, run, stop);
         var start = command.ToProto(shim.HasSystemdScope);
-        AddAttemptDetails(start, run, shim.IsListening);
+        AddAttemptDetails(start, run, shim.SupportsAdoption);
         ShimCommand? started;
         lock (gate)
         {
             started = shim.StartCommand(start, run);
-            if (started is not null && shim.IsListening && run.Handover is not null)
+            if (started is not null && shim.SupportsAdoption && run.AdoptionInfo is not null)
                 unacknowledgedCommands[started.Id] = started;
         }
 
@@ -196,7 +196,7 @@ public sealed class Shims
     private async Task<ShimConnection?> GetResponsiveShimAsync(Task<ShimConnection> starting)
     {
         var shim = await starting;
-        if (await shim.IsResponsiveAsync(bootClock.Milliseconds))
+        if (await shim.IsResponsiveAsync(bootClock.ElapsedMilliseconds))
             return shim;
         lock (gate)
         {
@@ -215,11 +215,11 @@ public sealed class Shims
 
     private void AddAttemptDetails(Start start, Run run, bool isAdoptable)
     {
-        start.Stamp = bootClock.Milliseconds;
+        start.Stamp = bootClock.ElapsedMilliseconds;
         start.Held = new Held { OutputLimit = run.Output.Capacity };
         if (run.Attempt.Timeout is { } timeout)
             start.Timeout = timeout.ToWholeMilliseconds();
-        if (run.Handover is not { } handover)
+        if (run.AdoptionInfo is not { } handover)
             return;
         if (handover.MaxNodeDowntime is { } grace)
             start.Fence = grace.ToWholeMilliseconds();
@@ -259,12 +259,12 @@ public sealed class Shims
                 startupProblem =
                     $"Cannot start the shim, so commands fail on this node: {fault.Message}. Check the installation, and restart the node."
             );
-            throw new CannotStartException($"node {options.Node} cannot start its shim: {fault.Message}", fault);
+            throw new CannotStartException($"node {options.NodeName} cannot start its shim: {fault.Message}", fault);
         }
     }
 
     private void RecordCrash(string cause) =>
-        lastCrash = new Death(
+        lastCrash = new ShimCrash(
             clock.GetTimestamp(),
             $"The shim died at {Instants.Format(clock.GetUtcNow())} ({cause}), and any commands in it were lost. "
                 + "Check the node's log, and the kernel's log for an out-of-memory kill."
@@ -276,10 +276,10 @@ public sealed class Shims
         {
             if (socket.Connect() is not { } connected)
                 return null;
-            var shim = new ShimConnection(ShimChannel.FromSocket(connected), KillShim, options.Node, clock)
+            var shim = new ShimConnection(ShimChannel.FromSocket(connected), KillShim, options.NodeName, clock)
             {
                 Pid = socket.ShimProcess.Pid,
-                IsListening = true,
+                SupportsAdoption = true,
             };
             if (await shim.OpenAsync(options.AttachTimeout) is not null)
                 return shim;
@@ -315,5 +315,5 @@ public sealed class Shims
                 : [.. previousShims];
     }
 
-    private sealed record Death(long Timestamp, string Description);
+    private sealed record ShimCrash(long Timestamp, string Description);
 }

@@ -11,8 +11,8 @@ public static partial class WindowsArguments
     private static string QuoteArgument(string argument) =>
         argument.Length > 0 && !argument.Any(c => c == '"' || char.IsWhiteSpace(c))
             ? argument
-            : $"\"{BackslashesBeforeQuote().Replace(argument, "$0$0").Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+            : $"\"{BackslashesToEscapeRegex().Replace(argument, "$0$0").Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     [GeneratedRegex("""(?<!\\)(?>\\+)(?="|\z)""", RegexOptions.None, Timeout.Infinite)]
-    private static partial Regex BackslashesBeforeQuote();
+    private static partial Regex BackslashesToEscapeRegex();
 }

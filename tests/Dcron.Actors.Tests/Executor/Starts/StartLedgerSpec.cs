@@ -38,7 +38,7 @@ public sealed class StartLedgerSpec : IDisposable
         ledger.TryRecordStarts([CreateDueStart("a"), CreateDueStart("b"), CreateDueStart("c")]);
         ledger.RecordResult(Attempt("b").Id, Result);
         ledger.RecordResult(Attempt("c").Id, Result);
-        ledger.RecordSettled(Attempt("c").Id);
+        ledger.RecordResultAcknowledged(Attempt("c").Id);
         ledger.Flush();
 
         using var next = OpenAfterSimulatedCrash();
@@ -140,7 +140,7 @@ public sealed class StartLedgerSpec : IDisposable
         {
             ledger.TryRecordStarts([CreateDueStart($"a{i}")]);
             if (i < 39_990)
-                ledger.RecordSettled(Attempt($"a{i}").Id);
+                ledger.RecordResultAcknowledged(Attempt($"a{i}").Id);
             if (i % 1000 == 0)
                 ledger.Flush();
         }
@@ -188,7 +188,7 @@ public sealed class StartLedgerSpec : IDisposable
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
         var disk = new MemoryStream();
-        var fallback = new FallbackFolder(directory) { Parent = directory };
+        var fallback = new FallbackFolder(directory) { ParentDirectory = directory };
         using (
             var ledger = StartLedger.Open(
                 LedgerPath,
@@ -225,7 +225,7 @@ public sealed class StartLedgerSpec : IDisposable
         using var ledger = StartLedger.Open(null, First, "boot", NoLogger.Instance);
         ledger.TryRecordStarts([CreateDueStart("a")]);
         ledger.RecordResult(Attempt("a").Id, Result);
-        ledger.RecordSettled(Attempt("a").Id);
+        ledger.RecordResultAcknowledged(Attempt("a").Id);
         ledger.Flush();
 
         Assert.True(ledger.MayStartAttempts);
@@ -243,13 +243,13 @@ public sealed class StartLedgerSpec : IDisposable
             new HistoryPolicy(10, TimeSpan.FromDays(2))
         );
 
-    private static DueStart CreateDueStart(string job) =>
+    private static DueAttemptStart CreateDueStart(string job) =>
         new(
             new ArmedAttempt(
                 Attempt(job).Id,
                 Noon,
                 Attempt(job).Trigger,
-                Attempt(job).Revision,
+                Attempt(job).JobRevision,
                 new NoopWork(),
                 null,
                 TimeSpan.Zero,

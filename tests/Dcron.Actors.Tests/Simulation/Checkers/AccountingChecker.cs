@@ -74,7 +74,7 @@ internal sealed class AccountingChecker(JournalReader journal)
             }
             else if (
                 e is JobEvent.Put put
-                && (before is null or { Deleted: true } || !before.Definition.HasSameLaunches(put.Definition))
+                && (before is null or { Deleted: true } || !before.Definition.HasSameWorkAndTiming(put.Definition))
             )
             {
                 var from = state!.Cursor;

@@ -60,10 +60,10 @@ internal sealed class AttemptChecker(JournalReader journal)
                         $"{x.Execution} was killed and is tried again:\n{journal.DescribeEvents(x.Execution)}"
                     );
                     break;
-                case JobEvent.AttemptMoved { To: not null } x:
+                case JobEvent.AttemptMoved { Replacement: not null } x:
                     Require(
-                        !killed.Contains(x.From.Execution),
-                        $"{x.From} was killed and moves on:\n{journal.DescribeEvents(x.From.Execution)}"
+                        !killed.Contains(x.OriginalAttempt.Execution),
+                        $"{x.OriginalAttempt} was killed and moves on:\n{journal.DescribeEvents(x.OriginalAttempt.Execution)}"
                     );
                     break;
             }

@@ -33,7 +33,7 @@ internal sealed class CooldownChecker(JournalReader journal)
                         certainEnd = null;
                         break;
                     case JobEvent.AttemptFinished { Result: { StartedAt: not null } or { Outcome: Outcome.Lost } } x
-                        when !job!.IsOrphan(x.Attempt.Execution):
+                        when !job!.BelongsToDeletedJob(x.Attempt.Execution):
                         latestEnd = Instants.Latest(latestEnd, x.Result.FinishedAt);
                         if (cooldown > TimeSpan.Zero)
                             certainEnd = Instants.Latest(certainEnd, Instants.Earlier(x.Result.FinishedAt, x.At));

@@ -9,7 +9,7 @@ namespace Dcron.Actors.Tests.Simulation.Checkers;
 /// <summary>Guarantee P10: no start is missed silently, and a healthy cluster reports no problem.</summary>
 internal sealed class DroppedStartChecker(World world)
 {
-    private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallThreshold);
+    private static readonly StallThresholds Times = new(SimulatedScheduler.Settings.StallThreshold);
 
     private int ordersUntilDrop;
     private ArmedAttempt? droppedAttempt;
@@ -27,7 +27,7 @@ internal sealed class DroppedStartChecker(World world)
         var partition = world.Partition;
         // Exclude jobs under a concurrency limit, because their backlog is rightly reported as a problem.
         var unlimitedJobs = partition
-            .Jobs.All.Where(job => !partition.SlotState.HasConcurrencyLimit(job.Definition))
+            .Jobs.AllJobs.Where(job => !partition.SlotState.HasConcurrencyLimit(job.Definition))
             .Select(job => job.Name)
             .ToHashSet();
         var misses = partition.SampleWork(world.Now).MissedRuns.RemoveAll(miss => !unlimitedJobs.Contains(miss.Job));
@@ -49,7 +49,8 @@ internal sealed class DroppedStartChecker(World world)
                 continue;
             var job = partition.Jobs.Find(droppedAttempt.Id.Execution.Job);
             if (
-                job?.Find(droppedAttempt.Id.Execution)?.Find(droppedAttempt.Id) is not { IsFinished: false }
+                job?.FindOpenExecution(droppedAttempt.Id.Execution)?.FindAttempt(droppedAttempt.Id)
+                    is not { IsFinished: false }
                 || job.Pause is not null
             )
                 return false;

@@ -57,7 +57,7 @@ internal sealed class FailureGuardChecker(JournalReader journal)
         static List<OpenExecution> ListPlaced(JobState? job) =>
             [
                 .. (job?.Open ?? []).Where(open =>
-                    !job!.IsOrphan(open.Id) && open.Attempts.Any(attempt => attempt.Id.Node.Length > 0)
+                    !job!.BelongsToDeletedJob(open.Id) && open.Attempts.Any(attempt => attempt.Id.Node.Length > 0)
                 ),
             ];
     }

@@ -50,7 +50,7 @@ internal sealed class JournalReader(List<PartitionEvents> entries)
             JobEvent.DueTimesSkipped x => x.After < due && due <= x.Through,
             JobEvent.AttemptPlanned x => x.Execution.Due == due,
             JobEvent.ExecutionKilled x => x.Execution.Due == due,
-            JobEvent.AttemptMoved x => x.From.Execution.Due == due,
+            JobEvent.AttemptMoved x => x.OriginalAttempt.Execution.Due == due,
             JobEvent.AttemptsRevoked x => x.Attempts.Any(a => a.Execution.Due == due),
             JobEvent.ParentEnded x => x.Parent.Due == due,
             JobEvent.JoinSkipped x => x.Due == due,

@@ -40,7 +40,7 @@ internal sealed class PauseChecker(JournalReader journal)
     }
 
     public void RecordRulesReply(PausesApplied reply) =>
-        areRulesConfirmed |= reply.Version == rules.Version && reply.UnresponsiveNodes.Count == 0;
+        areRulesConfirmed |= reply.RulesVersion == rules.Version && reply.UnresponsiveNodes.Count == 0;
 
     public void CheckStart(ArmedAttempt attempt, DateTimeOffset now)
     {

@@ -86,7 +86,7 @@ internal sealed class RevisionChecker(JournalReader journal)
         var all = GetDefinitions(job).Where(d => d.Revision <= revision).Reverse().ToList();
         for (
             var i = 0;
-            i + 1 < all.Count && !all[i].Created && all[i].Definition.HasSameLaunches(all[i + 1].Definition);
+            i + 1 < all.Count && !all[i].Created && all[i].Definition.HasSameWorkAndTiming(all[i + 1].Definition);
             i++
         )
             since = all[i + 1].Revision;

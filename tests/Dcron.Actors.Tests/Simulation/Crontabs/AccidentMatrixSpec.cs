@@ -302,7 +302,7 @@ public sealed class AccidentMatrixSpec
         machine.WriteCrontab(PerNodeLine, OnceLine);
         foreach (
             var open in machine
-                .World.Scheduler.Partition.Jobs.All.SelectMany(job => job.Open)
+                .World.Scheduler.Partition.Jobs.AllJobs.SelectMany(job => job.Open)
                 .Where(open => open.Due <= machine.World.Now)
         )
             machine.World.SendCommand(new JobCommand.Kill(open.Id, "killed"));

@@ -6,13 +6,13 @@ namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
 /// <summary>An earlier release would treat a watched line as an ordinary job, so the storage format must be upgraded
 /// before a line is stored.</summary>
-public sealed class HeldBackFormatSpec : IFormatMark
+public sealed class HeldBackFormatSpec : IStoreFormatMarker
 {
     private StoreFormat format = StoreFormat.V2;
 
-    Task<StoreFormat> IFormatMark.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
+    Task<StoreFormat> IStoreFormatMarker.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
 
-    Task IFormatMark.RaiseFormatAsync(StoreFormat format, CancellationToken cancel) =>
+    Task IStoreFormatMarker.RaiseFormatAsync(StoreFormat format, CancellationToken cancel) =>
         Task.FromResult(this.format = format);
 
     [Fact]

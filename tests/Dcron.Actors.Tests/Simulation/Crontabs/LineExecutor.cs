@@ -39,7 +39,7 @@ internal sealed class LineExecutor
 
     public int Running => ledger.RunningCount;
 
-    public int Queued => ledger.CountWaiting(machine.Clock);
+    public int Queued => ledger.CountWaitingAttempts(machine.Clock);
 
     public void Connect(Action<object> to)
     {

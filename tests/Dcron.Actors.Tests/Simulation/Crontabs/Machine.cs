@@ -98,7 +98,7 @@ internal sealed class Machine(string name, CrontabWorld world)
     /// change.</summary>
     public bool CrashesAfterSaving { get; set; }
 
-    public IReadOnlyList<string> Problems => process?.Sync.Problems ?? [];
+    public IReadOnlyList<string> Problems => process?.Sync.SchedulerReportedProblems ?? [];
 
     public void Tell(object message) => inbox.Add(message);
 
@@ -178,7 +178,7 @@ internal sealed class Machine(string name, CrontabWorld world)
         member!.Tick();
         if (!WatchesCrontabs || IsPlannerFrozen)
             return;
-        var round = planner.RunRound(inbox.FindAll(sync.FilterMessage), Clock);
+        var round = planner.RunRound(inbox.FindAll(sync.TryAcceptMessage), Clock);
         inbox.Clear();
         if (!round.Results.IsEmpty && !LosesResults)
             outbox.Add(round.Results.ToProto().ToCore());

@@ -124,17 +124,17 @@ public sealed class OnceLinesSpec : IDisposable
         var once = Old.ToWatchedLine("a").SanitizedJob;
         var plain = (Old with { IsOnce = false }).ToWatchedLine("b").SanitizedJob;
 
-        Assert.Null(WatchedJobs.SanitizeDeclaration(plain, "a"));
+        Assert.Null(WatchedJobs.SanitizeDeclaredJob(plain, "a"));
         Assert.Null(
-            WatchedJobs.SanitizeDeclaration(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a")
+            WatchedJobs.SanitizeDeclaredJob(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a")
         );
-        Assert.Null(WatchedJobs.SanitizeDeclaration(once with { Name = JobId.Parse("payroll") }, "a"));
+        Assert.Null(WatchedJobs.SanitizeDeclaredJob(once with { Name = JobId.Parse("payroll") }, "a"));
         Assert.Null(
-            WatchedJobs.SanitizeDeclaration(once with { Work = (ShellWork)once.Work with { User = "eve" } }, "a")
+            WatchedJobs.SanitizeDeclaredJob(once with { Work = (ShellWork)once.Work with { User = "eve" } }, "a")
         );
         Assert.Equal(
             once,
-            WatchedJobs.SanitizeDeclaration(
+            WatchedJobs.SanitizeDeclaredJob(
                 once with
                 {
                     Priority = 100,

@@ -177,7 +177,7 @@ public sealed class PlainLinesSpec : IDisposable
         var run = Assert.IsType<JobReply.RunAccepted>(world.Ask(new JobCommand.Run(Id, "m1"))).Execution;
         world.FailOver();
         world.Run(10);
-        Assert.True(world.Scheduler.Partition.HasStarted(new AttemptId(run, "a", 1)));
+        Assert.True(world.Scheduler.Partition.IsAttemptStarted(new AttemptId(run, "a", 1)));
 
         world.Ask(new JobCommand.Kill(run, "enough"));
         world.Run(3);
@@ -267,7 +267,7 @@ public sealed class PlainLinesSpec : IDisposable
         a.Start();
         world.Run(3);
 
-        Assert.Empty(world.Scheduler.Partition.Jobs.All);
+        Assert.Empty(world.Scheduler.Partition.Jobs.AllJobs);
     }
 
     [Fact]

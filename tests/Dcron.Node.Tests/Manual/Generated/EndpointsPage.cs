@@ -41,7 +41,7 @@ internal static class EndpointsPage
         var method = endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods[0];
         var firstSentence = endpoint
             .Metadata.GetRequiredMetadata<EndpointDescription>()
-            .Text.ReplaceLineEndings(" ")
+            .Description.ReplaceLineEndings(" ")
             .Split(". ")[0]
             .TrimEnd('.');
         return Markdown.Row($"`{method} {PathOf(endpoint)}`", firstSentence + ".");

@@ -56,7 +56,7 @@ public sealed class WindowsSpec : IClassFixture<WindowsNode>
     [InlineData("clock", @"\d:\d\d")]
     [InlineData("version", "Windows")]
     [InlineData("broken", "Out of coffee")]
-    public async Task Runs_the_examples_of_the_build_script(string name, string output)
+    public async Task Runs_the_jobs_of_the_example_Windows_crontab(string name, string output)
     {
         var examples = CrontabReader.Read(
             File.ReadAllText(Repository.PathOf("docs/examples/windows.crontab")),

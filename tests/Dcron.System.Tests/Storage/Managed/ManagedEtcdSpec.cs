@@ -185,7 +185,7 @@ public sealed class ManagedEtcdSpec
     {
         var refusal = await Assert.ThrowsAsync<StartException>(act);
         Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(code, refusal.Code);
+        Assert.Equal(code, refusal.ExitCode);
     }
 
     private static async Task AssertStatusOutlastsNodeTimeoutAsync(StoreNode node)

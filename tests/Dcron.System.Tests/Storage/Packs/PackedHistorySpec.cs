@@ -40,8 +40,8 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         {
             await using var rows = await OpenAsync(kind);
             await using var busy = WithPacking(await OpenAsync(kind));
-            await new TwinHistories(seed, rows, [busy, new PackedHistory(busy.Rows, clock)]).RunAsync(steps);
-            Assert.NotNull(await busy.Rows.Packs.ReadDueTimeUpperBoundAsync(default));
+            await new TwinHistories(seed, rows, [busy, new PackedHistory(busy.RowStore, clock)]).RunAsync(steps);
+            Assert.NotNull(await busy.RowStore.Packs.ReadDueTimeUpperBoundAsync(default));
         }
     }
 
@@ -66,8 +66,8 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     public async Task Loses_no_result_during_concurrent_writes_compaction_and_trimming(string kind)
     {
         await using var one = WithPacking(await OpenAsync(kind));
-        var other = WithPacking(one.Rows);
-        var third = WithPacking(one.Rows);
+        var other = WithPacking(one.RowStore);
+        var third = WithPacking(one.RowStore);
         var jobs = Enumerable.Range(0, 100).Select(i => JobId.Parse($"job-{i}")).ToArray();
         var keep = new Dictionary<JobId, HistoryPolicy> { [jobs[0]] = new(2, null) };
         for (var second = 1; second <= 4; second++)
@@ -89,9 +89,9 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
             (99 * 4) + 2,
             (await one.ReadChartAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromHours(1), null), default))
                 .Steps[0]
-                .Total
+                .TotalCount
         );
-        Assert.Empty(await one.Rows.ListExecutionIdsAsync(jobs, Pack.MinDueTime, Pack.MaxDueTime, default));
+        Assert.Empty(await one.RowStore.ListExecutionIdsAsync(jobs, Pack.MinDueTime, Pack.MaxDueTime, default));
     }
 
     [Theory]
@@ -121,8 +121,8 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         var connection = await postgres.CreateDatabaseAsync();
         var allAreNew = false;
         await using var database = new PostgreSqlHistory(connection);
-        await using var history = new PackedHistory(SqlExecutionStore.OnPostgreSql(connection), clock);
-        history.Rule = new PackingRule(1, () => Task.FromResult(allAreNew), clock);
+        await using var history = new PackedHistory(SqlExecutionStore.CreateForPostgreSql(connection), clock);
+        history.PackingRule = new PackingRule(1, () => Task.FromResult(allAreNew), clock);
 
         Assert.Equal((5, 11), await VersionAndRowsAfterAsync(0, ends: 11));
         allAreNew = true;
@@ -144,7 +144,9 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Evicts_the_oldest_packed_results_above_half_the_limit_but_keeps_last_runs(string kind)
+    public async Task Evicts_the_oldest_packed_results_above_half_the_size_limit_but_keeps_the_last_run_of_each_job(
+        string kind
+    )
     {
         await using var history = WithPacking(await OpenAsync(kind, maxBytes: 10_000));
         var monthly = PackableAttempt(0, JobId.Parse("monthly"));
@@ -164,9 +166,9 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         var range = await history.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), default);
         Assert.InRange(range.Executions.Length, 256, 4_000);
         Assert.Equal(Noon.AddSeconds(4_999 - range.Executions.Length), range.TrimmedThrough);
-        Assert.Null(await history.Rows.Packs.FindEvictionCutoffAsync(default));
+        Assert.Null(await history.RowStore.Packs.FindEvictionCutoffAsync(default));
         Assert.Single((await history.ListAsync(JobId.Parse("payroll"), null, 1, default)).Items);
-        Assert.Null(await history.Rows.FindAsync(monthly.Id.Execution, default));
+        Assert.Null(await history.RowStore.FindAsync(monthly.Id.Execution, default));
         Assert.NotNull(await history.FindAsync(monthly.Id.Execution, default));
         Assert.Equal("older packed runs", history.LastEviction?.Description);
     }
@@ -179,7 +181,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         foreach (var some in Enumerable.Range(1, ends).Select(s => PackableAttempt(s)).Chunk(10_000))
             await history.WriteAsync(some, [], default);
 
-        var folded = await ReadPacksAsync(history.Rows, Shelves.BucketOf(Backup));
+        var folded = await ReadPacksAsync(history.RowStore, PackGroups.BucketOf(Backup));
         Assert.InRange(folded.Sum(pack => pack.Data.Length), ends / 2, 10 * ends);
         Assert.Equal(PackableAttempt(ends), (await history.ListAsync(Backup, null, 1, default)).Items[0].Attempts[0]);
         var oldest = (await history.ReadRangeAsync(Backup, Noon, Noon.AddHours(4), default)).Executions;
@@ -224,7 +226,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     }
 
     private PackedHistory WithPacking(IRowStore rows) =>
-        new(rows, clock) { Rule = new PackingRule(0, () => Task.FromResult(true), clock) };
+        new(rows, clock) { PackingRule = new PackingRule(0, () => Task.FromResult(true), clock) };
 
     private async Task<IRowStore> OpenAsync(string kind, long maxBytes = 100_000_000)
     {
@@ -232,10 +234,10 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         var inEtcd = $"{etcd.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"{name}/\"";
         IRowStore rows = kind switch
         {
-            "sqlite" => SqlExecutionStore.OnSqlite(folder.CreateSubdirectory(name).FullName, maxBytes),
-            "postgresql" => SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync(), maxBytes),
+            "sqlite" => SqlExecutionStore.CreateForSqlite(folder.CreateSubdirectory(name).FullName, maxBytes),
+            "postgresql" => SqlExecutionStore.CreateForPostgreSql(await postgres.CreateDatabaseAsync(), maxBytes),
             _ => new EtcdExecutionStore(
-                EtcdStore.ReadSettings(ConfigurationFactory.ParseString(inEtcd)),
+                EtcdStoreOptions.ReadSettings(ConfigurationFactory.ParseString(inEtcd)),
                 maxBytes,
                 TimeProvider.System
             ),

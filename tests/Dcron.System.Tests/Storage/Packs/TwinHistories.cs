@@ -20,7 +20,7 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
         Enumerable
             .Range(0, 9_999)
             .Select(i => JobId.Parse($"größe{i}"))
-            .First(job => Shelves.BucketOf(job) == Shelves.BucketOf(Backup)),
+            .First(job => PackGroups.BucketOf(job) == PackGroups.BucketOf(Backup)),
         JobId.Parse("a"),
         JobId.Parse("a-1"),
     ];
@@ -97,7 +97,7 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
                 1 when due.Second % 2 == 1 => Trigger.Backfill,
                 _ => Trigger.Schedule,
             },
-            Revision = Pick(1, 300, long.MaxValue),
+            JobRevision = Pick(1, 300, long.MaxValue),
             Result = plain.Result with
             {
                 ExitCode = Pick<int?>(0, null, 204, int.MinValue),
@@ -130,7 +130,7 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
                 },
                 plain with
                 {
-                    Request = new RunRequest(true, RunOverrides.None),
+                    ManualRunRequest = new RunRequest(true, RunOverrides.None),
                 }
             ),
             9 => plain with { Result = plain.Result with { Reason = "why" } },

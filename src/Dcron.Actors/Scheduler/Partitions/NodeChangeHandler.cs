@@ -1,0 +1,281 @@
+namespace Dcron.Actors.Scheduler.Partitions;
+
+/// <summary>Applies the arrivals, ledgers, drains and departures of executors during one
+/// <see cref="PartitionRound"/>.</summary>
+internal sealed class NodeChangeHandler(Partition partition, PartitionRound round)
+{
+    /// <summary>While more executors than this have yet to send their ledger, jobs that wait for a node are retried
+    /// once per second instead of in every <see cref="PartitionRound"/>.</summary>
+    private const int MaxMissingLedgersForEagerPlanning = 50;
+
+    private readonly JobsByNode jobsByNode = new(partition.Jobs, partition.Nodes);
+    private bool hasNewNodes;
+
+    /// <summary>Plans the jobs that wait for a node, if new nodes became ready in the current
+    /// <see cref="PartitionRound"/>.</summary>
+    public void PlanWaitingJobs()
+    {
+        if (!hasNewNodes)
+            return;
+        var areManyMissing = partition.Nodes.MissingLedgerCount > MaxMissingLedgersForEagerPlanning;
+        if (!round.Context.IsAwaitingExecutorReports || !areManyMissing)
+            round.PlanDueJobs([.. partition.JobsWaitingForNode]);
+    }
+
+    /// <summary>Reconciles an executor's ledger with the partition's plans.</summary>
+    public void HandleNodeReady(NodeReady ready)
+    {
+        var jobsOnNode = ready
+            .Predecessors.Prepend(ready.Node.Incarnation)
+            .SelectMany(jobsByNode.GetJobsOnProcess)
+            .DistinctBy(job => job.Name)
+            .ToList();
+        partition.Nodes.MarkReady(ready.Node, ready.Link, ready.Session, ready.Predecessors);
+        partition.StoppedNodes.MarkReady(ready.Node);
+        RecordNodeAvailability(ready.Node.Incarnation);
+        partition.Adoption.UpdateReturnGraces(ready, jobsOnNode);
+        round.RefreshPlanningContext();
+        var held = ready.LedgerEntries.ToDictionary(e => e.Id);
+        DisarmOrphanedAttempts(ready);
+        StopOrphanedAdoptedCommands(ready);
+        foreach (var job in jobsOnNode)
+        {
+            foreach (var attempt in job.Open.SelectMany(o => o.Attempts))
+            {
+                if (attempt.IsFinished)
+                    continue;
+                if (attempt.On == ready.Node.Incarnation)
+                {
+                    held.Remove(attempt.Id, out var entry);
+                    ReconcileAttemptWithLedger(job, attempt, entry);
+                }
+                else if (
+                    ready.Predecessors.Contains(attempt.On)
+                    && held.GetValueOrDefault(attempt.Id) is { Phase: LedgerPhase.Running, StartedAt: { } at }
+                )
+                {
+                    partition.AttemptStartTimes[attempt.Id] = at;
+                    partition.JobFeed.MarkChanged(job.Name);
+                    Effects.QueueKillOrderIfKilled(partition, job.FindOpenExecution(attempt.Id.Execution)!, attempt);
+                    // Treat the revocation as refused. The node's previous process can no longer answer it, and the job
+                    // is not planned until there is an answer.
+                    if (attempt.Phase == AttemptPhase.Revoking)
+                        round.ApplyRuleToAttempt(attempt.Id, d =>
+                            AttemptResultRules.HandleRevocationRefused(d, attempt.Id)
+                        );
+                }
+            }
+        }
+
+        RevokeIfDrained(ready.Node.Incarnation);
+        RevokeAttemptsWithMismatchedTags(ready.Node, jobsOnNode);
+        var knownThere = ready.LedgerEntries.Select(e => e.Id).ToHashSet();
+        foreach (var predecessor in ready.Predecessors)
+        {
+            partition.Adoption.CancelWait(predecessor);
+            ApplyRuleToJobsOnProcess(predecessor, d =>
+                AttemptResultRules.HandleNodeRestarted(d, predecessor, knownThere.Contains)
+            );
+        }
+
+        if (!ready.WatchesCrontabs)
+            partition.CrontabReconciler.DeleteCrontabJobsOfNode(round, ready.Node);
+        hasNewNodes = true;
+    }
+
+    private void ReconcileAttemptWithLedger(JobState job, OpenAttempt attempt, LedgerEntry? entry)
+    {
+        var open = job.FindOpenExecution(attempt.Id.Execution)!;
+        if (entry is { Phase: LedgerPhase.Running, StartedAt: { } at })
+        {
+            partition.AttemptStartTimes[attempt.Id] = at;
+            partition.JobFeed.MarkChanged(job.Name);
+        }
+
+        if (entry is not null)
+            Effects.QueueKillOrderIfKilled(partition, open, attempt);
+        switch (attempt.Phase, entry?.Phase)
+        {
+            case (AttemptPhase.Armed, null):
+                round.ApplyRuleToAttempt(attempt.Id, d =>
+                {
+                    if (AttemptResultRules.TryPrepareRearm(d, attempt))
+                        Effects.ResendArmOrder(partition, job, open, attempt);
+                });
+                break;
+            case (AttemptPhase.Revoking, null):
+                round.ApplyRuleToAttempt(attempt.Id, d => AttemptResultRules.HandleRevocationConfirmed(d, attempt.Id));
+                break;
+            case (AttemptPhase.Revoking, LedgerPhase.Armed):
+                Effects.QueueDisarmOrder(partition, attempt);
+                round.HasSentRevocation = true;
+                break;
+            case (AttemptPhase.Revoking, _):
+                round.ApplyRuleToAttempt(attempt.Id, d => AttemptResultRules.HandleRevocationRefused(d, attempt.Id));
+                break;
+        }
+    }
+
+    // Disarms attempts that an earlier scheduler abandoned. This must precede any arm order, because the same attempt
+    // may be planned again.
+    private void DisarmOrphanedAttempts(NodeReady ready)
+    {
+        foreach (var entry in ready.LedgerEntries.Where(e => e.Phase == LedgerPhase.Armed))
+        {
+            var open = partition.Jobs.Find(entry.Id.Execution.Job)?.FindOpenExecution(entry.Id.Execution);
+            var on = ready.Node.Incarnation;
+            if (open is null || !open.Attempts.Any(a => a.Id == entry.Id && a.On == on && !a.IsFinished))
+                partition.Nodes.QueueOrder(on, new Order.Disarm(entry.Id, 0));
+        }
+    }
+
+    // Stops adopted commands without an open attempt: their result would be ignored, and the job's next run may have
+    // started.
+    private void StopOrphanedAdoptedCommands(NodeReady ready)
+    {
+        foreach (var entry in ready.LedgerEntries.Where(e => e is { Adopted: true, Phase: LedgerPhase.Running }))
+        {
+            var isWanted =
+                partition.Jobs.FindOpenAttempt(entry.Id)
+                    is { Phase: AttemptPhase.Armed or AttemptPhase.Revoking } attempt
+                && partition.AttemptReports.MayReportOnAttempt(ready.Node.Incarnation, attempt, null);
+            if (!isWanted)
+                partition.Nodes.QueueOrder(ready.Node.Incarnation, new Order.CutOff(entry.Id));
+        }
+    }
+
+    // This check runs for every ledger, because the node's tags may have changed while no scheduler was active.
+    private void RevokeAttemptsWithMismatchedTags(NodeInfo node, List<JobState> jobsOnNode)
+    {
+        const string reason = "its node no longer has the target's tags";
+        foreach (var job in jobsOnNode)
+            if (!Targeting.Matches(job.Definition.EffectiveTarget, node) && partition.Jobs.Find(job.Name) is not null)
+                round.ApplyRuleToJob(job.Name, d =>
+                    AttemptResultRules.RevokeUnstartedAttempts(d, node.Incarnation, reason)
+                );
+    }
+
+    public void HandleNodesAwaited(NodesAwaited awaited)
+    {
+        partition.Nodes.ExpectLedgersFrom(awaited.Processes);
+        round.RefreshPlanningContext();
+        hasNewNodes = true;
+    }
+
+    public void HandleNodeUnavailable(NodeUnavailable unavailable) =>
+        MakeUnavailable(unavailable.Process, unavailable.IsRemoved ? NodeStanding.Gone : NodeStanding.Unreachable);
+
+    public void HandleNodeLeaving(NodeLeaving leaving)
+    {
+        // Do not record a drained node as stopping, because its absence is expected.
+        if (partition.Nodes.FindNodeIfNotDrained(leaving.Process) is { } node)
+            partition.StoppedNodes.MarkStopping(node, round.Now);
+        MakeUnavailable(leaving.Process, NodeStanding.Draining);
+        ApplyRuleToJobsOnProcess(leaving.Process, d => AttemptResultRules.HandleNodeLeaving(d, leaving.Process));
+    }
+
+    public void HandleDrains(Drains drains)
+    {
+        var changed = partition.Nodes.ApplyDrains(drains);
+        round.RefreshPlanningContext();
+        foreach (var on in changed)
+        {
+            RecordNodeAvailability(on);
+            RevokeIfDrained(on);
+            partition.CrontabReconciler.RequestCrontabSync(partition.Crontabs.FindNode(on));
+        }
+
+        // An undrained node may be able to run the waiting jobs.
+        if (changed.Count > 0)
+            round.PlanDueJobs([.. partition.JobsWaitingForNode]);
+    }
+
+    private void RevokeIfDrained(Incarnation on)
+    {
+        if (partition.Nodes.IsDrained(on))
+            ApplyRuleToJobsOnProcess(on, d => AttemptResultRules.HandleNodeLeaving(d, on));
+    }
+
+    public void HandleNodeGone(NodeGone gone)
+    {
+        partition.CrontabReconciler.RemoveDeclarationOfProcess(gone.Process);
+        // If the node has returned, its new process reports on these attempts.
+        if (!partition.Nodes.HasSuccessor(gone.Process))
+            ResolveAttemptsOfGoneNode(gone);
+        foreach (var earlier in partition.ReturnGraces.GetProcessesInheritedBy(gone.Process).ToList())
+        {
+            // The departed process supervised its predecessor's commands, so their grace period restarts.
+            partition.Adoption.CancelWait(earlier);
+            HandleNodeGone(gone with { Process = earlier });
+        }
+    }
+
+    private void ResolveAttemptsOfGoneNode(NodeGone gone)
+    {
+        partition.StoppedNodes.MarkStopped(gone.Process, round.Now);
+        MakeUnavailable(gone.Process, NodeStanding.Gone);
+        var hasWork = HasOpenAttemptsOn(gone.Process);
+        var predecessors = partition.Nodes.RemoveProcess(gone.Process);
+        round.RefreshPlanningContext();
+        if (hasWork)
+            ApplyRuleToJobsOnProcess(gone.Process, d =>
+                AttemptResultRules.HandleNodeGone(
+                    d,
+                    gone.Process,
+                    gone.StoppedNoLaterThan,
+                    partition.Adoption.GetInDoubtPolicy(gone.Process)
+                )
+            );
+        if (hasWork && HasOpenAttemptsOn(gone.Process))
+            partition.Adoption.StartWaitingForReturn(gone, round.Now);
+        else
+            partition.ReturnGraces.RemoveProcess(gone.Process);
+        foreach (var predecessor in predecessors)
+            HandleNodeGone(new NodeGone(predecessor, gone.StoppedNoLaterThan));
+    }
+
+    public void HandleNodesKnown(NodesKnown known)
+    {
+        var gone = partition
+            .Jobs.AllJobs.SelectMany(j => j.Open)
+            .SelectMany(o => o.Attempts)
+            .Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking && !known.Members.Contains(a.On))
+            .Select(a => a.On)
+            .ToHashSet();
+        gone.Remove(Incarnation.LocalPlanner);
+        // A successor that has not reported to this scheduler yet may still supervise these processes' commands, so
+        // resolve them only when it is gone.
+        gone.RemoveWhere(process => known.Members.Contains(partition.ReturnGraces.GetSupervisingProcess(process)));
+        foreach (var incarnation in gone)
+            HandleNodeGone(
+                known.MembershipTable?.CanReassignWork(incarnation) != false
+                    ? new NodeGone(incarnation)
+                    : NodeGone.CreateUnfenced(incarnation)
+            );
+    }
+
+    private void MakeUnavailable(Incarnation on, NodeStanding why)
+    {
+        partition.Nodes.MarkUnavailable(on, why);
+        RecordNodeAvailability(on);
+        round.RefreshPlanningContext();
+    }
+
+    private void RecordNodeAvailability(Incarnation on)
+    {
+        if (partition.Nodes.GetNodeAvailability(on, round.Now) is { } standing)
+            partition.Roster.RecordChange(standing);
+    }
+
+    public void ApplyRuleToJobsOnProcess(Incarnation on, Action<Decision> rule)
+    {
+        foreach (var job in jobsByNode.GetJobsOnProcess(on))
+        {
+            // The job's displayed waiting reason may have changed.
+            partition.JobFeed.MarkChanged(job.Name);
+            round.ApplyRuleToJob(job.Name, rule);
+        }
+    }
+
+    public bool HasOpenAttemptsOn(Incarnation on) => jobsByNode.GetJobsOnProcess(on).Count > 0;
+}

@@ -1,0 +1,66 @@
+namespace Dcron.Core.Causes;
+
+/// <summary>Reduces a failure cause to a grouping key. When in doubt it keeps causes apart, because a wrong merge hides
+/// a failure and a wrong split does not.</summary>
+internal static partial class CauseGrouping
+{
+    private const int MaxLineLength = 1000;
+
+    // Enough to distinguish /srv/in from /etc/app. Deeper directories are often named after a job, a customer or a run.
+    private const int MaxDirectoryDepthInKey = 2;
+    private const RegexOptions PatternOptions = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
+
+    public static string ToGroupingKey(string line)
+    {
+        if (line.Length > MaxLineLength)
+            line = line[..MaxLineLength];
+        return FileSystemErrorRegex().Match(line) is { Success: true } fault
+            ? fault.Value.ToLowerInvariant()
+            : TimeOrIdRegex().Replace(WordOrQuotedPathRegex().Replace(line, MaskFileName), "#");
+    }
+
+    private static string MaskFileName(Match token)
+    {
+        var text = token.Groups["text"].Value.TrimEnd('.').Replace('\\', '/');
+        if (!FilePathRegex().IsMatch(text))
+            return token.Value;
+        var directories = text.Split('/', StringSplitOptions.RemoveEmptyEntries).SkipLast(1).ToList();
+        // Directories below /tmp have random names.
+        var depth = directories is ["tmp", ..] ? 1 : MaxDirectoryDepthInKey;
+        return string.Join('/', directories.Take(depth).Append("<file>"));
+    }
+
+    // These errors affect every program on the file system, so the file name is irrelevant.
+    [GeneratedRegex(
+        "no space left on device|disk quota exceeded|read-only file system",
+        PatternOptions,
+        Timeout.Infinite
+    )]
+    private static partial Regex FileSystemErrorRegex();
+
+    // A quoted absolute path, which may contain spaces, or a word. Either may be followed by a line and a column.
+    [GeneratedRegex(
+        """((?<=['"‘])(?<text>/[^'"’:]+)(?=['"’])|(?<text>[^\s'"‘’`()\[\]<>,;:=|]+))(:\d+(?![\w/]))*""",
+        PatternOptions,
+        Timeout.Infinite
+    )]
+    private static partial Regex WordOrQuotedPathRegex();
+
+    // Only a known extension distinguishes orders.dump from db1.internal or public.orders. "//host" is the start of a
+    // URL.
+    [GeneratedRegex(
+        @"^(~|\.\.?)?/[^/]|^(?!//[^/]*$).+\.(csv|tsv|txt|log|jsonl?|xml|ya?ml|toml|ini|conf|sql|sqlite|dump|bak|tmp|dat|parquet|avro|xlsx?|pdf|html?|png|jpe?g"
+            + @"|tar|t?gz|bz2|xz|zst|zip|py|[cm]?js|ts|java|jar|cs|dll|sh|rb|php|go|c|cpp)$",
+        PatternOptions,
+        Timeout.Infinite
+    )]
+    private static partial Regex FilePathRegex();
+
+    // Short numbers are kept, because 404 differs from 500, and so are the digits of a host name such as db1001.
+    [GeneratedRegex(
+        @"\d{4}-\d\d-\d\d|(?<![\d.])\d\d:\d\d(:\d\d)?([.,]\d+)?|\b(0x)?[0-9a-f-]{8,}\b|\b\d+(\.\d+)? ?(ms|s|(milli)?seconds)\b|(?<![a-z\d])\d{4,}|\d{6,}",
+        PatternOptions,
+        Timeout.Infinite
+    )]
+    private static partial Regex TimeOrIdRegex();
+}

@@ -1,0 +1,428 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>The rules for attempt results from executors, and for executors that leave the cluster.</summary>
+public static class AttemptResultRules
+{
+    /// <summary>If it is unknown when a lost node stopped, an attempt on it counts as not started only if its start
+    /// time is more than this far in the future.</summary>
+    public static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(1);
+
+    /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
+    public static void FinishAttempt(Decision decision, AttemptId id, AttemptResult result)
+    {
+        if (FindAttempt(decision.State, id) is not { IsFinished: false })
+            return;
+        result = CutOff.UpgradeLegacyResult(id, result);
+        decision.Emit(new JobEvent.AttemptFinished(id.Execution.Job, decision.Now, id, result));
+        if (!TryPlanRetry(decision, id, result))
+            EndExecutionIfFinished(decision, id.Execution);
+    }
+
+    /// <summary>The executor has confirmed that a revoked attempt has not started and never will.</summary>
+    public static void HandleRevocationConfirmed(Decision decision, AttemptId id)
+    {
+        var attempt = FindAttempt(decision.State, id);
+        if (attempt is not { Phase: AttemptPhase.Revoking or AttemptPhase.Unplaced })
+            return;
+        if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
+            return;
+        decision.Emit(new JobEvent.AttemptDisarmed(id.Execution.Job, decision.Now, id));
+        if (decision.State?.FindOpenExecution(id.Execution) is not { } open)
+            return;
+
+        if (MayRunOnAnotherNode(decision, open, id))
+            ReassignRevokedAttempt(decision, open, attempt);
+        else
+            EndExecutionIfFinished(decision, id.Execution);
+    }
+
+    /// <summary>Handles a revoked attempt that had already started. It keeps running.</summary>
+    public static void HandleRevocationRefused(Decision decision, AttemptId id)
+    {
+        if (FindAttempt(decision.State, id) is { Phase: AttemptPhase.Revoking })
+            decision.Emit(new JobEvent.RevocationRefused(id.Execution.Job, decision.Now, id));
+    }
+
+    /// <summary>Revokes the unstarted attempts of a drained or stopping executor. They move to other nodes once it
+    /// confirms.</summary>
+    public static void HandleNodeLeaving(Decision decision, Incarnation on) =>
+        RevokeUnstartedAttempts(decision, on, "its node is drained");
+
+    /// <summary>Revokes armed, unstarted attempts. Each is placed again once its executor confirms.</summary>
+    /// <param name="on">Restricts the revocation to this process. Null revokes on all processes.</param>
+    public static void RevokeUnstartedAttempts(Decision decision, Incarnation? on, string reason)
+    {
+        var armed = decision
+            .Job.Open.SelectMany(o => o.Attempts)
+            .Where(a => a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed)
+            .Where(a => !decision.Context.HasAttemptStarted(a.Id))
+            .Select(a => a.Id)
+            .ToImmutableArray();
+        if (!armed.IsEmpty)
+            decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, reason));
+    }
+
+    /// <summary>Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped
+    /// move to another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them
+    /// open for <see cref="HandleNodeRestarted"/>.</summary>
+    /// <param name="stoppedBy">The time, by the executor's clock, after which it started nothing. If null, it may have
+    /// started attempts until now.</param>
+    public static void HandleNodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, InDoubtPolicy doubt)
+    {
+        var doubtfulThrough = stoppedBy ?? decision.Now + MaxClockSkew;
+        foreach (var open in decision.State?.Open ?? [])
+        {
+            foreach (var attempt in open.Attempts)
+            {
+                if (!IsHeldBy(attempt, on))
+                    continue;
+                var hasStarted = decision.Context.HasAttemptStarted(attempt.Id);
+                if (attempt.StartAt > doubtfulThrough && !hasStarted)
+                    MoveAttemptOffNode(decision, attempt);
+                else if (ShouldKeepAttemptOpen(decision.Job, attempt, hasStarted, doubt))
+                    continue;
+                else if (hasStarted || !Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
+                    FinishAttempt(decision, attempt.Id, CreateLostResult(attempt, hasStarted, decision.Now));
+                if (decision.State is null)
+                    return;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Handles a restarted node that reports what its previous process <paramref name="on"/> had started. Attempts
+    /// unknown to it never started, so they are placed again, if the misfire policy still allows it.
+    /// </summary>
+    public static void HandleNodeRestarted(Decision decision, Incarnation on, Func<AttemptId, bool> isKnown)
+    {
+        foreach (var open in decision.State?.Open ?? [])
+        {
+            foreach (var attempt in open.Attempts)
+            {
+                if (!IsHeldBy(attempt, on) || isKnown(attempt.Id))
+                    continue;
+                if (attempt.Phase == AttemptPhase.Revoking || TryPrepareRearm(decision, attempt))
+                    MoveAttemptOffNode(decision, attempt);
+                if (decision.State is null)
+                    return;
+            }
+        }
+    }
+
+    /// <summary>Handles an armed attempt that never reached its live executor. Returns true if the caller should arm it
+    /// again. Otherwise it ends the attempt, for example as skipped if it is too late for the misfire policy.</summary>
+    public static bool TryPrepareRearm(Decision decision, OpenAttempt attempt)
+    {
+        if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
+            return false;
+        if (decision.Job.FindOpenExecution(attempt.Id.Execution)?.KillReason is { } killed)
+        {
+            FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
+            return false;
+        }
+
+        // An attempt that waited for an earlier execution, a slot or a node was placed late, so measure from its
+        // placement.
+        var late = decision.Now - Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
+        var misfire = decision.Job.Definition.Misfire;
+        if (late <= MisfirePolicy.MisfireThreshold || (misfire.Policy != CatchUp.Skip && late <= misfire.Window))
+            return true;
+        var reason = $"misfire: it never reached node {attempt.Id.Node}, and is now {late:c} late";
+        FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+        return false;
+    }
+
+    private static bool IsHeldBy(OpenAttempt attempt, Incarnation on) =>
+        attempt.On == on && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking;
+
+    private static bool ShouldKeepAttemptOpen(
+        JobState job,
+        OpenAttempt attempt,
+        bool hasStarted,
+        InDoubtPolicy doubt
+    ) =>
+        doubt switch
+        {
+            InDoubtPolicy.KeepAllOpen => true,
+            InDoubtPolicy.KeepUnconfirmedOpen => !hasStarted
+                && attempt.Phase == AttemptPhase.Armed
+                && job.Definition.OnLost != OnLost.Rerun,
+            _ => false,
+        };
+
+    private static void MoveAttemptOffNode(Decision decision, OpenAttempt attempt)
+    {
+        if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
+            return;
+        if (attempt.Phase == AttemptPhase.Revoking)
+        {
+            HandleRevocationConfirmed(decision, attempt.Id);
+            return;
+        }
+
+        var job = decision.Job;
+        var open = job.FindOpenExecution(attempt.Id.Execution)!;
+        if (open.KillReason is { } killed)
+        {
+            FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
+            return;
+        }
+
+        if (CanDropAllNodesAttempt(job, open, attempt.Id) || !MayStartAttempt(job, open))
+        {
+            var reason = $"node {attempt.Id.Node} left the cluster before the due time";
+            FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+            return;
+        }
+
+        // If overlap is forbidden, leave the attempt unplaced: all of the job's attempts move to one other node
+        // together, once none is left on this one.
+        NodeInfo? node = null;
+        if (job.Definition.Overlap == OverlapPolicy.Allow)
+            node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
+        MoveAttempt(decision, attempt, node);
+    }
+
+    private static void MoveAttempt(Decision decision, OpenAttempt attempt, NodeInfo? node)
+    {
+        PlannedAttempt? to = node is null ? null : new(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+        decision.Emit(new JobEvent.AttemptMoved(decision.Job.Name, decision.Now, attempt.Id, to));
+    }
+
+    private static AttemptResult CreateLostResult(OpenAttempt attempt, bool started, DateTimeOffset now)
+    {
+        var left = $"node {attempt.Id.Node} left the cluster";
+        var reason = started
+            ? $"{left} while it ran"
+            : $"{left}; whether it had started by {Instants.Format(attempt.StartAt)} is not known";
+        return new(Outcome.Lost, null, reason, null, now);
+    }
+
+    // A retry is part of its execution. It uses the current definition and does not shift any due time.
+    private static bool TryPlanRetry(Decision decision, AttemptId id, AttemptResult result)
+    {
+        var job = decision.Job;
+        var open = job.FindOpenExecution(id.Execution)!;
+        if (!MayStartAttempt(job, open))
+            return false;
+        var definition = job.Definition;
+        var retry = IsRetryable(definition.Work, result) ? definition.Retry.GetDelayAfterAttempt(id) : null;
+        var rerun =
+            result.Outcome == Outcome.Lost
+            && definition.OnLost == OnLost.Rerun
+            && id.Number < Math.Max(definition.Retry.Attempts, MaxLostAttemptReruns)
+            && !IsLostAndExcludedByCalendar(job, open);
+        // An attempt that its node declined never started, so it is tried again. The one-second delay lets the node's
+        // changed crontab lines reach the scheduler first.
+        var isDeclined =
+            result.Outcome == Outcome.Skipped
+            && StoredReason.IsDeclined(result.Reason)
+            && id.Number < definition.Retry.Attempts + MaxLostAttemptReruns;
+        if (isDeclined)
+        {
+            retry = TimeSpan.FromSeconds(1);
+            rerun = true;
+        }
+        if (retry is null && !rerun)
+            return false;
+
+        var next = id with { Number = id.Number + 1 };
+        var taken = GetExcludedNodes(open, next);
+        // If another attempt already has this ID, the two could not be distinguished.
+        if (open.FindAttempt(next) is not null)
+            return false;
+        var elsewhere = rerun || definition.Retry.OtherNode;
+        var node = ChooseNodeForRetry(job, decision.Context, open, next, taken, elsewhere);
+        if (node is null && NotAllowedResults.IsNotAllowedResult(result))
+            return false;
+        // The lost attempt's start time may still be slightly in the future by this node's clock.
+        var previous = open.FindAttempt(id)!;
+        var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, previous.StartAt);
+        // If no node is available, the retry is recorded under the old node's name and waits unplaced.
+        var place = node ?? new NodeInfo(id.Node, previous.On, definition.Target.Tags);
+        var planned = new PlannedAttempt(place.Name, place.Incarnation, next.Number, startAt);
+        decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, id.Execution, planned));
+        if (node is null)
+            decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, next, null));
+        return true;
+    }
+
+    // After a timeout the exit code is ignored, because it only reflects the kill signal. A linked executor of release
+    // 0.2.0 reports a failure even for one of the job's success exit codes, and such completed work must not be
+    // retried.
+    private static bool IsRetryable(WorkSpec work, AttemptResult result) =>
+        (result, work) switch
+        {
+            ({ Outcome: Outcome.Failed, ExitCode: { } code }, ShellWork shell) => !shell.NoRetryExitCodes.Contains(code)
+                && !shell.SuccessExitCodes.Contains(code),
+            _ => result.Outcome is Outcome.Failed or Outcome.TimedOut,
+        };
+
+    private static NodeInfo? ChooseNodeForRetry(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        AttemptId next,
+        IReadOnlyCollection<string> taken,
+        bool elsewhere
+    )
+    {
+        var place = OverlapRules.GetPlacementConstraint(job, context, open, next);
+        if (place.BlockingExecution is not null)
+            return null;
+        if (place.RequiredNode is { } only)
+            return taken.Contains(only.Name) ? null : only;
+        var same = FindAssignedNode(job, context, next) is { } own && !taken.Contains(own.Name) ? own : null;
+        return elsewhere
+            ? Placement.ChooseUnusedNode(job, context, next.Execution, [next.Node, .. taken]) ?? same
+            : same ?? Placement.ChooseUnusedNode(job, context, next.Execution, taken);
+    }
+
+    private static bool MayRunOnAnotherNode(Decision decision, OpenExecution open, AttemptId id)
+    {
+        var job = decision.Job;
+        // A withdrawn execution's first attempt is planned again from the schedule. A retry is not, because its
+        // execution has started.
+        var isPlannedAnew = open.Withdrawn && id.Number == 1;
+        return MayStartAttempt(job, open)
+            && !isPlannedAnew
+            && !IsLostAndExcludedByCalendar(job, open)
+            && IsWithinTargetNodeCount(job, open, id)
+            && !ShouldDropAttemptOfIneligibleNode(job, decision.Context, open, id);
+    }
+
+    private static bool MayStartAttempt(JobState job, OpenExecution open)
+    {
+        if (job.Deleted || open.KillReason is not null)
+            return false;
+        var isPaused = job.Pause is not null && open.StopsWithPause;
+        return !isPaused && !job.BelongsToDeletedJob(open);
+    }
+
+    /// <summary>Whether the execution may have started on a lost node, and a calendar has since excluded its due time.
+    /// Such an execution is not rerun.</summary>
+    internal static bool IsLostAndExcludedByCalendar(JobState job, OpenExecution open) =>
+        open.IsScheduled
+        && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
+        && open.Attempts.All(a => a.Result is null or { Outcome: Outcome.Lost })
+        && job.Definition.WhyExcluded(open.Due) is not null;
+
+    // An edit may have reduced the target's node count since the execution was planned.
+    private static bool IsWithinTargetNodeCount(JobState job, OpenExecution open, AttemptId id) =>
+        job.Definition.Target.Nodes is not { } wanted
+        || open.Attempts.Count(a =>
+            a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended
+        ) < wanted;
+
+    // A job that targets all nodes can skip a removed node. Only its last remaining attempt waits for a node.
+    private static bool CanDropAllNodesAttempt(JobState job, OpenExecution open, AttemptId id) =>
+        job.Definition.Target.Nodes is null
+        && open.Attempts.Any(a => a.Id != id && a.Phase != AttemptPhase.Unplaced && !a.NeverStarted);
+
+    // A job that targets all nodes skips a drained or stopping node. A retry moves to another node instead, because its
+    // execution has started.
+    private static bool ShouldDropAttemptOfIneligibleNode(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        AttemptId id
+    ) => id.Number == 1 && CanDropAllNodesAttempt(job, open, id) && FindAssignedNode(job, context, id) is null;
+
+    // Limits at-least-once reruns, so that a job that crashes its node cannot take down the whole cluster.
+    private const int MaxLostAttemptReruns = 3;
+
+    // Null if the attempt's node is gone or no longer matches the job's target.
+    private static NodeInfo? FindAssignedNode(JobState job, PlanningContext context, AttemptId id)
+    {
+        var node = Targeting.FindNode(context.Nodes, id.Node);
+        return node is not null && Targeting.Matches(job.Definition.EffectiveTarget, node) ? node : null;
+    }
+
+    /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even
+    /// an unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy
+    /// forbids it.</summary>
+    internal static IReadOnlyCollection<string> GetExcludedNodes(OpenExecution open, AttemptId moving) =>
+        [
+            .. from a in open.Attempts
+            where
+                a.Id != moving
+                && (
+                    a.Id.Number >= moving.Number
+                    || a is { IsFinished: false, Phase: not AttemptPhase.Unplaced }
+                    || NotAllowedResults.IsNotAllowedResult(a.Result)
+                )
+            select a.Id.Node,
+        ];
+
+    // Handles an attempt that was revoked because the job was edited between arming and start. The execution remains
+    // and uses the current definition.
+    private static void ReassignRevokedAttempt(Decision decision, OpenExecution open, OpenAttempt attempt)
+    {
+        var job = decision.Job;
+        // The attempt stays unplaced if it never had a node, must queue because overlap is forbidden, or needs a slot
+        // under a possibly new limit.
+        var waits =
+            PendingPlacement.HasPlaceholderNode(attempt.Id)
+            || job.Definition.Overlap != OverlapPolicy.Allow
+            || decision.Context.Slots.HasConcurrencyLimit(job.Definition);
+        var node = waits
+            ? null
+            : FindAssignedNode(job, decision.Context, attempt.Id)
+                ?? Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
+        MoveAttempt(decision, attempt, node);
+    }
+
+    private static void EndExecutionIfFinished(Decision decision, ExecutionId id)
+    {
+        if (decision.State?.FindOpenExecution(id) is not { } open || !open.Attempts.All(a => a.IsFinished))
+            return;
+        var (outcome, reason) = open.Attempts is [{ Result: { } only }]
+            ? (only.Outcome, only.Reason)
+            : GetExecutionOutcome(open, decision.Job);
+        // An execution of a deleted job must not affect a new job with the same name.
+        var orphan = decision.Job.BelongsToDeletedJob(open);
+        var dependents = decision.Context.GetDependents(id.Job);
+        decision.Emit(
+            new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason)
+            {
+                Dependents = dependents,
+                BelongsToDeletedJob = orphan,
+            }
+        );
+        if (orphan)
+            return;
+        FailureGuard.PauseIfFailureLimitReached(decision, id, outcome);
+        if (outcome != Outcome.Succeeded || decision.State is not { Deleted: false, Definition.Ephemeral: true } job)
+            return;
+        if (!Backfills.IsInProgress(job))
+            JobDecisions.DeleteAndRevokeAttempts(decision);
+    }
+
+    private static (Outcome Outcome, string Reason) GetExecutionOutcome(OpenExecution open, JobState job)
+    {
+        var ended = open.Attempts.Where(a => a.Result is not null).ToList();
+        if (ended.Count == 0)
+        {
+            var reason = open.KillReason ?? $"the job was {GetCancellationCause(job, open)} before it started";
+            return (Outcome.Cancelled, reason);
+        }
+        var outcome = Outcomes.FromAttempts(ended.Select(a => (a.Id.Node, a.Id.Number, a.Result!.Outcome)));
+        return (outcome, ended.LastOrDefault(a => a.Result!.Outcome == outcome)?.Result!.Reason ?? "");
+    }
+
+    private static string GetCancellationCause(JobState job, OpenExecution open)
+    {
+        if (job.Deleted || job.BelongsToDeletedJob(open))
+            return "deleted";
+        return job.Pause is not null && open.StopsWithPause ? "paused" : "edited";
+    }
+
+    private static OpenAttempt? FindAttempt(JobState? job, AttemptId id) =>
+        job?.FindOpenExecution(id.Execution)?.FindAttempt(id);
+}
