@@ -13,16 +13,16 @@ internal sealed class PendingNotifications
     // Results are resent because a restarted notifier has lost its queue.
     private static readonly TimeSpan ResendInterval = TimeSpan.FromMinutes(1);
 
-    private readonly OrderedDictionary<ExecutionId, OwedEnd> pendingResults = [];
-    private readonly List<OwedEnd> unsentResults = [];
+    private readonly OrderedDictionary<ExecutionId, PendingNotification> pendingResults = [];
+    private readonly List<PendingNotification> unsentResults = [];
 
     /// <summary>Oldest first.</summary>
-    public ImmutableArray<OwedEnd> AllPendingResults => [.. pendingResults.Values];
+    public ImmutableArray<PendingNotification> AllPendingResults => [.. pendingResults.Values];
 
     /// <summary>Null if all results are acknowledged.</summary>
     public DateTimeOffset? NextResendAt { get; private set; }
 
-    public void Recover(ImmutableArray<OwedEnd> ends)
+    public void Recover(ImmutableArray<PendingNotification> ends)
     {
         foreach (var end in ends)
             Add(end);
@@ -33,7 +33,7 @@ internal sealed class PendingNotifications
     {
         if (entry.NeedsNotification)
             foreach (var e in entry.Events.OfType<JobEvent.ExecutionEnded>())
-                Add(new OwedEnd(e.Execution, e.Outcome, e.At));
+                Add(new PendingNotification(e.Execution, e.Outcome, e.At));
         foreach (var id in entry.CompletedNotifications)
             pendingResults.Remove(id);
         if (pendingResults.Count == 0)
@@ -41,11 +41,11 @@ internal sealed class PendingNotifications
     }
 
     /// <summary>Returns the unsent results, or all pending ones if a resend is due.</summary>
-    public ImmutableArray<OwedEnd> TakeResultsToSend(DateTimeOffset now)
+    public ImmutableArray<PendingNotification> TakeResultsToSend(DateTimeOffset now)
     {
         if (pendingResults.Count == 0)
             return [];
-        ImmutableArray<OwedEnd> due =
+        ImmutableArray<PendingNotification> due =
             NextResendAt is { } at && now.HasReachedDeadline(at, ResendInterval)
                 ? AllPendingResults
                 : [.. unsentResults.Where(end => pendingResults.ContainsKey(end.Id))];
@@ -55,7 +55,7 @@ internal sealed class PendingNotifications
         return due;
     }
 
-    private void Add(OwedEnd end)
+    private void Add(PendingNotification end)
     {
         if (!pendingResults.TryAdd(end.Id, end))
             return;

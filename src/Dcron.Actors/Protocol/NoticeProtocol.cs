@@ -8,7 +8,7 @@ public sealed record ExecutionsStarted(ImmutableArray<ExecutionId> Executions)
 
 /// <summary>Partition to its node's notifier: the final results of executions. Resent until answered by
 /// <see cref="NotificationsSettled"/>, even after a failover.</summary>
-public sealed record ExecutionsEnded(ImmutableArray<OwedEnd> Executions)
+public sealed record ExecutionsEnded(ImmutableArray<PendingNotification> Executions)
     : INoSerializationVerificationNeeded,
         IDeadLetterSuppression;
 
@@ -17,4 +17,4 @@ public sealed record NotificationsSettled(ImmutableArray<ExecutionId> Executions
     : INoSerializationVerificationNeeded,
         IDeadLetterSuppression;
 
-public sealed record OwedEnd(ExecutionId Id, Outcome Outcome, DateTimeOffset At);
+public sealed record PendingNotification(ExecutionId Id, Outcome Outcome, DateTimeOffset At);

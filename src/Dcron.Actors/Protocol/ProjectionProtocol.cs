@@ -21,7 +21,7 @@ public sealed record JobsUpdate(
     ImmutableArray<JobId> Gone
 )
 {
-    /// <summary>All executions of the deleted jobs that are still running.</summary>
+    /// <summary>The running executions of the deleted jobs.</summary>
     public ImmutableArray<ExecutionView> Left { get; init; } = [];
 
     /// <summary>Finished executions of the listed or deleted jobs whose history record may be incomplete.</summary>

@@ -46,7 +46,7 @@ public sealed record PartitionSnapshot(
     public long Term { get; init; }
 
     /// <summary>Results that still need an external notification.</summary>
-    public ImmutableArray<OwedEnd> PendingNotifications { get; init; } = [];
+    public ImmutableArray<PendingNotification> PendingNotifications { get; init; } = [];
 
     /// <summary>Disables compression regardless of size. The flag is not stored.</summary>
     internal bool SkipCompression { get; init; }

@@ -7,9 +7,9 @@ namespace Dcron.Actors.Wire;
 // Journal entries and snapshots of the scheduler and its partitions.
 internal static partial class WireMapper
 {
-    public static partial Proto.OwedEnd ToProto(this OwedEnd model);
+    public static partial Proto.OwedEnd ToProto(this PendingNotification model);
 
-    public static partial OwedEnd ToCore(this Proto.OwedEnd proto);
+    public static partial PendingNotification ToCore(this Proto.OwedEnd proto);
 
     public static partial Proto.TermEntered ToProto(this TermEntered model);
 

@@ -16,7 +16,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
 
     /// <summary>The most days examined per series. A timeout is not enough, because it cannot be checked before the
     /// first occurrence is found.</summary>
-    private const int MaxSeriesCost = 500_000;
+    private const int MaxDaysExaminedPerSeries = 500_000;
 
     private const int MaxOccurrences = 20_000;
     private static readonly TimeSpan ExpansionTimeout = TimeSpan.FromSeconds(5);
@@ -41,7 +41,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
                 .Where(each => each.RecurrenceRule is not null)
                 .ToLookup(each => each.Uid, each => each.RecurrenceRule!);
             long EstimateCost(IcalRule rule) => rule.EstimateDaysExamined(from.AddYears(-1), to);
-            if (rules.FirstOrDefault(series => series.Sum(EstimateCost) > MaxSeriesCost) is { } costly)
+            if (rules.FirstOrDefault(series => series.Sum(EstimateCost) > MaxDaysExaminedPerSeries) is { } costly)
                 throw new IcalException(
                     costly.First().LineNumber,
                     "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID"

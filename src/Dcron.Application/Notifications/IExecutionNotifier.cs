@@ -6,5 +6,5 @@ public interface IExecutionNotifier
 {
     Task NotifyStartedAsync(ExecutionId execution, CancellationToken cancel);
 
-    Task NotifyEndedAsync(OwedEnd execution, CancellationToken cancel);
+    Task NotifyEndedAsync(PendingNotification execution, CancellationToken cancel);
 }

@@ -52,7 +52,7 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
 
     // Sends the start notification before the result, because it may not have been sent if the execution began under
     // another scheduler.
-    private void NotifyEnd(OwedEnd end, IActorRef partition)
+    private void NotifyEnd(PendingNotification end, IActorRef partition)
     {
         var start = NotifyStart(end.Id);
         var cancel = shutdownSource.Token;

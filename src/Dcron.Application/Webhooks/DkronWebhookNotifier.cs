@@ -29,7 +29,7 @@ public sealed class DkronWebhookNotifier(
         string ValueOf(string name) => GetVariable(name, shown, success: false);
     }
 
-    public async Task NotifyEndedAsync(OwedEnd execution, CancellationToken cancel)
+    public async Task NotifyEndedAsync(PendingNotification execution, CancellationToken cancel)
     {
         if (webhooks.OnEnd is not { } webhook)
             return;
@@ -77,7 +77,7 @@ public sealed class DkronWebhookNotifier(
         }
     }
 
-    private static bool IsFullyRecorded(ExecutionView? view, OwedEnd execution) =>
+    private static bool IsFullyRecorded(ExecutionView? view, PendingNotification execution) =>
         view?.Outcome == execution.Outcome && view.Attempts.All(a => a.Result is not null);
 
     private static List<DkronExecution> ToDkronExecutions(ExecutionView? view)

@@ -489,7 +489,7 @@ public sealed record JobState
     private ImmutableArray<DateTimeOffset> GetEndedDueTimesAfter(DateTimeOffset instant) =>
         EndedAhead.RemoveAll(due => due <= instant);
 
-    /// <summary>The cursor after an edit or a pause. It never moves back before a due time that has started.</summary>
+    /// <summary>The cursor after an edit or a pause. It is never rewound past a due time that has started.</summary>
     private DateTimeOffset GetRewoundCursor(DateTimeOffset at)
     {
         var second = TruncateToSecond(at);

@@ -4,8 +4,7 @@ namespace Dcron.Core.Jobs;
 
 public static class RunRequests
 {
-    /// <summary>Who asked for the execution, and how it differs from the job. Null for an ordinary scheduled
-    /// run.</summary>
+    /// <summary>Who requested the execution, and with which options. Null for an ordinary scheduled run.</summary>
     public static RunRequest? FromExecution(OpenExecution open)
     {
         var place = open.IsManual ? open.InPlaceOf : null;

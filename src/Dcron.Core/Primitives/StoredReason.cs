@@ -91,8 +91,8 @@ public static class StoredReason
     public static string FormatMarkedSucceeded(string by, string why) =>
         $"{MarkedSucceededPrefix}{(by.Length > 0 ? $" by {by}" : "")}: {why}";
 
-    /// <summary>Whether the due time was marked as succeeded. The history records that as skipped, and the job's last
-    /// outcomes as succeeded.</summary>
+    /// <summary>Whether the due time was marked as succeeded. The mark is stored as Skipped in the history, but as
+    /// Succeeded in the job's last outcomes.</summary>
     public static bool IsMarkedSucceeded(Outcome? outcome, string? reason) =>
         outcome is Outcome.Skipped or Outcome.Succeeded && HasPrefix(reason ?? "", MarkedSucceededPrefix);
 

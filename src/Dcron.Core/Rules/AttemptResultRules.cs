@@ -360,8 +360,8 @@ public static class AttemptResultRules
             select a.Id.Node,
         ];
 
-    // Handles an attempt that was revoked because the job was edited between arming and start. The execution remains
-    // and uses the current definition.
+    // Places a revoked attempt again after an edit, a drain or a tag change. The execution remains and uses the current
+    // definition.
     private static void ReassignRevokedAttempt(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;

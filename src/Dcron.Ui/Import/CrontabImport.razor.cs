@@ -82,9 +82,9 @@ public sealed partial class CrontabImport
         Projection.Current.Find(line.Definition.Name)?.Definition is { } known
         && !known.Equals(Jobs.BuildImportedDefinition(line, known));
 
-    private void SetHasUserField(bool names)
+    private void SetHasUserField(bool value)
     {
-        hasUserField = names;
+        hasUserField = value;
         ParseCrontab(crontabText);
     }
 

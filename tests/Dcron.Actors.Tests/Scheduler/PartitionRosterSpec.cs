@@ -87,7 +87,7 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
-    public async Task Persists_a_return_grace_immediately_if_the_node_has_attempts()
+    public async Task Persists_the_grace_period_for_adoption_immediately_if_the_node_has_attempts()
     {
         var partition = await StartAsync();
         var armed = await PutAndArmAsync(partition, Job("a"));

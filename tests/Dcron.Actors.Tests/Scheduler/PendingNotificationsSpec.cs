@@ -42,7 +42,7 @@ public sealed class PendingNotificationsSpec(ITestOutputHelper output) : Partiti
         await AssertNoMessageAsync(Notifier);
     }
 
-    private async Task<OwedEnd> RunToFailureAsync(IActorRef partition)
+    private async Task<PendingNotification> RunToFailureAsync(IActorRef partition)
     {
         _ = Notifier;
         var armed = await PutAndArmAsync(partition, Job("backup"));

@@ -51,7 +51,7 @@ internal static class DiagnosticSamples
                 "ps.ends",
                 new PartitionSnapshot([], [], [])
                 {
-                    PendingNotifications = [new OwedEnd(ManualRun, Outcome.Failed, BeforeNoon)],
+                    PendingNotifications = [new PendingNotification(ManualRun, Outcome.Failed, BeforeNoon)],
                 }
             ),
             ("ks", new ClusterStateSnapshot(14, new CalendarEntry(4, [CalendarSamples.Holidays], []))),

@@ -18,7 +18,7 @@ public sealed class ProxyRulesSpec
     [InlineData("10.1.2.3", "10.1.2.3", true)]
     [InlineData("fd00::/8", "[fd12::1]", true)]
     [InlineData("127.0.0.0/8", "localhost", false)]
-    public void Reads_no_proxy_as_curl_does(string noProxy, string host, bool isDirect)
+    public void Matches_hosts_against_the_NO_PROXY_list_as_curl_does(string noProxy, string host, bool isDirect)
     {
         var rules = new ProxyRules(new WebProxy("http://ada:secret@proxy:3128"), noProxy);
 

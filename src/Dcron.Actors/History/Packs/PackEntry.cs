@@ -74,7 +74,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
     public static InvalidDataException CreateCorruptionException() =>
         new("An entry in a pack of the history is damaged. Restore the history from a backup.");
 
-    /// <summary>Writes a packable result, or a tombstone for any other.</summary>
+    /// <summary>Writes the result, or a tombstone if it is not packable.</summary>
     /// <returns>The number of bytes written.</returns>
     public static int Write(AttemptRecord record, Span<byte> to)
     {

@@ -228,8 +228,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
         }
     }
 
-    // Checks whether the history has all attempts of recent executions. Until it does, API nodes must know that its
-    // record is partial.
+    // Checks whether the history has all attempts of recent executions. API nodes must know of each execution whose
+    // history record is still partial.
     private void CheckExecutionsRecorded(DateTimeOffset now)
     {
         foreach (var id in partition.ClosedExecutions.TakeDueHistoryChecks(now))

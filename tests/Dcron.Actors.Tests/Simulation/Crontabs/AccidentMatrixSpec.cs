@@ -10,7 +10,7 @@ namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
 /// <summary>Injects each fault into a cluster job, a per-node line and a <c>once</c> line. Either every due time runs
 /// exactly once, or within a minute the job has a finding and an alert names the cause. After the remedy, work resumes
-/// and all alerts clear. NodeAccidentsSpec covers the faults that need a real node, and WatchedJobsApiSpec checks that
+/// and all alerts clear. StartupFaultsSpec covers the faults that need a real node, and WatchedJobsApiSpec checks that
 /// every view renders a finding.</summary>
 public sealed class AccidentMatrixSpec
 {

@@ -4,7 +4,7 @@ namespace Dcron.SystemTests.Adoption;
 
 /// <summary>Even without adoption, the shim reads the output of commands and their daemons, so none gets SIGPIPE when
 /// its node exits.</summary>
-public sealed class OrphansWaitSpec
+public sealed class OrphanOutputSpec
 {
     [Fact]
     public async Task A_command_that_writes_output_survives_a_node_crash_and_a_daemon_survives_a_shutdown()

@@ -8,7 +8,7 @@ namespace Dcron.SystemTests.Alerts;
 
 /// <summary>Takes three nodes with one webhook through an outage, a failover and a restart. Apart from the webhook,
 /// their settings only shorten waits.</summary>
-public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
+public sealed class NotifiedOnceSpec(SharedPostgres postgres) : IAsyncDisposable
 {
     private readonly WebhookReceiver hook = new();
     private readonly WebhookReceiver heartbeat = new();

@@ -5,7 +5,7 @@ namespace Dcron.Actors.Tests.Membership;
 /// <summary>Precisely timed faults that random scenarios rarely find. There are scheduler nodes a (active), b and c,
 /// and one executor. The simulation checks its invariants at each step, and finally that all nodes form one
 /// cluster.</summary>
-public abstract class HardCasesSpec : IDisposable
+public abstract class TimedFaultsSpec : IDisposable
 {
     private static readonly TimeSpan LongFault = TimeSpan.FromSeconds(25);
 
@@ -15,7 +15,7 @@ public abstract class HardCasesSpec : IDisposable
     private readonly SimulatedNode c;
     private readonly SimulatedNode executor;
 
-    private HardCasesSpec(bool hasCertificates)
+    private TimedFaultsSpec(bool hasCertificates)
     {
         world = new(schedulers: 3, executors: 1, seed: 1, hasCertificates);
         Advance(15);
@@ -212,8 +212,8 @@ public abstract class HardCasesSpec : IDisposable
     private List<ListChange> GetChanges(ListChangeKind kind) =>
         [.. world.Store.Written.Select(w => w.List.Changes[^1]).Where(change => change.Kind == kind)];
 
-    public sealed class WithoutCertificates() : HardCasesSpec(hasCertificates: false);
+    public sealed class WithoutCertificates() : TimedFaultsSpec(hasCertificates: false);
 
     /// <summary>These nodes read the revocations before they found or join a cluster.</summary>
-    public sealed class WithCertificates() : HardCasesSpec(hasCertificates: true);
+    public sealed class WithCertificates() : TimedFaultsSpec(hasCertificates: true);
 }

@@ -1,7 +1,7 @@
 namespace Dcron.Cli.Tests;
 
 /// <summary>Aliases, suggestions and notes that users expect from other command-line tools.</summary>
-public sealed class HabitsSpec
+public sealed class ConventionsSpec
 {
     [Theory]
     [InlineData("job ls -l team=a", "job list --label team=a")]

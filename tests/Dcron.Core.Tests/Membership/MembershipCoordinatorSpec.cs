@@ -5,7 +5,7 @@ using static Dcron.Core.Tests.Membership.MembershipStory;
 namespace Dcron.Core.Tests.Membership;
 
 /// <summary>Tests the decisions of a single node and their timing. The simulation covers whole clusters.</summary>
-public sealed class ListKeeperSpec
+public sealed class MembershipCoordinatorSpec
 {
     private static readonly ListedNode A = Node("a"),
         B = Node("b"),

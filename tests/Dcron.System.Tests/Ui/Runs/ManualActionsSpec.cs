@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.Ui.Runs;
 
 /// <summary>Manual runs, backfills and pauses, operated by keyboard only.</summary>
 [Collection(UiCollection.Name)]
-public sealed class ByHandSpec(UiCluster ui)
+public sealed class ManualActionsSpec(UiCluster ui)
 {
     private TestNode Node => ui.Cluster.Nodes[0];
 

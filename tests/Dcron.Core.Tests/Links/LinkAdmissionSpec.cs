@@ -6,7 +6,7 @@ using static Dcron.Core.Tests.Links.ExecutorRegistrationSpec;
 
 namespace Dcron.Core.Tests.Links;
 
-public sealed class CallRulesSpec
+public sealed class LinkAdmissionSpec
 {
     [Theory]
     [InlineData("web", "executor", 1L << 40, "eu", "^$")]

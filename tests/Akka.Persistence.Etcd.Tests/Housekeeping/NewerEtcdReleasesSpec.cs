@@ -12,7 +12,7 @@ namespace Akka.Persistence.Etcd.Tests.Housekeeping;
 
 /// <summary>Behaviour of newer etcd releases: a learner rejects requests, and only root may compact or read the
 /// status.</summary>
-public sealed class NewerReleasesSpec
+public sealed class NewerEtcdReleasesSpec
 {
     private const long GiB = 1L << 30;
 

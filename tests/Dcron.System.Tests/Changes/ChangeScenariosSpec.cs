@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 namespace Dcron.SystemTests.Changes;
 
 [Collection(UiCollection.Name)]
-public sealed class ChangeStoriesSpec(UiCluster ui)
+public sealed class ChangeScenariosSpec(UiCluster ui)
 {
     // Six hours ahead, so that no job becomes due during these tests.
     private readonly DateTimeOffset dueHour = DateTimeOffset.FromUnixTimeSeconds(

@@ -6,7 +6,7 @@ using Dcron.Core.Trust;
 namespace Dcron.SystemTests.Access;
 
 [Collection(AuthenticatedCollection.Name)]
-public sealed class AskingClusterSpec(AuthenticatedCluster cluster)
+public sealed class AuthenticatedClusterSpec(AuthenticatedCluster cluster)
 {
     [Fact]
     public async Task A_token_can_be_created_used_listed_and_revoked_with_the_CLI()

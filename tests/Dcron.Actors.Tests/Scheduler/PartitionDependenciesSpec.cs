@@ -13,7 +13,7 @@ using Dcron.Core.Schedules;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Delivery of upstream results to dependent jobs, on both the sending and the receiving partition.</summary>
-public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTest(output)
+public sealed class PartitionDependenciesSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly JobId A = JobId.Parse("a");
     private static readonly JobId X = JobId.Parse("x");

@@ -13,7 +13,7 @@ namespace Dcron.SystemTests.EndToEnd;
 /// <summary>Faults that a node finds at startup. After each, a cluster job, a per-node line and a <c>once</c> line
 /// either run every due time once, or all views show the problem and an alert names its cause. It is one test, because
 /// each fault needs a node that has run before.</summary>
-public sealed class NodeAccidentsSpec : IAsyncDisposable
+public sealed class StartupFaultsSpec : IAsyncDisposable
 {
     private const string ClusterJob = "cluster",
         PerNodeLine = "plain",

@@ -4,7 +4,7 @@ namespace Dcron.SystemTests.Adoption;
 
 /// <summary>A real executor that is revoked between a crash and its next start. Its scheduler runs in the test's
 /// process.</summary>
-public sealed class RevokedWhileAwaySpec : IAsyncDisposable
+public sealed class RevokedWhileDownSpec : IAsyncDisposable
 {
     private readonly ShimMachine machine = new();
     private readonly TestMachine first = new("first"),

@@ -5,7 +5,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Dcron.SystemTests.RunReports;
 
 [Collection(UiCollection.Name)]
-public sealed class RunReportStorySpec(UiCluster ui)
+public sealed class RunReportScenarioSpec(UiCluster ui)
 {
     private const string Label = "label=team%3Dwarehouse";
     private const string TransformScript = """

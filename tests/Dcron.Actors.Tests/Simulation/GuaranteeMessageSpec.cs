@@ -1,6 +1,6 @@
 namespace Dcron.Actors.Tests.Simulation;
 
-public sealed class ComplaintSpec
+public sealed class GuaranteeMessageSpec
 {
     [Fact]
     public void Formats_the_message_only_if_the_guarantee_is_violated()

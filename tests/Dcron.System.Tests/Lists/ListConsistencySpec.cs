@@ -8,7 +8,7 @@ namespace Dcron.SystemTests.Lists;
 
 /// <summary>Applies random changes, scheduler crashes and restarts to a real node. Every list from the read model must
 /// match the jobs fetched by name, including their revision and pause state.</summary>
-public sealed class ListsAgreeSpec : IAsyncLifetime
+public sealed class ListConsistencySpec : IAsyncLifetime
 {
     private const int JobNameCount = 24;
     private const string Team = "payroll";

@@ -5,7 +5,7 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Tests;
 
-public sealed class FollowsApiSpec : ApiSpec
+public sealed class DependenciesApiSpec : ApiSpec
 {
     private const string DependentJobJson =
         """{"after":{"jobs":["backup","other"],"on":"done"},"work":{"kind":"noop"}}""";

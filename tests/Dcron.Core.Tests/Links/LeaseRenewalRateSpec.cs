@@ -2,7 +2,7 @@ using Dcron.Core.Links;
 
 namespace Dcron.Core.Tests.Links;
 
-public sealed class PulsePaceSpec
+public sealed class LeaseRenewalRateSpec
 {
     private const int Never = 99;
 
