@@ -69,7 +69,7 @@ internal sealed class TrimPlan
 
         var ready = due.Where(job => shouldPostpone?.Invoke(job) != true);
         var ordered = hasPacks
-            ? ready.OrderBy(PackGroups.BucketOf)
+            ? ready.OrderBy(PackBuckets.BucketOf)
             : ready.OrderBy(job => (jobWrites[job].LatestDueTicks, job));
         foreach (var job in ordered)
             Enqueue(job, jobWrites[job]);
@@ -81,8 +81,8 @@ internal sealed class TrimPlan
     {
         if (!isOrderedByBucket)
             return Dequeue(jobs);
-        var bucket = PackGroups.BucketOf(queue.Take(jobs).Last());
-        return Dequeue(jobs + queue.Skip(jobs).TakeWhile(job => PackGroups.BucketOf(job) == bucket).Count());
+        var bucket = PackBuckets.BucketOf(queue.Take(jobs).Last());
+        return Dequeue(jobs + queue.Skip(jobs).TakeWhile(job => PackBuckets.BucketOf(job) == bucket).Count());
     }
 
     public Dictionary<JobId, HistoryPolicy> Dequeue(int most)

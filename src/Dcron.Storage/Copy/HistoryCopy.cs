@@ -108,8 +108,8 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     {
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
             yield break;
-        for (var groupNumber = 0; groupNumber < PackGroups.TotalBucketCount; groupNumber++)
-            await foreach (var pack in packs.ReadAsync(groupNumber, Pack.MinDueTime, horizon, cancel))
+        for (var bucketNumber = 0; bucketNumber < PackBuckets.TotalBucketCount; bucketNumber++)
+            await foreach (var pack in packs.ReadAsync(bucketNumber, Pack.MinDueTime, horizon, cancel))
                 yield return pack;
     }
 

@@ -5,8 +5,8 @@ namespace Dcron.Storage.Etcd;
 /// <summary>The keys of the history in etcd. An attempt is at <c>a/PATH</c> and its output at <c>o/PATH/N</c>, where
 /// PATH is <c>job/due.suffix/node/number</c>. A skip is at <c>s/job/through/after</c>, optionally followed by
 /// <c>/suffix</c>. <c>n/TIME/...</c> indexes both, newest first. <c>t/job</c> holds the due time up to which the job's
-/// history is deleted. A pack (a compressed batch of results) is at <c>d/GROUP/TIME/id</c> and its header at
-/// <c>p/...</c>, newest first. GROUP is the number of the pack's group. Numbers are zero-padded so that keys sort
+/// history is deleted. A pack (a compressed batch of results) is at <c>d/BUCKET/TIME/id</c> and its header at
+/// <c>p/...</c>, newest first. Numbers are zero-padded so that keys sort
 /// numerically.</summary>
 internal sealed class EtcdHistoryKeys(string prefix)
 {
@@ -24,10 +24,10 @@ internal sealed class EtcdHistoryKeys(string prefix)
     public ByteString GetPackDataKey(Pack pack) =>
         BuildKey($"d/{pack.Bucket:D3}/{EncodeDescending(pack.LastDueTime)}/{pack.Id:x}");
 
-    /// <summary>The key at which to start scanning a group of packs for the headers of packs whose
+    /// <summary>The key at which to start scanning a bucket for the headers of packs whose
     /// last due time is at or before <paramref name="due"/>.</summary>
-    public ByteString GetPackHeaderRangeStart(int groupNumber, long due) =>
-        BuildKey($"p/{groupNumber:D3}/{EncodeDescending(Math.Max(due, Pack.MinDueTime))}");
+    public ByteString GetPackHeaderRangeStart(int bucketNumber, long due) =>
+        BuildKey($"p/{bucketNumber:D3}/{EncodeDescending(Math.Max(due, Pack.MinDueTime))}");
 
     public string GetPathFromAttemptKey(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
 

@@ -43,16 +43,16 @@ internal sealed class EtcdPackStore(
     }
 
     public async IAsyncEnumerable<Pack> ReadAsync(
-        int groupNumber,
+        int bucketNumber,
         long from,
         long through,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var start = keys.GetPackHeaderRangeStart(groupNumber, Pack.SliceEnd(through));
-        var end = keys.GetPackHeaderRangeStart(groupNumber, from - 1);
+        var start = keys.GetPackHeaderRangeStart(bucketNumber, Pack.SliceEnd(through));
+        var end = keys.GetPackHeaderRangeStart(bucketNumber, from - 1);
         await using var heads = reader.ScanAsync(start, end, descending: false, cancel).GetAsyncEnumerator(cancel);
-        var firstPageSize = groupNumber == PackGroups.LogBucket ? PacksPerTransaction : InitialPageSize;
+        var firstPageSize = bucketNumber == PackBuckets.LogBucket ? PacksPerTransaction : InitialPageSize;
         for (var most = firstPageSize; ; most = Math.Min(4 * most, PacksPerTransaction))
         {
             var page = new List<Pack>();
@@ -109,7 +109,7 @@ internal sealed class EtcdPackStore(
         {
             var sizes = new Dictionary<long, long>();
             var start = keys.GetPackHeaderRangeStart(0, Pack.MaxDueTime);
-            var end = keys.GetPackHeaderRangeStart(PackGroups.LogBucket, Pack.MaxDueTime);
+            var end = keys.GetPackHeaderRangeStart(PackBuckets.LogBucket, Pack.MaxDueTime);
             var headers = reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize);
             await foreach (var kv in headers)
             {

@@ -48,7 +48,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
         );
 
     public async IAsyncEnumerable<Pack> ReadAsync(
-        int groupNumber,
+        int bucketNumber,
         long from,
         long through,
         [EnumeratorCancellation] CancellationToken cancel
@@ -56,17 +56,17 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     {
         var last = Pack.SliceEnd(through);
         var id = long.MaxValue;
-        var firstPageSize = groupNumber == PackGroups.LogBucket ? MaxPageSize : InitialPageSize;
+        var firstPageSize = bucketNumber == PackBuckets.LogBucket ? MaxPageSize : InitialPageSize;
         for (var most = firstPageSize; ; most = Math.Min(4 * most, MaxPageSize))
         {
             var page = await database.QueryAsync(
                 PageSql,
-                r => new Pack(groupNumber, r.GetInt64(0), r.GetInt64(1), r.GetInt64(2), r.GetFieldValue<byte[]>(4))
+                r => new Pack(bucketNumber, r.GetInt64(0), r.GetInt64(1), r.GetInt64(2), r.GetFieldValue<byte[]>(4))
                 {
                     Version = r.GetInt64(3),
                 },
                 cancel,
-                ("shelf", groupNumber),
+                ("shelf", bucketNumber),
                 ("from", from),
                 ("through", through),
                 ("last", last),
@@ -113,7 +113,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
         if (limit is null || (lastEvictionCutoff is null && written <= limit.MaxBytes / RemeasureThresholdDivisor))
             return null;
         var sizes = await database.QueryAsync(
-            $"SELECT last_due, sum({RowOverheadBytes} + octet_length(data)) FROM dcron_packs WHERE shelf <= {PackGroups.LogBucket} GROUP BY last_due",
+            $"SELECT last_due, sum({RowOverheadBytes} + octet_length(data)) FROM dcron_packs WHERE shelf <= {PackBuckets.LogBucket} GROUP BY last_due",
             r => (Due: r.GetInt64(0), Bytes: r.GetInt64(1)),
             cancel
         );

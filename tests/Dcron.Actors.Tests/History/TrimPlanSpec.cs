@@ -119,7 +119,7 @@ public sealed class TrimPlanSpec
             steps.Add(plan.DequeueJobBatch(20));
 
         Assert.Equal(1_999, steps.Sum(step => step.Count));
-        Assert.Distinct(steps.SelectMany(step => step.Keys.Select(PackGroups.BucketOf).Distinct()));
+        Assert.Distinct(steps.SelectMany(step => step.Keys.Select(PackBuckets.BucketOf).Distinct()));
         plan.QueueJobsDueForTrim(Noon.AddMinutes(1));
         Assert.Equal([JobId.Parse("job-7")], plan.DequeueJobBatch(20).Keys);
     }

@@ -29,8 +29,12 @@ public sealed class StallDetectorSpec
     [InlineData("Waiting:c", "", "unresponsive c")]
     [InlineData("Running:a", "", "unresponsive a")]
     [InlineData("Running:a Running:b", "1 0", "results-missing a b")]
-    [InlineData("Overrun:a Running:b", "2 0", "timeout-overrun a")]
-    [InlineData("Overrun:a Overrun:a Overrun:a Overrun:a Waiting:c", "4 1", "timeout-overrun a")]
+    [InlineData("RunningPastTimeout:a Running:b", "2 0", "timeout-overrun a")]
+    [InlineData(
+        "RunningPastTimeout:a RunningPastTimeout:a RunningPastTimeout:a RunningPastTimeout:a Waiting:c",
+        "4 1",
+        "timeout-overrun a"
+    )]
     [InlineData("FailedToStart:a", "0 0", "start-failures a")]
     public void Reports_the_cause_of_a_stall_and_the_affected_jobs(string items, string answer, string expected) =>
         Assert.Equal(expected, Summarize(RunFor(30, new ClusterState(items, answer))));

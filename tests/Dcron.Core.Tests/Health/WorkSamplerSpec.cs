@@ -39,7 +39,7 @@ public sealed class WorkSamplerSpec
     [InlineData(null, 74, "")]
     [InlineData(null, 9000, "Running")]
     [InlineData(20, 99, "Running")]
-    [InlineData(20, 100, "Overrun")]
+    [InlineData(20, 100, "RunningPastTimeout")]
     public void A_running_attempt_overruns_after_its_timeout_and_kill_grace(int? timeout, int now, string expected)
     {
         var story = Armed(

@@ -208,6 +208,8 @@ public sealed class ShellStopSpec : IDisposable
             };
             var run = Runs.Create(work) with { Clock = clock };
             var ending = Runs.RunToEndAsync(runner, run);
+            // The fake clock would otherwise end the grace period before the reader has had any time.
+            await Runs.Until(() => run.Output.ToText() == "ready\n", "the output is read");
             await Runs.Until(
                 () => ending.IsCompleted || !Advance(clock, Supervisor.OutputGracePeriod),
                 "the job has ended"

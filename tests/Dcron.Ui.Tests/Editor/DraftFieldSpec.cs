@@ -22,7 +22,7 @@ public sealed class DraftFieldSpec
             (field, text) => field.HandleInput(text),
             "10m",
             then,
-            new() { ["Path"] = "timeout", ["Label"] = "Timeout" }
+            new() { [nameof(DraftField.FieldPath)] = "timeout", [nameof(DraftField.Label)] = "Timeout" }
         );
         Assert.Equal("10m", draft.GetText("timeout"));
 

@@ -20,9 +20,9 @@ public interface IPackStore
     /// without pack support refuse the store.</summary>
     Task RaiseDueTimeUpperBoundAsync(long horizon, CancellationToken cancel);
 
-    /// <summary>Lazily reads the packs of one group (see <see cref="PackGroups"/>) that overlap a range, in descending
+    /// <summary>Lazily reads the packs of one bucket (see <see cref="PackBuckets"/>) that overlap a range, in descending
     /// order of <see cref="Pack.LastDueTime"/>.</summary>
-    IAsyncEnumerable<Pack> ReadAsync(int groupNumber, long from, long through, CancellationToken cancel);
+    IAsyncEnumerable<Pack> ReadAsync(int bucketNumber, long from, long through, CancellationToken cancel);
 
     /// <summary>Writes <paramref name="fresh"/>, then deletes the rest of <paramref name="old"/>, each in list order. A
     /// pack with the key of an old one overwrites it.</summary>

@@ -12,13 +12,13 @@ internal sealed class PackBuilder(long firstWriteOrder) : IDisposable
     private long firstDueTime,
         lastDueTime;
 
-    public void Add(int targetGroup, scoped PackEntry entry)
+    public void Add(int targetBucket, scoped PackEntry entry)
     {
         var due = entry.DueUnixSeconds;
         var isFull = bufferedLength + entry.Bytes.Length > PackData.MaxUncompressedLength;
-        if (targetGroup != currentBucket || Pack.SliceStart(due) != Pack.SliceStart(lastDueTime) || isFull)
+        if (targetBucket != currentBucket || Pack.SliceStart(due) != Pack.SliceStart(lastDueTime) || isFull)
             FinishPack();
-        currentBucket = targetGroup;
+        currentBucket = targetBucket;
         firstDueTime = bufferedLength == 0 ? due : Math.Min(firstDueTime, due);
         lastDueTime = bufferedLength == 0 ? due : Math.Max(lastDueTime, due);
         entry.Bytes.CopyTo(buffer.AsSpan(bufferedLength));

@@ -57,7 +57,7 @@ internal static class PackData
 
     private static InvalidDataException CreateCorruptionException(Pack pack) =>
         new(
-            $"Pack {pack.Id} of the history (groupNumber {pack.Bucket}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.LastDueTime):u}) is damaged. "
+            $"Pack {pack.Id} of the history (shelf {pack.Bucket}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.LastDueTime):u}) is damaged. "
                 + "Restore the history from a backup, or delete that pack from the store."
         );
 

@@ -107,7 +107,7 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long sliceStart
             | (record.ExpectedStartAt is null ? 0 : HasIntendedStartFlag)
         );
         to[7] = (byte)(due - Pack.SliceStart(due));
-        to[8] = (byte)PackGroups.BucketOf(execution.Job);
+        to[8] = (byte)PackBuckets.BucketOf(execution.Job);
         return at;
     }
 

@@ -39,7 +39,7 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     public async Task FlushToBucketsAsync(CancellationToken cancel)
     {
         var log = await store
-            .ReadAsync(PackGroups.LogBucket, Pack.MinDueTime, Pack.MaxDueTime, cancel)
+            .ReadAsync(PackBuckets.LogBucket, Pack.MinDueTime, Pack.MaxDueTime, cancel)
             .ToListAsync(cancel);
         var slices = log.OrderBy(PackData.GetWriteOrder).GroupBy(p => Pack.SliceStart(p.LastDueTime));
         foreach (var some in slices.SelectMany(slice => slice.Chunk(IPackStore.MaxPacksPerReplace)))
@@ -56,7 +56,7 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
         using var builder = new PackBuilder(order);
         Span<byte> bytes = stackalloc byte[PackEntry.MaxLength];
         foreach (var record in records.TrueForAll(r => SliceOf(r) == slice) ? records : [.. records.OrderBy(SliceOf)])
-            builder.Add(PackGroups.LogBucket, new PackEntry(bytes[..PackEntry.Write(record, bytes)], SliceOf(record)));
+            builder.Add(PackBuckets.LogBucket, new PackEntry(bytes[..PackEntry.Write(record, bytes)], SliceOf(record)));
         return builder.Build();
     }
 
@@ -68,7 +68,7 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
         foreach (var pack in log)
             length += PackData.Decompress(pack, bytes.AsSpan(length));
 
-        var places = new List<int>?[PackGroups.JobBucketCount];
+        var places = new List<int>?[PackBuckets.JobBucketCount];
         for (var at = 0; at < length; )
         {
             var entry = new PackEntry(bytes.AsSpan(at), slice);

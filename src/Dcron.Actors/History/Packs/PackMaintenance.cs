@@ -21,7 +21,7 @@ internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : 
     // enough space is free.
     private static readonly int[] EvictionKeepCounts = [10, 1, 0];
 
-    private readonly long[] trimCooldownEndByBucket = new long[PackGroups.JobBucketCount];
+    private readonly long[] trimCooldownEndByBucket = new long[PackBuckets.JobBucketCount];
     private readonly IPackStore packs = rowStore.Packs;
 
     /// <summary>Serializes the sorting of the log and the trimming of buckets, which would otherwise conflict and
@@ -33,7 +33,7 @@ internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : 
     public HistoryEviction? LastEviction { get; private set; }
 
     public bool ShouldPostponeTrimming(JobId job) =>
-        clock.GetTimestamp() < trimCooldownEndByBucket[PackGroups.BucketOf(job)];
+        clock.GetTimestamp() < trimCooldownEndByBucket[PackBuckets.BucketOf(job)];
 
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
@@ -46,7 +46,7 @@ internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : 
         var trimmedJobs = new HashSet<JobId>();
         var hasPacks = await packs.ReadDueTimeUpperBoundAsync(cancel) is not null;
         Retention RetentionOf(JobId job) => Retention.FromPolicy(jobs[job], now);
-        foreach (var bucket in hasPacks ? jobs.Keys.GroupBy(PackGroups.BucketOf) : [])
+        foreach (var bucket in hasPacks ? jobs.Keys.GroupBy(PackBuckets.BucketOf) : [])
         {
             var sweep = await SweepAsync(bucket.Key, bucket, Pack.MaxDueTime, RetentionOf, cancel);
             var cooldownSeconds = Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds);
@@ -112,9 +112,9 @@ internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : 
     private async Task SweepAllAsync(long dueThrough, Retention retention, CancellationToken cancel)
     {
         // Sort the log into buckets first, or it would be rewritten once for each bucket.
-        if (await packs.ReadAsync(PackGroups.LogBucket, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
+        if (await packs.ReadAsync(PackBuckets.LogBucket, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
             await FlushLogAsync(cancel);
-        for (var bucket = 0; bucket < PackGroups.JobBucketCount; bucket++)
+        for (var bucket = 0; bucket < PackBuckets.JobBucketCount; bucket++)
         {
             if (await packs.ReadAsync(bucket, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
                 await SweepAsync(bucket, jobs: null, dueThrough, _ => retention, cancel);

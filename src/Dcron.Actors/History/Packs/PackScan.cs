@@ -14,7 +14,7 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
     private readonly SortedList<long, Dictionary<int, PackedResult>>?[] bufferedResultsByBucket = new SortedList<
         long,
         Dictionary<int, PackedResult>
-    >?[PackGroups.JobBucketCount];
+    >?[PackBuckets.JobBucketCount];
 
     /// <summary>The earliest due time to read. A caller that has found enough may raise it.</summary>
     public long MinDueTime { get; set; } = initialMinDueTime;
@@ -31,7 +31,7 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
         var positions = wanted.Select(id => (id.Job, Due: id.Due.ToUnixTimeSeconds()));
         foreach (var near in positions.GroupBy(id => Pack.SliceStart(id.Due)))
         {
-            var dues = near.ToLookup(id => PackGroups.BucketOf(id.Job), id => id.Due);
+            var dues = near.ToLookup(id => PackBuckets.BucketOf(id.Job), id => id.Due);
             var scan = new PackScan(store, near.Select(id => id.Job), near.Min(id => id.Due), near.Max(id => id.Due));
             await foreach (var end in scan.ReadAsync(bucket => (dues[bucket].Min(), dues[bucket].Max()), cancel))
                 if (wanted.Contains(end.Id))
@@ -52,7 +52,7 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
     {
         if (MinDueTime > maxDueTime)
             yield break;
-        await foreach (var pack in store.ReadAsync(PackGroups.LogBucket, MinDueTime, maxDueTime, cancel))
+        await foreach (var pack in store.ReadAsync(PackBuckets.LogBucket, MinDueTime, maxDueTime, cancel))
             BufferEntries(pack);
         foreach (var bucket in names.IncludedBuckets)
         {

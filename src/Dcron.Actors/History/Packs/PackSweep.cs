@@ -29,9 +29,9 @@ internal sealed class PackSweep(
     public async Task<bool> TrySweepAsync(CancellationToken cancel)
     {
         var packs = new List<Pack>();
-        foreach (var groupNumber in new[] { PackGroups.LogBucket, bucket })
+        foreach (var bucketNumber in new[] { PackBuckets.LogBucket, bucket })
         {
-            await foreach (var pack in rowStore.Packs.ReadAsync(groupNumber, Pack.MinDueTime, maxDueTime, cancel))
+            await foreach (var pack in rowStore.Packs.ReadAsync(bucketNumber, Pack.MinDueTime, maxDueTime, cancel))
                 if (CountEntries(pack))
                     packs.Add(pack);
         }
@@ -67,7 +67,7 @@ internal sealed class PackSweep(
             .Select(p => (Old: p, Left: WithoutSweptEntries(p)))
             .Where(c => c.Left != c.Old);
         var shelves = changes.GroupBy(c => c.Old.Bucket);
-        foreach (var some in shelves.SelectMany(groupNumber => groupNumber.Chunk(IPackStore.MaxPacksPerReplace)))
+        foreach (var some in shelves.SelectMany(bucketNumber => bucketNumber.Chunk(IPackStore.MaxPacksPerReplace)))
         {
             var remaining = some.Select(c => c.Left).OfType<Pack>();
             if (!await rowStore.Packs.ReplaceAsync([.. some.Select(c => c.Old)], [.. remaining], cancel))
@@ -115,7 +115,7 @@ internal sealed class PackSweep(
 
         if (isUnchanged)
             return pack;
-        if (pack.Bucket == PackGroups.LogBucket)
+        if (pack.Bucket == PackBuckets.LogBucket)
             RewrittenLogBytes += pack.Data.Length;
         var rest = builder.Build().SingleOrDefault();
         return rest is null ? null : pack with { FirstDueTime = rest.FirstDueTime, Data = rest.Data };

@@ -10,7 +10,7 @@ internal sealed class PackedNames
     private readonly HashSet<string>.AlternateLookup<ReadOnlySpan<char>> internedNodeNames =
         new HashSet<string>().GetAlternateLookup<ReadOnlySpan<char>>();
     private readonly char[] decodeBuffer = new char[PackEntry.MaxLength];
-    private readonly bool[] isBucketIncluded = new bool[PackGroups.JobBucketCount];
+    private readonly bool[] isBucketIncluded = new bool[PackBuckets.JobBucketCount];
     private readonly bool includesAllJobs;
 
     /// <param name="jobs">Null for all jobs.</param>
@@ -21,14 +21,14 @@ internal sealed class PackedNames
         foreach (var job in jobs?.Distinct() ?? [])
         {
             AddJob(job);
-            isBucketIncluded[PackGroups.BucketOf(job)] = true;
+            isBucketIncluded[PackBuckets.BucketOf(job)] = true;
         }
     }
 
     public List<JobId> Jobs { get; } = [];
 
     public IEnumerable<int> IncludedBuckets =>
-        Enumerable.Range(0, PackGroups.JobBucketCount).Where(bucket => isBucketIncluded[bucket]);
+        Enumerable.Range(0, PackBuckets.JobBucketCount).Where(bucket => isBucketIncluded[bucket]);
 
     /// <returns>The index of the entry's job in <see cref="Jobs"/>, or -1 if it is filtered out.</returns>
     public int GetJobIndex(PackEntry entry)

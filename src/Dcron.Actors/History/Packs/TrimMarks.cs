@@ -9,7 +9,7 @@ internal static class TrimMarks
     private const int MaxJobsPerPack = 1_000;
 
     public static async Task<DateTimeOffset?> ReadForJobAsync(IPackStore store, JobId job, CancellationToken cancel) =>
-        (await ReadAsync(store, PackGroups.BucketOf(job), cancel)).Max(pack =>
+        (await ReadAsync(store, PackBuckets.BucketOf(job), cancel)).Max(pack =>
             ParseMarks(pack).TryGetValue(job.Value, out var due)
                 ? DateTimeOffset.FromUnixTimeSeconds(due)
                 : (DateTimeOffset?)null
@@ -21,7 +21,7 @@ internal static class TrimMarks
     )
     {
         var all = new List<(string, DateTimeOffset)>();
-        for (var bucket = 0; bucket < PackGroups.JobBucketCount; bucket++)
+        for (var bucket = 0; bucket < PackBuckets.JobBucketCount; bucket++)
             foreach (var (job, due) in (await ReadAsync(store, bucket, cancel)).SelectMany(ParseMarks))
                 all.Add((job, DateTimeOffset.FromUnixTimeSeconds(due)));
         return all;
@@ -53,7 +53,7 @@ internal static class TrimMarks
 
         foreach (var (old, marks) in changed.Select(at => packs[at]))
         {
-            var pack = old ?? new Pack(PackGroups.GetTrimMarkBucket(bucket), 0, 0, Random.Shared.NextInt64(), default);
+            var pack = old ?? new Pack(PackBuckets.GetTrimMarkBucket(bucket), 0, 0, Random.Shared.NextInt64(), default);
             var updated = pack with { Data = JsonSerializer.SerializeToUtf8Bytes(marks) };
             if (!await store.ReplaceAsync(old is null ? [] : [old], [updated], cancel))
                 return false;
@@ -63,7 +63,7 @@ internal static class TrimMarks
     }
 
     private static ValueTask<List<Pack>> ReadAsync(IPackStore store, int bucket, CancellationToken cancel) =>
-        store.ReadAsync(PackGroups.GetTrimMarkBucket(bucket), 0, 0, cancel).ToListAsync(cancel);
+        store.ReadAsync(PackBuckets.GetTrimMarkBucket(bucket), 0, 0, cancel).ToListAsync(cancel);
 
     private static Dictionary<string, long> ParseMarks(Pack pack) =>
         JsonSerializer.Deserialize<Dictionary<string, long>>(pack.Data.Span) ?? [];

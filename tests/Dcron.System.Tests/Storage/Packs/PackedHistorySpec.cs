@@ -181,7 +181,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         foreach (var some in Enumerable.Range(1, ends).Select(s => PackableAttempt(s)).Chunk(10_000))
             await history.WriteAsync(some, [], default);
 
-        var folded = await ReadPacksAsync(history.RowStore, PackGroups.BucketOf(Backup));
+        var folded = await ReadPacksAsync(history.RowStore, PackBuckets.BucketOf(Backup));
         Assert.InRange(folded.Sum(pack => pack.Data.Length), ends / 2, 10 * ends);
         Assert.Equal(PackableAttempt(ends), (await history.ListAsync(Backup, null, 1, default)).Items[0].Attempts[0]);
         var oldest = (await history.ReadRangeAsync(Backup, Noon, Noon.AddHours(4), default)).Executions;

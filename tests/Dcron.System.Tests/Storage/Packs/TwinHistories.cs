@@ -20,7 +20,7 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
         Enumerable
             .Range(0, 9_999)
             .Select(i => JobId.Parse($"größe{i}"))
-            .First(job => PackGroups.BucketOf(job) == PackGroups.BucketOf(Backup)),
+            .First(job => PackBuckets.BucketOf(job) == PackBuckets.BucketOf(Backup)),
         JobId.Parse("a"),
         JobId.Parse("a-1"),
     ];
