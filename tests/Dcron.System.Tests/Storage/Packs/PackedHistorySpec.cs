@@ -204,7 +204,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     [Fact]
     public void Packing_accounts_for_every_record_field() =>
         Assert.Equal(
-            "ExitCode ExpectedStartAt FinishedAt Id Outcome Output PlannedAt Reason Request Result RetentionPolicy Revision StartedAt Trigger TruncatedOutputBytes Usage".Split(
+            "ExitCode ExpectedStartAt FinishedAt Id JobRevision ManualRunRequest Outcome Output PlannedAt Reason Result RetentionPolicy StartedAt Trigger TruncatedOutputBytes Usage".Split(
                 ' '
             ),
             typeof(AttemptRecord)
@@ -217,10 +217,10 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     private static AttemptRecord PackableAttempt(int second, JobId? job = null) =>
         Attempt(Noon.AddSeconds(second), job, output: "");
 
-    private static async Task<List<Pack>> ReadPacksAsync(IRowStore rows, int shelf)
+    private static async Task<List<Pack>> ReadPacksAsync(IRowStore rows, int bucket)
     {
         var packs = new List<Pack>();
-        await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.MinDueTime, Pack.MaxDueTime, default))
+        await foreach (var pack in rows.Packs.ReadAsync(bucket, Pack.MinDueTime, Pack.MaxDueTime, default))
             packs.Add(pack);
         return packs;
     }
