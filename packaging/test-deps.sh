@@ -41,6 +41,7 @@ missing_packages() {
   fi
   if wanted bench; then
     [[ -x /usr/sbin/nginx ]] || command -v nginx >/dev/null || echo nginx-light
+    [[ -e /usr/share/nginx/modules/ngx_http_echo_module.so ]] || echo libnginx-mod-http-echo
   fi
   if wanted Dcron.Connectors.Tests; then
     [[ -x /usr/sbin/nats-server ]] || echo nats-server

@@ -7,7 +7,8 @@ internal sealed record BenchOptions(
     IReadOnlyList<Scenario> Scenarios,
     IReadOnlyList<string> NodeSettings,
     int RepeatCount,
-    int? ExitCode
+    int? ExitCode,
+    DcronBuild? Baseline = null
 )
 {
     public const int UsageExitCode = 64;
@@ -27,6 +28,7 @@ internal sealed record BenchOptions(
 
               --short         small numbers, to see that the program works; the figures mean nothing
               --runs N        run everything N times on new nodes, and report the medians
+              --baseline DIR  alternate with the build in DIR/dcrond, and report the ratio of each figure
               --jobs N,...    this many jobs, one number after the other
               --nodes N,...   this many executors, one number after the other
               --store S,...   sqlite (the default), postgresql, etcd; the server is started for the run
@@ -64,6 +66,7 @@ internal sealed record BenchOptions(
         var sizes = new List<string>();
         var size = new ScaleOptions();
         var runs = 1;
+        DcronBuild? baseline = null;
         while (words.TryDequeue(out var word))
         {
             switch (word)
@@ -76,6 +79,11 @@ internal sealed record BenchOptions(
                     break;
                 case "--runs":
                     runs = ParseNumber(word, NextValue(), 1, 99);
+                    break;
+                case "--baseline":
+                    baseline = new DcronBuild(NextValue());
+                    if (!File.Exists(baseline.FindProgram("dcrond.dll")))
+                        throw new BenchException("--baseline needs a directory that contains dcrond/dcrond.dll");
                     break;
                 case "--set":
                     settings.Add(NextValue());
@@ -110,7 +118,8 @@ internal sealed record BenchOptions(
             [.. named.Distinct().SelectMany(entry => entry.CreateScenarios(size))],
             settings,
             runs,
-            null
+            null,
+            baseline
         );
 
         string NextValue() => words.TryDequeue(out var value) ? value : "";

@@ -20,6 +20,13 @@ internal static class Catalogue
             s => CreateHttpScenarios(s, CreateBurstWorkloads(s), GetHttpScenarioTiming(s))
         ),
         new(
+            "typical",
+            "500 shell jobs, minutes or hours apart: CPU and bytes of a lone run, lateness, memory",
+            "--seconds --settle",
+            s => [new Typical(s.GetTiming(30, 120, shortSeconds: Typical.SecondsBetweenRuns))],
+            IsExcludedFromAll: true
+        ),
+        new(
             "aged",
             "1,000 HTTP jobs, each due every second, once the history has a million runs and is being trimmed",
             $"{TimedScenarioOptions} --store",
@@ -90,9 +97,9 @@ internal static class Catalogue
         // recompiles code that runs once per second after 30 calls and again after 60.
         new(
             "idle",
-            "100 jobs due hourly: CPU and memory of a node and of an executor that have nothing to do",
+            "a node with ten crontab lines, of which none is due: wake-ups, CPU, private memory",
             TimedScenarioOptions,
-            s => s.GetJobCounts(20, 100).Select(jobs => new Idle(jobs, s.GetTiming(120, 30)))
+            s => s.GetJobCounts(10, 10).Select(lines => new Idle(lines, s.GetTiming(120, 60)))
         ),
         new("apply", "100,000 jobs in one request, and once more", "--jobs --store", s =>
             s.Stores.SelectMany(store => s.GetJobCounts(20, 100_000).Select(jobs => new Apply(jobs, store)))

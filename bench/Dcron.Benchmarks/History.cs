@@ -55,7 +55,7 @@ internal static class History
         ];
     }
 
-    private static async Task<Runs> GetRunStatisticsAsync(NodeUnderTest node, Window window)
+    public static async Task<Runs> GetRunStatisticsAsync(NodeUnderTest node, Window window)
     {
         var chart = await node.Http.GetFromJsonAsync<JsonElement>(
             $"api/timeline?from={FormatTime(window.StartUnixSeconds)}&to={FormatTime(window.EndUnixSeconds)}&step={window.DurationSeconds}s"

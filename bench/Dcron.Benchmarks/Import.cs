@@ -26,7 +26,7 @@ internal sealed class Import(int jobCount) : Scenario
         );
         var cpu = new CpuMeter(node.RunningProcessId);
         var since = TimeProvider.System.GetTimestamp();
-        using var dcron = NodeUnderTest.Launch(
+        using var dcron = node.Launch(
             "dcron.dll",
             ["--endpoint", node.Endpoint.ToString(), "crontab", "import", "--timezone", "UTC", crontab]
         );

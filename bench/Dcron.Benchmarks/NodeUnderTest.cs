@@ -23,8 +23,9 @@ internal sealed class NodeUnderTest : IAsyncDisposable
     private Token? token;
 
     /// <param name="settings">Node settings in the format of <c>--set</c>.</param>
-    public NodeUnderTest(IReadOnlyList<string> settings, List<string>? log = null)
+    public NodeUnderTest(DcronBuild build, IReadOnlyList<string> settings, List<string>? log = null)
     {
+        Build = build;
         Settings = settings;
         this.log = log ?? [];
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections };
@@ -37,6 +38,8 @@ internal sealed class NodeUnderTest : IAsyncDisposable
 
     /// <summary>The Akka address that other nodes connect to.</summary>
     public string Address => $"akka.tcp://dcron@127.0.0.1:{ports[1]}";
+
+    public DcronBuild Build { get; }
 
     public IReadOnlyList<string> Settings { get; }
 
@@ -115,13 +118,13 @@ internal sealed class NodeUnderTest : IAsyncDisposable
         var config =
             GetFilePath("node.conf") is var own && File.Exists(own)
                 ? own
-                : Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf");
+                : Path.Combine(Path.GetDirectoryName(Build.FindProgram("dcrond.dll"))!, "hocon", "single.conf");
         process = Launch("dcrond.dll", ["--config", config, .. BuildSetArguments(extraSettings)]);
         CaptureOutput(process, AppendToLog);
     }
 
-    /// <summary>Creates a node that shares this node's settings and log, but has its own directory and ports.</summary>
-    public NodeUnderTest CreateSibling() => new(Settings, log);
+    /// <summary>Creates a node that shares this node's build, settings and log.</summary>
+    public NodeUnderTest CreateSibling() => new(Build, Settings, log);
 
     /// <summary>Sends SIGTERM, and returns how long the node took to exit.</summary>
     public async Task<TimeSpan> StopAsync()
@@ -167,19 +170,8 @@ internal sealed class NodeUnderTest : IAsyncDisposable
     }
 
     /// <summary>Starts a program, with its output redirected.</summary>
-    public static Process Launch(string program, IEnumerable<string> arguments) =>
+    public Process Launch(string program, IEnumerable<string> arguments) =>
         Process.Start(CreateStartInfo(program, arguments))!;
-
-    /// <summary>Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that variable is unset. An
-    /// unpublished CLI is also taken from next to the benchmark, because CI does not publish the CLI.</summary>
-    public static string FindExecutable(string program)
-    {
-        var beside = Path.Combine(AppContext.BaseDirectory, program);
-        if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is not { Length: > 0 } published)
-            return beside;
-        var path = Path.Combine(Path.GetFullPath(published), Path.GetFileNameWithoutExtension(program), program);
-        return program == "dcron.dll" && !File.Exists(path) ? beside : path;
-    }
 
     public static void CaptureOutput(Process process, Action<string> onLine)
     {
@@ -236,8 +228,8 @@ internal sealed class NodeUnderTest : IAsyncDisposable
             : throw new BenchException($"{program} {arguments[0]} ended with {run.ExitCode}: {output[1]}");
     }
 
-    private static ProcessStartInfo CreateStartInfo(string program, IEnumerable<string> arguments) =>
-        new("dotnet", [FindExecutable(program), .. arguments])
+    private ProcessStartInfo CreateStartInfo(string program, IEnumerable<string> arguments) =>
+        new("dotnet", [Build.FindProgram(program), .. arguments])
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,

@@ -104,7 +104,7 @@ internal sealed class Pages(int jobCount, int runningJobCount, int openPageCount
     // A separate API node serves the pages, as it might behind a load balancer.
     private async Task MeasureOpenPagesAsync(NodeUnderTest node, Report report, IBrowser browser)
     {
-        await using var apiNode = new NodeUnderTest([]);
+        await using var apiNode = new NodeUnderTest(node.Build, []);
         await apiNode.StartAsync([
             "dcron.node.name=face",
             "dcron.cluster.alone=off",

@@ -34,6 +34,29 @@ internal static class ProcessStats
     /// <summary>Bytes written to disk by a process and its exited children.</summary>
     public static double ReadBytesWritten(int process) => SumProcField(process, "io", "write_bytes:");
 
+    /// <summary>Voluntary and involuntary context switches so far, by the path of each running thread.</summary>
+    public static Dictionary<string, double> ReadContextSwitchesByThread(int process)
+    {
+        var switches = new Dictionary<string, double>(StringComparer.Ordinal);
+        foreach (
+            var thread in GetProcessAndShimIds(process).SelectMany(one => Directory.GetDirectories($"/proc/{one}/task"))
+        )
+        {
+            try
+            {
+                switches[thread] = File.ReadLines($"{thread}/status")
+                    .Where(line => line.Contains("voluntary_ctxt_switches:", StringComparison.Ordinal))
+                    .Sum(line => double.Parse(line.Split(':')[1], CultureInfo.InvariantCulture));
+            }
+            catch (IOException)
+            {
+                // The thread has exited in the meantime.
+            }
+        }
+
+        return switches;
+    }
+
     public static int CountOpenFiles(int process) =>
         GetProcessAndShimIds(process).Sum(one => Directory.EnumerateFileSystemEntries($"/proc/{one}/fd").Count());
 
@@ -134,8 +157,8 @@ internal readonly record struct ProcessResourceUsage(double CpuSeconds, double B
     public static ProcessResourceUsage operator +(ProcessResourceUsage a, ProcessResourceUsage b) =>
         new(a.CpuSeconds + b.CpuSeconds, a.BytesWritten + b.BytesWritten);
 
-    public ProcessResourceUsage GetUsagePerFireSince(ProcessResourceUsage before, long fires) =>
-        new((CpuSeconds - before.CpuSeconds) / fires, (BytesWritten - before.BytesWritten) / fires);
+    public static ProcessResourceUsage operator -(ProcessResourceUsage a, ProcessResourceUsage b) =>
+        new(a.CpuSeconds - b.CpuSeconds, a.BytesWritten - b.BytesWritten);
 }
 
 /// <summary>Measures a process's CPU time since the meter was created.</summary>

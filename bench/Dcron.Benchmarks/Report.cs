@@ -11,10 +11,10 @@ internal abstract class Scenario
 
     /// <summary>Records a failure in the report instead of throwing, so that the other scenarios still run.</summary>
     /// <param name="nodeSettings">Node settings in the format of dcrond's <c>--set</c>.</param>
-    public async Task<Report> MeasureAsync(IReadOnlyList<string> nodeSettings)
+    public async Task<Report> MeasureAsync(string title, DcronBuild build, IReadOnlyList<string> nodeSettings)
     {
-        var report = new Report(Title);
-        await using var node = new NodeUnderTest(nodeSettings);
+        var report = new Report(title);
+        await using var node = new NodeUnderTest(build, nodeSettings);
         var disturbance = new BackgroundLoadMeter(node);
         try
         {
@@ -73,6 +73,27 @@ internal sealed class Report(string title)
         return median;
     }
 
+    /// <summary>Divides each figure by the same figure of the baseline, unless that is missing or zero.</summary>
+    public Report CompareWith(Report baseline)
+    {
+        var ratios = new Report($"{Title}: ratios to the baseline")
+        {
+            OtherCores = Math.Max(OtherCores, baseline.OtherCores),
+        };
+        ratios.Figures.AddRange(
+            from own in Figures
+            let other = baseline.Figures.Find(figure => figure.Name == own.Name)
+            where other is { Value: not 0 }
+            select new Figure(
+                $"{own.Name}: {own.ValueText} against {other.ValueText} {own.Unit}".TrimEnd(),
+                own.Value / other.Value,
+                "x",
+                own.BaselineRatioBelow
+            )
+        );
+        return ratios;
+    }
+
     public void AddNote(string line)
     {
         Notes.Add(line);
@@ -86,10 +107,11 @@ internal sealed class Report(string title)
         string unit = "",
         double? below = null,
         double? exactly = null,
-        double? atLeast = null
+        double? atLeast = null,
+        double? baselineRatioBelow = null
     )
     {
-        Figures.Add(new Figure(name, value, unit, below, exactly, atLeast));
+        Figures.Add(new Figure(name, value, unit, below, exactly, atLeast, baselineRatioBelow));
         ConsoleReporter.Print(Figures[^1]);
     }
 }
@@ -97,7 +119,17 @@ internal sealed class Report(string title)
 /// <param name="Below">Optional target: the value must be less than this.</param>
 /// <param name="Exactly">Optional target: the value must equal this.</param>
 /// <param name="AtLeast">Optional target: the value must be at least this.</param>
-internal sealed record Figure(string Name, double Value, string Unit, double? Below, double? Exactly, double? AtLeast)
+/// <param name="BaselineRatioBelow">Optional target for the ratio to <c>--baseline</c>. It assumes that the baseline is
+/// release 0.3.0.</param>
+internal sealed record Figure(
+    string Name,
+    double Value,
+    string Unit,
+    double? Below,
+    double? Exactly = null,
+    double? AtLeast = null,
+    double? BaselineRatioBelow = null
+)
 {
     /// <summary>Null if the figure has no target.</summary>
     public bool? Met

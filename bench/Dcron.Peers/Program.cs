@@ -8,7 +8,8 @@ var database = Environment.GetEnvironmentVariable("PEER_DATABASE") is { Length: 
 IPeer peer = (args, database) switch
 {
     (["quartz"], _) => await QuartzPeer.StartAsync(database, threads: database is null ? 20 : 200),
-    (["quartz-calls"], _) => await QuartzPeer.StartAsync(database, threads: 200),
+    // As many concurrent requests as Dcron has slots for. A waiting request holds no thread.
+    (["quartz-calls"], _) => await QuartzPeer.StartAsync(database, threads: 2000),
     (["hangfire"], not null) => new HangfirePeer(database),
     _ => throw new InvalidOperationException("Expected quartz, or hangfire with a connection string in PEER_DATABASE."),
 };

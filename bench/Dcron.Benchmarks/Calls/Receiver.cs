@@ -4,8 +4,8 @@ using System.Text;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>An nginx on loopback that receives the jobs' requests. Its access log measures lateness independently of
-/// the scheduler.</summary>
+/// <summary>An nginx on loopback that receives the jobs' requests, and delays each response as its URL says. Its access
+/// log measures lateness independently of the scheduler.</summary>
 internal sealed class Receiver : IAsyncDisposable
 {
     private const string ResponseBody = """
@@ -15,8 +15,8 @@ internal sealed class Receiver : IAsyncDisposable
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30),
         StartPollInterval = TimeSpan.FromMilliseconds(100);
 
-    // The poll interval is longer than nginx's log flush interval.
-    private static readonly TimeSpan LogPollInterval = TimeSpan.FromSeconds(2);
+    // Longer than nginx's log flush interval.
+    private static readonly TimeSpan LogFlushTime = TimeSpan.FromSeconds(1.5);
 
     private readonly string directory = Directory.CreateTempSubdirectory("dcron-bench-nginx-").FullName;
     private readonly int port = FreePorts.Next();
@@ -29,23 +29,27 @@ internal sealed class Receiver : IAsyncDisposable
 
     private string NginxConfiguration =>
         $$"""
+            load_module modules/ngx_http_echo_module.so;
             daemon off; master_process off; pid {{directory}}/pid; worker_rlimit_nofile 20000;
             events { worker_connections 10000; }
             http {
               client_body_temp_path {{directory}}; proxy_temp_path {{directory}}; fastcgi_temp_path {{directory}}; uwsgi_temp_path {{directory}}; scgi_temp_path {{directory}};
-              log_format arrival '$msec $uri';
+              log_format arrival '$msec $request_time $uri';
               access_log {{AccessLogPath}} arrival buffer=256k flush=1s;
               default_type application/json;
               server {
                 listen 127.0.0.1:{{port}} backlog=4096;
-                location /ok/ { return 200 '{{ResponseBody}}'; }
-                location /error/ { return 500 '{"error":"the database is unavailable"}'; }
+                location /ok/ { echo_sleep $arg_wait; echo_exec @ok; }
+                location /error/ { echo_sleep $arg_wait; echo_exec @error; }
+                location @ok { return 200 '{{ResponseBody}}'; }
+                location @error { return 500 '{"error":"the database is unavailable"}'; }
                 location /alerts { access_log off; return 200; }
               }
             }
             """;
 
-    /// <exception cref="BenchException">nginx is not installed, or does not start.</exception>
+    /// <exception cref="BenchException">nginx or its echo module is not installed, or nginx does not
+    /// start.</exception>
     public async Task StartAsync()
     {
         var program = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin"
@@ -85,7 +89,8 @@ internal sealed class Receiver : IAsyncDisposable
         )
         {
             before = arrivals.SortedLatenessMillis.Count;
-            await Task.Delay(LogPollInterval, TimeProvider.System);
+            // A call is logged only after its response.
+            await Task.Delay(TimeSpan.FromMilliseconds(work.MaxResponseMillis) + LogFlushTime, TimeProvider.System);
         }
 
         return arrivals;
@@ -149,12 +154,14 @@ internal sealed class Receiver : IAsyncDisposable
     {
         foreach (var line in lines)
         {
-            if (line.Split(' ', '/') is [var at, _, _, [_, ..] number])
+            if (line.Split(' ', '/') is [var respondedAt, var duration, _, _, [_, ..] number])
                 yield return new Arrival(
                     int.Parse(number, CultureInfo.InvariantCulture),
-                    (long)(decimal.Parse(at, CultureInfo.InvariantCulture) * 1000)
+                    ParseMillis(respondedAt) - ParseMillis(duration)
                 );
         }
+
+        static long ParseMillis(string seconds) => (long)(decimal.Parse(seconds, CultureInfo.InvariantCulture) * 1000);
     }
 }
 

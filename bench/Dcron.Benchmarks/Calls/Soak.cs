@@ -52,12 +52,9 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
         var workloads = Workloads;
         await using var receiver = new Receiver();
         await receiver.StartAsync();
-        await DcronCaller.StartEmptyNodeAsync(node, storeSettings: [], receiver.Url);
+        await DcronContender.StartSecuredNodeAsync(node, storeSettings: [], receiver.Url);
         var shells = Enumerable.Range(0, ShellJobCount).Select(job => ($"shell-{job}", ShellJobJson));
-        await Jobs.ApplyAsync(
-            node,
-            workloads.SelectMany(work => DcronCaller.CreateJobDocuments(work, receiver.Url)).Concat(shells)
-        );
+        await Jobs.ApplyAsync(node, workloads.SelectMany(work => work.CreateJobDocuments(receiver.Url)).Concat(shells));
 
         var window = timing.CreateNextWindow();
         await window.WaitForStartAsync();

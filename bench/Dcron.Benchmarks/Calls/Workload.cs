@@ -7,6 +7,8 @@ namespace Dcron.Benchmarks;
 internal sealed record Workload(string Name, int JobCount, int PeriodSeconds, bool IsBurst)
 {
     private const int DefaultHistoryKeep = 1000;
+    private const int MaxUsualResponseMillis = 200;
+    private const int MaxSlowResponseMillis = 3000;
 
     /// <summary>The number of the first job, so that several workloads can share a node.</summary>
     public int FirstJobNumber { get; init; }
@@ -19,13 +21,25 @@ internal sealed record Workload(string Name, int JobCount, int PeriodSeconds, bo
 
     public IEnumerable<int> JobNumbers => Enumerable.Range(FirstJobNumber, JobCount);
 
+    /// <summary>True for <c>spread</c> at its default size, to which the targets apply.</summary>
+    public bool IsReference => this is { Name: "spread", JobCount: 120_000 };
+
+    public int MaxResponseMillis => HasSlowResponses ? MaxSlowResponseMillis : MaxUsualResponseMillis;
+
+    // A response that outlasts the period would make its job skip a due time.
+    private bool HasSlowResponses => PeriodSeconds * 1000 > MaxSlowResponseMillis;
+
     public bool ContainsJob(int job) => job >= FirstJobNumber && job < FirstJobNumber + JobCount;
 
     public int GetHistoryKeep(int job) => job % CustomKeepJobStride == 0 ? CustomHistoryKeep : DefaultHistoryKeep;
 
     public static string GetJobName(int job) => $"call-{job:000000}";
 
-    public static string GetUrlPath(int job) => $"/{(job % 50 == 49 ? "error" : "ok")}/{job}";
+    /// <summary>The URL tells the receiver how to respond, so every scheduler gets the same responses.</summary>
+    public string GetUrlPath(int job) =>
+        FormattableString.Invariant(
+            $"/{(job % 50 == 49 ? "error" : "ok")}/{job}?wait={GetResponseMillis(job) / 1000m}"
+        );
 
     /// <summary>The second of the period in which the job is due.</summary>
     public int GetDueSecond(int job) => IsBurst ? 0 : job % PeriodSeconds;
@@ -47,6 +61,25 @@ internal sealed record Workload(string Name, int JobCount, int PeriodSeconds, bo
     public string GetCronSecondsField(int job) =>
         PeriodSeconds == 60 ? $"{GetDueSecond(job)}" : $"{GetDueSecond(job)}/{PeriodSeconds}";
 
+    public IEnumerable<(string Name, string Document)> CreateJobDocuments(string receiverUrl) =>
+        JobNumbers.Select(job =>
+            (
+                GetJobName(job),
+                $$"""
+                {"schedule": "{{GetCronSecondsField(job)}} * * * * *", "timezone": "Europe/Berlin",
+                 "labels": {"team": "team-{{job % 20}}"}, "timeout": "30s",
+                 "overlap": "skip", "history": {"keep": {{GetHistoryKeep(job)}} },
+                 "work": {"kind": "http", "url": "{{receiverUrl}}{{GetUrlPath(job)}}"} }
+                """.ReplaceLineEndings("")
+            )
+        );
+
     public override string ToString() =>
         $"{JobCount:#,0} HTTP jobs, due {(IsBurst ? "together " : "")}every {PeriodSeconds} s";
+
+    // One job in 101 takes seconds. 101 and 181 are prime, so each due second has the same mix.
+    private int GetResponseMillis(int job) =>
+        HasSlowResponses && job % 101 == 100
+            ? MaxSlowResponseMillis - (job % 2001)
+            : MaxUsualResponseMillis - (job % 181);
 }

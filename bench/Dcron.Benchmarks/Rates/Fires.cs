@@ -15,13 +15,10 @@ internal sealed class Fires(Store store, int jobCount, Timing timing) : Scenario
     {
         await using var dcron = new DcronContender(node, store);
         await dcron.StartAsync();
-        var load = await dcron.MeasureAsync(jobCount, timing);
-        report.AddFigure(
-            "due times that ran and are in the history",
-            load.Runs.SucceededCount,
-            exactly: jobCount * (long)timing.MeasurementSeconds
-        );
-        report.AddFigure("until the history had all of it", dcron.LastNodeStats.Lag, "s");
+        var load = await LoadResult.MeasureAsync(dcron, jobCount, timing);
+        var (allocatedBytes, pausePercent) = load.Usage.GarbageCollection!.Value;
+        report.AddFigure("due times that ran and are in the history", load.Runs.SucceededCount, exactly: load.DueCount);
+        report.AddFigure("until the history had all of it", dcron.HistoryLagSeconds, "s");
         report.AddFigure("lateness p50", load.Runs.LatenessP50Millis, "ms");
         report.AddFigure(
             "lateness p99",
@@ -38,27 +35,31 @@ internal sealed class Fires(Store store, int jobCount, Timing timing) : Scenario
         report.AddFigure("lateness max", load.Runs.MaxLatenessMillis, "ms");
         report.AddFigure(
             "CPU per thousand fires",
-            load.ProcessUsage.CpuSeconds * 1000,
+            load.Usage.Process.CpuSeconds * 1000 / load.DueCount,
             "s",
             GetTargetIfAtReferenceRate(0.015)
         );
         if (store != Store.SQLite)
-            report.AddFigure("the same of the store's server", load.StoreServerUsage.CpuSeconds * 1000, "s");
-        report.AddFigure("allocated a fire", dcron.LastNodeStats.Allocated, "B", GetTargetIfAtReferenceRate(2000));
-        report.AddFigure("time in the collector's pauses", dcron.LastNodeStats.Paused * 100, "%", below: 1);
+            report.AddFigure(
+                "the same of the store's server",
+                load.Usage.StoreServer.CpuSeconds * 1000 / load.DueCount,
+                "s"
+            );
+        report.AddFigure("allocated a fire", allocatedBytes / load.DueCount, "B", GetTargetIfAtReferenceRate(2000));
+        report.AddFigure("time in the collector's pauses", pausePercent, "%", below: 1);
         report.AddFigure(
             "written to disk a fire",
-            load.ProcessUsage.BytesWritten + load.StoreServerUsage.BytesWritten,
+            load.Usage.Total.BytesWritten / load.DueCount,
             "B",
             GetTargetIfAtReferenceRate(500)
         );
-        report.AddFigure("RSS at the end", load.ResidentMiB, "MiB", GetTargetIfAtReferenceRate(400));
-        report.AddFigure("RSS, peak", dcron.LastNodeStats.PeakMiB, "MiB");
+        report.AddFigure("RSS at the end", load.Usage.ResidentMiB, "MiB", GetTargetIfAtReferenceRate(400));
+        report.AddFigure("RSS, peak", load.Usage.PeakResidentMiB, "MiB");
 
         var doubled = 0;
         for (var i = 0; i < SampledJobCount; i++)
             doubled += (
-                await History.GetStartTimesAsync(node, DcronContender.GetJobName(i * jobCount / SampledJobCount))
+                await History.GetStartTimesAsync(node, DcronContender.GetNoopJobName(i * jobCount / SampledJobCount))
             ).Count(s => s.Length > 1);
         report.AddFigure($"run twice, of {SampledJobCount} of the jobs", doubled, exactly: 0);
     }

@@ -10,7 +10,6 @@ internal sealed class HighestRate(Store store, int[] jobCountSteps, Timing timin
     /// <summary>Returns the highest step that the scheduler sustained, or 0 if it failed the first.</summary>
     public static async Task<int> FindHighestRateAsync(
         IContender contender,
-        string name,
         int[] steps,
         Timing timing,
         Report report,
@@ -23,44 +22,35 @@ internal sealed class HighestRate(Store store, int[] jobCountSteps, Timing timin
         {
             try
             {
-                if (!(await MeasureStepAsync(contender, name, jobs, timing, report)).SustainedLoad)
+                if (!(await MeasureStepAsync(contender, jobs, timing, report)).SustainedLoad)
                     break;
                 highest = jobs;
             }
             catch (HttpRequestException busy) when (highest > 0 && busy.StatusCode is { } status)
             {
-                report.AddFigure($"{name} at {jobs:#,0}/s: too busy to answer, with status", (int)status);
+                report.AddFigure($"{contender.Name} at {jobs:#,0}/s: too busy to answer, with status", (int)status);
                 break;
             }
         }
 
-        report.AddFigure($"{name}: highest step that was kept", highest, "/s", atLeast: target);
+        report.AddFigure($"{contender.Name}: highest step that was kept", highest, "/s", atLeast: target);
         return highest;
     }
 
-    public static async Task<LoadResult> MeasureStepAsync(
-        IContender contender,
-        string name,
-        int jobs,
-        Timing timing,
-        Report report
-    )
+    public static async Task<LoadResult> MeasureStepAsync(IContender contender, int jobs, Timing timing, Report report)
     {
-        var load = await contender.MeasureAsync(jobs, timing);
-        var at = $"{name} at {jobs:#,0}/s";
-        report.AddFigure(
-            $"{at}: due times missing",
-            (jobs * (long)timing.MeasurementSeconds) - load.Runs.SucceededCount
-        );
+        var load = await LoadResult.MeasureAsync(contender, jobs, timing);
+        var at = $"{contender.Name} at {jobs:#,0}/s";
+        report.AddFigure($"{at}: due times missing", load.DueCount - load.Runs.SucceededCount);
         report.AddFigure($"{at}: lateness p99", load.Runs.LatenessP99Millis, "ms");
         report.AddFigure($"{at}: CPU per thousand due, store included", load.CpuSecondsPerThousandFires, "s");
-        report.AddFigure($"{at}: RSS", load.ResidentMiB, "MiB");
+        report.AddFigure($"{at}: RSS", load.Usage.ResidentMiB, "MiB");
         return load;
     }
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await using var dcron = new DcronContender(node, store);
-        await FindHighestRateAsync(dcron, "Dcron", jobCountSteps, timing, report, target: 50_000);
+        await FindHighestRateAsync(dcron, jobCountSteps, timing, report, target: 50_000);
     }
 }

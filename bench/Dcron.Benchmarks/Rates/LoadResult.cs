@@ -1,28 +1,18 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>A scheduler whose no-op jobs are each due on every whole second.</summary>
-internal interface IContender : IAsyncDisposable
-{
-    Task StartAsync();
-
-    /// <summary>Adds jobs up to the given count, waits for the warm-up, and measures.</summary>
-    Task<LoadResult> MeasureAsync(int jobs, Timing timing);
-}
-
-/// <summary>A scheduler's results at one job count.</summary>
-/// <param name="SustainedLoad">True if 99 % of the due times started within a second. Dcron must also have all of them in its
-/// history.</param>
-/// <param name="ProcessUsage">Usage of the scheduler's process, per due time.</param>
-/// <param name="StoreServerUsage">Usage of the store's server, per due time.</param>
-internal sealed record LoadResult(
-    Runs Runs,
-    bool SustainedLoad,
-    ProcessResourceUsage ProcessUsage,
-    ProcessResourceUsage StoreServerUsage,
-    double ResidentMiB
-)
+/// <summary>A scheduler's results at one count of no-op jobs, which are each due on every whole second.</summary>
+internal sealed record LoadResult(long DueCount, Runs Runs, bool SustainedLoad, WindowUsage Usage)
 {
     public const int MaxLatenessMillis = 1000;
 
-    public double CpuSecondsPerThousandFires => (ProcessUsage.CpuSeconds + StoreServerUsage.CpuSeconds) * 1000;
+    public double CpuSecondsPerThousandFires => Usage.Total.CpuSeconds * 1000 / DueCount;
+
+    /// <summary>Adds jobs up to the given count, waits for the warm-up, and measures.</summary>
+    public static async Task<LoadResult> MeasureAsync(IContender contender, int jobs, Timing timing)
+    {
+        var window = await contender.AddNoopJobsAsync(jobs, timing);
+        var usage = await WindowUsage.MeasureAsync(contender, window);
+        var (runs, sustained) = await contender.WaitForNoopRunsAsync(window, jobs);
+        return new LoadResult(jobs * (long)window.DurationSeconds, runs, sustained, usage);
+    }
 }

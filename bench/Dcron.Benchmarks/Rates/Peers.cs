@@ -28,26 +28,22 @@ internal sealed class Peers(int[] dcronJobCountSteps, Timing timing, bool isShor
     {
         await using var onSqlite = node.CreateSibling();
         var inMemory = await MeasureCpuCostAsync(
-            new PeerContender("quartz", usesPostgres: false),
-            "Quartz in memory",
+            new PeerContender("Quartz in memory", "quartz", usesPostgres: false),
             report
         );
-        var durable = await MeasureCpuCostAsync(new DcronContender(onSqlite, Store.SQLite), "Dcron on SQLite", report);
+        var durable = await MeasureCpuCostAsync(new DcronContender(onSqlite, Store.SQLite), report);
         var quartz = await MeasureHighestRateAsync(
-            new PeerContender("quartz", usesPostgres: true),
-            "Quartz on PostgreSQL",
+            new PeerContender("Quartz on PostgreSQL", "quartz", usesPostgres: true),
             QuartzJobCountSteps,
             report
         );
         var hangfire = await MeasureHighestRateAsync(
-            new PeerContender("hangfire", usesPostgres: true),
-            "Hangfire on PostgreSQL",
+            new PeerContender("Hangfire on PostgreSQL", "hangfire", usesPostgres: true),
             HangfireJobCountSteps,
             report
         );
         var dcron = await MeasureHighestRateAsync(
             new DcronContender(node, Store.PostgreSQL),
-            "Dcron on PostgreSQL",
             dcronJobCountSteps,
             report
         );
@@ -65,14 +61,13 @@ internal sealed class Peers(int[] dcronJobCountSteps, Timing timing, bool isShor
             );
     }
 
-    private async Task<double> MeasureCpuCostAsync(IContender contender, string name, Report report)
+    private async Task<double> MeasureCpuCostAsync(IContender contender, Report report)
     {
         await using var owned = contender;
         await contender.StartAsync();
         return (
             await HighestRate.MeasureStepAsync(
                 contender,
-                name,
                 isShort ? dcronJobCountSteps[0] : Fires.ReferenceFiresPerSecond,
                 timing,
                 report
@@ -80,15 +75,9 @@ internal sealed class Peers(int[] dcronJobCountSteps, Timing timing, bool isShor
         ).CpuSecondsPerThousandFires;
     }
 
-    private async Task<int> MeasureHighestRateAsync(IContender contender, string name, int[] steps, Report report)
+    private async Task<int> MeasureHighestRateAsync(IContender contender, int[] steps, Report report)
     {
         await using var owned = contender;
-        return await HighestRate.FindHighestRateAsync(
-            contender,
-            name,
-            isShort ? dcronJobCountSteps : steps,
-            timing,
-            report
-        );
+        return await HighestRate.FindHighestRateAsync(contender, isShort ? dcronJobCountSteps : steps, timing, report);
     }
 }

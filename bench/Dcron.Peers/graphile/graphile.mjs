@@ -8,7 +8,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Logger, makeWorkerUtils, run } from "graphile-worker";
 
 const aheadSeconds = 15;
-const agent = new Agent({ keepAlive: true });
+// As many concurrent requests as Dcron has slots for.
+const concurrentJobs = 2000;
+const agent = new Agent({ keepAlive: true, maxFreeSockets: concurrentJobs });
 const db = Object.fromEntries(process.env.PEER_DATABASE.split(";").map(pair => pair.split("=")));
 
 const call = ({ url }) => new Promise((resolve, reject) => {
@@ -23,7 +25,7 @@ await utilities.migrate();
 await run({
   ...options,
   taskList: { call },
-  preset: { worker: { concurrentJobs: 200, pollInterval: 100, localQueue: { size: 500 }, completeJobBatchDelay: 50, failJobBatchDelay: 50 } },
+  preset: { worker: { concurrentJobs, pollInterval: 100, localQueue: { size: concurrentJobs + 1 }, completeJobBatchDelay: 50, failJobBatchDelay: 50 } },
 });
 
 async function enqueueForEver(period, bySecond) {
