@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Dcron.Actors.Crontabs;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Starts;
@@ -15,7 +16,6 @@ public static class CrontabHosting
         "The watched crontabs cannot be read, so changes have no effect. See the node's log";
 
     private static readonly TimeSpan StuckScanThreshold = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(1);
 
     /// <param name="folder">The directory for the planner's and the executor's files.</param>
     /// <param name="watch">Called once this process owns the directory.</param>
@@ -122,8 +122,9 @@ public static class CrontabHosting
     )
     {
         ICrontabWatcher? watcher = null;
-        using var timer = new PeriodicTimer(ScanInterval, clock);
-        system.RegisterOnTermination(timer.Dispose);
+        var ticks = Channel.CreateBounded<bool>(capacity: 1);
+        using var timer = clock.CreateTickTimer(() => ticks.Writer.TryWrite(true));
+        system.RegisterOnTermination(() => ticks.Writer.TryComplete());
         do
         {
             try
@@ -142,7 +143,7 @@ public static class CrontabHosting
                     system.Log.Error(e, CannotRead);
                 crontabs.ScanProblem = FailedScanMessage;
             }
-        } while (await timer.WaitForNextTickAsync());
+        } while (await ticks.Reader.WaitToReadAsync() && ticks.Reader.TryRead(out _));
         watcher?.Dispose();
     }
 }

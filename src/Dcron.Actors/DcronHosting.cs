@@ -259,12 +259,19 @@ public static class DcronHosting
         var connectors = peers.IsLocalPlannerOnly
             ? []
             : ConnectorFolder.GetOrLoadConnectors(system.Settings.Config.GetString(ConnectorFolder.SettingKey));
-        var shims = settings.ShimCommandLine.IsEmpty ? null : OpenShims(system, settings, incarnation, clock);
+        // A node that replaces cron may never get a cluster job, so this executor's shim waits for the first one.
+        var startsOnDemand = crontabs is not null && !peers.IsLocalPlannerOnly;
+        var shims = settings.ShimCommandLine.IsEmpty
+            ? null
+            : OpenShims(system, settings, incarnation, startsOnDemand, clock);
         var runners = RunnerSet.CreateWithAllRunners(rules, connectors, shims);
         starts.Dispose();
         var reloadedRunners = ReloadedSettings.For(system).RunnerOptions;
         reloadedRunners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : CreateRules(reloaded));
-        _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimitBytes, clock));
+        if (startsOnDemand)
+            runners.DeferredWarmUp = WarmUp;
+        else
+            WarmUp();
         var props = Props.Create(() =>
             new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)
         );
@@ -272,12 +279,21 @@ public static class DcronHosting
         ShutdownDrain.RegisterShutdownTask(system, executor, settings, clock);
         return executor;
 
+        void WarmUp() =>
+            _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimitBytes, clock));
+
         NodeRules CreateRules(RunnerOptions options) =>
             NodeRules.Create(options, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
     }
 
     // Runs before the executor is created, because adoption must be complete when a scheduler requests the ledger.
-    private static Shims OpenShims(ActorSystem system, DcronSettings settings, Incarnation self, TimeProvider clock)
+    private static Shims OpenShims(
+        ActorSystem system,
+        DcronSettings settings,
+        Incarnation self,
+        bool startsOnDemand,
+        TimeProvider clock
+    )
     {
         var options = new ShimOptions(
             settings.ShimCommandLine,
@@ -288,6 +304,7 @@ public static class DcronHosting
         )
         {
             FallbackSocketFolder = settings.DiskFailureFallback,
+            StartsOnDemand = startsOnDemand,
         };
         var shims = new Shims(options, clock, new BootClock(), text => system.Log.Warning("{0}", text));
         shims.OpenAsync().GetAwaiter().GetResult();

@@ -25,7 +25,7 @@ public static class DcronApi
         services.TryAddSingleton<LogRing>();
         services.AddScoped(OpsApi.CreateConsole);
         services.AddRouting();
-        services.AddClientLimit();
+        services.AddSingleton<ClientConcurrencyLimit>();
         services.Configure<KestrelServerOptions>(kestrel => kestrel.AddServerHeader = false);
         // Logging each request at Information would cost more than the request itself.
         services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning));
@@ -38,7 +38,7 @@ public static class DcronApi
         var errors = new ApiErrors(app.Services.GetRequiredService<ILogger<ApiErrors>>());
         app.Use(errors.InvokeAsync);
         app.Use(guard.InvokeAsync);
-        app.UseRateLimiter();
+        ClientConcurrencyLimit.AddTo(app);
         app.Use(RouteGuard.AuthorizeAsync);
 
         var all = app.MapGroup("");

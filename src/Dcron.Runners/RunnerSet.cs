@@ -59,7 +59,19 @@ public sealed class RunnerSet
     /// limit is not at risk.</summary>
     public Func<long, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.MeasureIfNearLimit;
 
+    /// <summary>Runs once, when the first shell command is armed. Null if there is nothing to prepare.</summary>
+    public Action? DeferredWarmUp { get; set; }
+
     public IEnumerable<string> Kinds => runnersByKind.Keys.Order(StringComparer.Ordinal);
+
+    /// <summary>Call this when an attempt is armed, so that its start does not wait for the shim.</summary>
+    public void PrepareFor(WorkSpec work)
+    {
+        if (DeferredWarmUp is not { } warmUp || work is not ShellWork)
+            return;
+        DeferredWarmUp = null;
+        warmUp();
+    }
 
     /// <summary>Never throws. An unknown work kind or a runner's exception fails the attempt.</summary>
     public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)

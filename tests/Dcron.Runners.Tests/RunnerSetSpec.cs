@@ -15,6 +15,19 @@ public sealed class RunnerSetSpec
     }
 
     [Fact]
+    public void A_deferred_warm_up_runs_once_for_the_first_shell_command()
+    {
+        var warmUps = 0;
+        var runners = new RunnerSet(new NoopRunner()) { DeferredWarmUp = () => warmUps++ };
+
+        runners.PrepareFor(new NoopWork());
+        Assert.Equal(0, warmUps);
+        runners.PrepareFor(new ShellWork { Command = "true" });
+        runners.PrepareFor(new ShellWork { Command = "true" });
+        Assert.Equal(1, warmUps);
+    }
+
+    [Fact]
     public async Task Fails_an_unknown_work_kind_and_lists_the_supported_kinds()
     {
         var end = await new RunnerSet(new NoopRunner()).RunAsync(

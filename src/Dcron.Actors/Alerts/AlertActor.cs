@@ -22,8 +22,7 @@ internal sealed class AlertActor(
 {
     private const int EventsPerSnapshot = 200;
 
-    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1),
-        ReminderCheckInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReminderCheckInterval = TimeSpan.FromSeconds(5);
 
     private readonly AlertState state = new("scheduler");
     private readonly HashSet<string> deliveriesInFlight = [];
@@ -151,7 +150,7 @@ internal sealed class AlertActor(
 
     private void OnWake()
     {
-        Timer.WakeAt(Clock.Now() + TickInterval);
+        Timer.WakeAtNextTick();
         if (!isEvaluating)
             StartEvaluation();
         PersistAndContinue(Routing.EnqueueDueDigests(state, Policy, Clock.Now()), QueueDueReminders);

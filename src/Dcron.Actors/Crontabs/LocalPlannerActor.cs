@@ -153,7 +153,10 @@ internal sealed class LocalPlannerActor : UntypedActor
         )
             LinkExecutor();
         PublishProblems(now);
-        timer.WakeAt(Instants.Earliest(planner.NextWakeAt, now.AddSeconds(1)));
+        if (planner.NextWakeAt < now + Clock.TickInterval)
+            timer.WakeAt(planner.NextWakeAt);
+        else
+            timer.WakeAtNextTick();
         if (inbox.Count > 0 || pendingRecordBatches.Count > 0)
             Self.Tell(Wake.Instance);
     }

@@ -19,9 +19,8 @@ internal sealed class ExecutorActor : UntypedActor
 
     internal static readonly TimeSpan MaxBatchDelay = TimeSpan.FromMilliseconds(250);
 
-    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
-
     private readonly string nodeName;
+    private readonly RunnerSet runners;
     private readonly Incarnation ownIncarnation;
     private readonly IPeers peers;
     private readonly TimeProvider clock;
@@ -54,6 +53,7 @@ internal sealed class ExecutorActor : UntypedActor
     )
     {
         nodeName = settings.NodeName;
+        this.runners = runners;
         ownIncarnation = self;
         this.peers = peers;
         this.clock = clock;
@@ -144,7 +144,8 @@ internal sealed class ExecutorActor : UntypedActor
             bootClock,
             log
         );
-        tickTimer = clock.CreateTimer(_ => QueueTick(actor), null, TimeSpan.Zero, TickInterval);
+        QueueTick(actor);
+        tickTimer = clock.CreateTickTimer(() => QueueTick(actor));
     }
 
     protected override void PreStart()
@@ -271,6 +272,7 @@ internal sealed class ExecutorActor : UntypedActor
         switch (order)
         {
             case Order.Arm x:
+                runners.PrepareFor(x.Attempt.Work);
                 starter.Arm(x.Attempt);
                 break;
             case Order.Disarm x:

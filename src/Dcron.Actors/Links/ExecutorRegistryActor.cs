@@ -73,7 +73,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         gatewaysSentFullRegistry.Clear();
         SendToGateways(new RegistryChange(registration.Registry.Version, registration.Registry.Version, [], [], []));
-        Timer.WakeAt(Clock.Now().AddSeconds(1));
+        Timer.WakeAtNextTick();
     }
 
     private void SendToGateways(RegistryChange change)

@@ -10,12 +10,18 @@ internal sealed class HighPrecisionTimer : ITimer
     private long dueTimestamp = long.MaxValue;
     private bool disposed;
 
-    public HighPrecisionTimer(TimeProvider clock, Action callback)
+    private HighPrecisionTimer(TimeProvider clock, string threadName, Action callback)
     {
         this.clock = clock;
         this.callback = callback;
-        new Thread(RunTimerLoop) { IsBackground = true, Name = "dcron-starts" }.UnsafeStart();
+        new Thread(RunTimerLoop) { IsBackground = true, Name = threadName }.UnsafeStart();
     }
+
+    /// <summary>Creates a stopped timer. Clocks other than the system clock need no thread.</summary>
+    public static ITimer Create(TimeProvider clock, string threadName, Action callback) =>
+        clock == TimeProvider.System
+            ? new HighPrecisionTimer(clock, threadName, callback)
+            : clock.CreateTimer(_ => callback(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     /// <param name="period">Must be infinite: the timer fires once per call.</param>
     public bool Change(TimeSpan dueTime, TimeSpan period)

@@ -19,12 +19,15 @@ internal sealed class WakeTimer : IDisposable
         this.timer = timer;
     }
 
-    /// <summary>Creates a timer that uses a dedicated thread and is less than 1 ms late. Clocks other than the system
-    /// clock need no thread.</summary>
+    /// <summary>Creates a timer that uses a dedicated thread and is less than 1 ms late.</summary>
     public static WakeTimer CreateHighPrecision(TimeProvider clock, IActorRef actor) =>
-        clock == TimeProvider.System
-            ? new(clock, new HighPrecisionTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender)))
-            : new(clock, actor);
+        new(
+            clock,
+            HighPrecisionTimer.Create(clock, "dcron-starts", () => actor.Tell(Wake.Instance, ActorRefs.NoSender))
+        );
+
+    /// <summary>Replaces the pending wake-up with one at the next housekeeping tick.</summary>
+    public void WakeAtNextTick() => timer.Change(clock.GetTimeUntilNextTick(), Never);
 
     /// <summary>Replaces the pending wake-up. A past time fires at once, and null cancels it.</summary>
     public void WakeAt(DateTimeOffset? when)

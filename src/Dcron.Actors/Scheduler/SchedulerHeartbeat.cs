@@ -10,8 +10,6 @@ namespace Dcron.Actors.Scheduler;
 /// not only that its process is alive.</summary>
 internal sealed class SchedulerHeartbeat : UntypedActor
 {
-    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
-
     private readonly long term;
     private readonly string node;
     private readonly IReadOnlyList<IActorRef> pingTargets;
@@ -40,12 +38,8 @@ internal sealed class SchedulerHeartbeat : UntypedActor
         lastAnsweredPingByTarget = new long[pingTargets.Count];
         nextDueTimeByTarget = new ExpectedDue?[pingTargets.Count];
         var self = Self;
-        heartbeatTimer = clock.CreateTimer(
-            _ => self.Tell(Beat.Instance, ActorRefs.NoSender),
-            null,
-            TimeSpan.Zero,
-            HeartbeatInterval
-        );
+        self.Tell(Beat.Instance, ActorRefs.NoSender);
+        heartbeatTimer = clock.CreateTickTimer(() => self.Tell(Beat.Instance, ActorRefs.NoSender));
     }
 
     public static SchedulerFeature Feature { get; } = new("beats", term =>

@@ -15,7 +15,6 @@ internal sealed class WatchdogActor : UntypedActor
     /// scheduler may still be recovering.</summary>
     public static readonly TimeSpan FirstHeartbeatTimeout = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AlarmRepeatInterval = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider clock;
@@ -38,12 +37,7 @@ internal sealed class WatchdogActor : UntypedActor
         publishUpdate = publish;
         lastHeartbeatTimestamp = clock.GetTimestamp();
         var self = Self;
-        checkTimer = clock.CreateTimer(
-            _ => self.Tell(CheckTick.Instance, ActorRefs.NoSender),
-            null,
-            CheckInterval,
-            CheckInterval
-        );
+        checkTimer = clock.CreateTickTimer(() => self.Tell(CheckTick.Instance, ActorRefs.NoSender));
     }
 
     protected override void PostStop()

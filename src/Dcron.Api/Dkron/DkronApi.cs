@@ -40,7 +40,7 @@ public static class DkronApi
                 branch.Use(errors.InvokeAsync);
                 branch.Use(guard.InvokeAsync);
                 branch.UseRouting();
-                branch.UseClientLimit(DkronWording.ToReleasedWording);
+                ClientConcurrencyLimit.AddTo(branch, DkronWording.ToReleasedWording);
                 branch.Use(RouteGuard.AuthorizeAsync);
                 branch.Use(AddNodeNameHeader);
                 branch.UseEndpoints(Map);

@@ -1,59 +1,69 @@
-using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.RateLimiting;
-using Microsoft.Extensions.Options;
 
 namespace Dcron.Api.Http;
 
 /// <summary>Limits concurrent API requests per client address, so that one client cannot starve the others. Streams and
-/// the UI are exempt, because they are mostly idle.</summary>
-internal static class ClientConcurrencyLimit
+/// the UI are exempt, because they are mostly idle. ASP.NET's rate limiter is not used, because its timers would wake an
+/// idle node thirty times a second.</summary>
+internal sealed class ClientConcurrencyLimit(ApiSettings settings)
 {
-    public static IServiceCollection AddClientLimit(this IServiceCollection services)
+    private readonly Dictionary<IPAddress, int> requestCountsByClient = [];
+
+    /// <summary>Adds the limit to a pipeline. All pipelines share the counts.</summary>
+    /// <param name="reword">Adapts the error message to the pipeline's API.</param>
+    public static void AddTo(IApplicationBuilder app, Func<string, string>? reword = null)
     {
-        services.AddRateLimiter(_ => { });
-        services.AddOptions<RateLimiterOptions>().Configure<ApiSettings>(Configure);
-        return services;
+        var limit = app.ApplicationServices.GetRequiredService<ClientConcurrencyLimit>();
+        app.Use((http, next) => IsLimited(http) ? limit.InvokeAsync(http, next, reword) : next(http));
     }
 
-    /// <summary>Adds the client limit to a pipeline that needs its own wording of the error message. The limit and its
-    /// counters are shared with the main pipeline.</summary>
-    public static IApplicationBuilder UseClientLimit(this IApplicationBuilder app, Func<string, string> reword)
-    {
-        var refusal = CreateTooManyRequestsProblem(app.ApplicationServices.GetRequiredService<ApiSettings>());
-        var reworded = refusal with { Detail = reword(refusal.Detail) };
-        var shared = app.ApplicationServices.GetRequiredService<IOptions<RateLimiterOptions>>().Value;
-        var options = new RateLimiterOptions
-        {
-            GlobalLimiter = shared.GlobalLimiter,
-            OnRejected = (rejected, _) => new ValueTask(reworded.ExecuteAsync(rejected.HttpContext)),
-        };
-        return app.UseRateLimiter(options);
-    }
-
-    private static void Configure(RateLimiterOptions limits, ApiSettings settings)
-    {
-        var each = new ConcurrencyLimiterOptions
-        {
-            PermitLimit = settings.MaxConcurrentRequestsPerClient,
-            QueueLimit = 0,
-        };
-        limits.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, IPAddress>(http =>
-            IsApiPath(http.Request.Path)
-                ? RateLimitPartition.GetConcurrencyLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => each)
-                : RateLimitPartition.GetNoLimiter(IPAddress.Broadcast)
+    private static bool IsLimited(HttpContext http) =>
+        http.GetEndpoint()?.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null
+        && (
+            http.Request.Path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase)
+            || http.Request.Path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase)
         );
-        limits.OnRejected = (rejected, _) =>
-            new ValueTask(CreateTooManyRequestsProblem(settings).ExecuteAsync(rejected.HttpContext));
+
+    private async Task InvokeAsync(HttpContext http, RequestDelegate next, Func<string, string>? reword)
+    {
+        var client = http.Connection.RemoteIpAddress ?? IPAddress.None;
+        if (!TryAddRequest(client))
+        {
+            var detail =
+                $"This address has reached its limit of {settings.MaxConcurrentRequestsPerClient} concurrent requests "
+                + "(dcron.http.requests-per-client). Wait for a response before sending more.";
+            await new ApiProblem(ProblemKind.TooManyRequests, reword?.Invoke(detail) ?? detail).ExecuteAsync(http);
+            return;
+        }
+
+        try
+        {
+            await next(http);
+        }
+        finally
+        {
+            RemoveRequest(client);
+        }
     }
 
-    private static bool IsApiPath(PathString path) =>
-        path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase)
-        || path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase);
+    private bool TryAddRequest(IPAddress client)
+    {
+        lock (requestCountsByClient)
+        {
+            var count = requestCountsByClient.GetValueOrDefault(client);
+            if (count >= settings.MaxConcurrentRequestsPerClient)
+                return false;
+            requestCountsByClient[client] = count + 1;
+            return true;
+        }
+    }
 
-    private static ApiProblem CreateTooManyRequestsProblem(ApiSettings settings) =>
-        new(
-            ProblemKind.TooManyRequests,
-            $"This address has reached its limit of {settings.MaxConcurrentRequestsPerClient} concurrent requests (dcron.http.requests-per-client). "
-                + "Wait for a response before sending more."
-        );
+    private void RemoveRequest(IPAddress client)
+    {
+        lock (requestCountsByClient)
+        {
+            if (--requestCountsByClient[client] == 0)
+                requestCountsByClient.Remove(client);
+        }
+    }
 }

@@ -12,8 +12,6 @@ public sealed class AdminTokenImporter(
     ILogger<AdminTokenImporter> log
 ) : BackgroundService
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
-
     private readonly ConcurrentDictionary<string, bool> failedTokenIds = new();
 
     /// <summary>Does nothing if there is no file for that token id.</summary>
@@ -54,7 +52,8 @@ public sealed class AdminTokenImporter(
                 log.LogDebug("Cannot import the admin token yet: {Reason}", e.Message);
             }
 
-            await Task.Delay(PollInterval, clock, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(clock.GetTimeUntilNextTick(), clock, stoppingToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -9,7 +9,14 @@ namespace Dcron.Runners.Shell;
 internal static class Reaper
 {
     private static readonly ConcurrentDictionary<int, UnixChild> Children = new();
+    private static readonly ITimer SampleTimer = TimeProvider.System.CreateTimer(
+        _ => SampleMemory(),
+        null,
+        Timeout.InfiniteTimeSpan,
+        Timeout.InfiniteTimeSpan
+    );
     private static PosixSignalRegistration? sigchldRegistration;
+    private static bool isSampleScheduled;
 
     /// <summary>Call this before starting the first child.</summary>
     public static void EnsureInitialized()
@@ -19,8 +26,6 @@ internal static class Reaper
         var mine = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, static _ => ReapExitedChildren());
         if (Interlocked.CompareExchange(ref sigchldRegistration, mine, null) is not null)
             mine.Dispose();
-        else if (Session.CanListProcesses)
-            _ = SampleMemoryAsync();
     }
 
     public static void RegisterChild(UnixChild child)
@@ -28,25 +33,33 @@ internal static class Reaper
         Children[child.Pid] = child;
         // The child may have exited before it was registered, in which case its SIGCHLD was missed.
         TryReapAndUnregister(child);
+        if (child.SamplesMemory && Session.CanListProcesses)
+            ScheduleMemorySample();
     }
 
-    private static async Task SampleMemoryAsync()
+    private static void ScheduleMemorySample()
     {
-        using var timer = new PeriodicTimer(Supervisor.MemorySampleInterval, TimeProvider.System);
-        while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
+        if (!Interlocked.Exchange(ref isSampleScheduled, true))
+            SampleTimer.Change(TimeProvider.System.GetTimeUntilNextTick(), Timeout.InfiniteTimeSpan);
+    }
+
+    // The timer stays stopped while no child needs samples, so that an idle process can sleep.
+    private static void SampleMemory()
+    {
+        Interlocked.Exchange(ref isSampleScheduled, false);
+        if (!Children.Any(child => child.Value.SamplesMemory))
+            return;
+        try
         {
-            if (!Children.Any(child => child.Value.SamplesMemory))
-                continue;
-            try
-            {
-                foreach (var (session, bytes) in Session.MeasureMemory(Children.ContainsKey))
-                    Children.GetValueOrDefault(session)?.RecordMemorySample(bytes);
-            }
-            catch (IOException)
-            {
-                // The node is temporarily out of file descriptors. Retry on the next tick.
-            }
+            foreach (var (session, bytes) in Session.MeasureMemory(Children.ContainsKey))
+                Children.GetValueOrDefault(session)?.RecordMemorySample(bytes);
         }
+        catch (IOException)
+        {
+            // The node is temporarily out of file descriptors. Retry on the next tick.
+        }
+
+        ScheduleMemorySample();
     }
 
     // Signals coalesce, so one SIGCHLD may cover many children.

@@ -38,6 +38,8 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         );
         Assert.Empty(ReadRuns("shared"));
         await UntilAsync("the boot can go on without the cluster", () => systemd.Available > 0);
+        // The second shim, for cluster jobs, starts only when one is armed.
+        Assert.Single(x.Shims.Running);
 
         occupant.Stop();
         await Scheduler.UntilReadyAsync();

@@ -193,7 +193,7 @@ internal sealed class GatewayActor : UntypedActor
         leaseResponder.RetryMembershipCheck();
         connections.RefreshGatewayView();
         dependencies.NodeDirectory.Tell(linkedNodesBuilder.Build());
-        tickTimer.WakeAt(clock.Now().AddSeconds(1));
+        tickTimer.WakeAtNextTick();
     }
 
     private void ScheduleReport()

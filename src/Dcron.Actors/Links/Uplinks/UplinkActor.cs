@@ -102,7 +102,7 @@ internal sealed class UplinkActor : UntypedActor
                 string.Join("; ", gateways.Values.Select(DescribeProblem)),
                 LinkDefaults.AddressChangeAdvice
             );
-        tickTimer.WakeAt(clock.Now().AddSeconds(1));
+        tickTimer.WakeAtNextTick();
 
         static string DescribeProblem(GatewayEndpoint gateway) =>
             $"{gateway.Address}: {(gateway.Connection is null ? gateway.LastError?.TrimEnd('.') ?? "no response" : "it is waiting for the scheduler")}";

@@ -16,6 +16,9 @@ public sealed record ShimOptions(
     /// <summary>How long a shim may take to start, or to answer a later node process that attaches.</summary>
     public TimeSpan AttachTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
+    /// <summary>Whether the shim starts with the first command, instead of when the executor starts.</summary>
+    public bool StartsOnDemand { get; init; }
+
     /// <summary>Optional location for the socket while <see cref="SocketFolder"/> is not writable.</summary>
     public FallbackFolder? FallbackSocketFolder { get; init; }
 }

@@ -10,8 +10,6 @@ namespace Dcron.Runners.Shell.Shim;
 /// one. Thread-safe.</summary>
 public sealed class Shims
 {
-    private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(1);
-
     // How long a crash is reported. A dead shim is replaced immediately, so a crash loop would otherwise look healthy.
     private static readonly TimeSpan CrashReportDuration = TimeSpan.FromHours(1);
 
@@ -36,9 +34,9 @@ public sealed class Shims
         this.clock = clock;
         this.bootClock = bootClock;
         logWarning = warn;
-        pingTimer = clock.CreateTimer(PingAll, null, PingInterval, PingInterval);
-
-        void PingAll(object? state) => GetConnections().ForEach(shim => shim.Ping(bootClock.ElapsedMilliseconds));
+        pingTimer = clock.CreateTickTimer(() =>
+            GetConnections().ForEach(shim => shim.Ping(bootClock.ElapsedMilliseconds))
+        );
     }
 
     /// <summary>The number of running commands that the node's next process could adopt.</summary>
@@ -111,7 +109,8 @@ public sealed class Shims
             adoptedCommands = [.. unacknowledgedCommands.Values];
         }
 
-        TryGetOrStartShim(out _);
+        if (!options.StartsOnDemand)
+            TryGetOrStartShim(out _);
     }
 
     /// <summary>Returns the running and ended commands of earlier processes. Later calls return an empty
