@@ -14,11 +14,6 @@ namespace Dcron.Actors.Executor;
 /// from which the next process reports what had started before a crash.</summary>
 internal sealed class ExecutorActor : UntypedActor
 {
-    /// <summary>Results are batched while at least this many due attempts wait for a slot.</summary>
-    internal const int ResultBatchingThreshold = 100;
-
-    internal static readonly TimeSpan MaxBatchDelay = TimeSpan.FromMilliseconds(250);
-
     private readonly string nodeName;
     private readonly RunnerSet runners;
     private readonly Incarnation ownIncarnation;

@@ -21,6 +21,11 @@ internal sealed class ExecutorReports(
     ILoggingAdapter log
 )
 {
+    /// <summary>An executor that sends this many reports within a second paces its batches.</summary>
+    internal const int BusyReportCount = 100;
+
+    internal static readonly TimeSpan BusyBatchInterval = TimeSpan.FromMilliseconds(250);
+
     private const int MaxReportsPerMessage = 500;
 
     private readonly HistoryOutbox historyOutbox = new();
@@ -30,6 +35,10 @@ internal sealed class ExecutorReports(
     /// <summary>Whether a pending report answers a disarm order. A user's command may be waiting for that report, so it
     /// must not be delayed.</summary>
     private bool hasPendingOrderReply;
+
+    private DateTimeOffset countedSince;
+    private int recentReportCount;
+    private DateTimeOffset nextBatchAt;
 
     /// <summary>Null if no report is being delayed.</summary>
     public DateTimeOffset? BatchDeadline { get; private set; }
@@ -68,28 +77,37 @@ internal sealed class ExecutorReports(
         Add(new Report.Finished(attempt.Id, result));
     }
 
-    // Delays reports during a backlog: each message causes a durable write, which competes for CPU with attempts that
-    // are waiting to start.
+    // Each batch causes durable writes in the journal and the history, which cost far more than the reports in them.
     public void SendOrDelayReports()
     {
         var now = clock.Now();
-        var until = BatchDeadline ?? now + ExecutorActor.MaxBatchDelay;
-        if (
-            ledger.AwaitingSlotCount >= ExecutorActor.ResultBatchingThreshold
-            && !hasPendingOrderReply
-            && !now.HasReachedDeadline(until, ExecutorActor.MaxBatchDelay)
-        )
+        if (!hasPendingOrderReply && !now.HasReachedDeadline(nextBatchAt, BusyBatchInterval))
         {
             if (BatchDeadline is not null)
                 return;
 
             // Wake the executor, which sets the timer for BatchDeadline when it next starts due attempts.
-            BatchDeadline = until;
+            BatchDeadline = nextBatchAt;
             executor.Tell(Wake.Instance);
             return;
         }
 
+        PlanNextBatch(now);
         SendPendingReports();
+    }
+
+    // A quiet executor reports at once, so that dependent jobs and waiting users are not delayed for nothing.
+    private void PlanNextBatch(DateTimeOffset now)
+    {
+        var second = TimeSpan.FromSeconds(1);
+        if (now.HasReachedDeadline(countedSince + second, second))
+        {
+            countedSince = now;
+            recentReportCount = 0;
+        }
+
+        recentReportCount += pendingReports.Count;
+        nextBatchAt = recentReportCount >= BusyReportCount ? now + BusyBatchInterval : now;
     }
 
     private void SendPendingReports()

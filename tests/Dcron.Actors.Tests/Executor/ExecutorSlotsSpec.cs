@@ -47,16 +47,19 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Batches_results_during_a_backlog_but_answers_orders_immediately(bool disarms)
+    public async Task A_busy_executor_paces_its_reports_but_answers_orders_immediately(bool disarms)
     {
         Settings = Settings with { MaxRunningAttempts = 1 };
         var executor = await StartConnectedAsync();
         var first = await StartAttemptAsync(executor, Attempt("first", Noon));
         var waiting = Enumerable
-            .Range(0, ExecutorActor.ResultBatchingThreshold + 2)
+            .Range(0, ExecutorReports.BusyReportCount + 2)
             .Select(i => Attempt($"job-{i}", Noon))
             .ToList();
         await SendOrdersAsync(executor, [.. waiting.Select(attempt => new Order.Arm(attempt))]);
+        // The answers to these orders make the executor busy.
+        await SendOrdersAsync(executor, [.. waiting[1..^1].Select(attempt => new Order.Disarm(attempt.Id, 1))]);
+        await Scheduler.ExpectMsgAsync<ReportBatch>();
 
         first.Complete(RunEnd.Succeeded(0));
         await Runner.WaitForStartAsync();
@@ -65,9 +68,9 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         await AssertNoMessageAsync(History);
 
         if (disarms)
-            executor.Tell(new OrderBatch(1, Self, 3, [new Order.Disarm(waiting[^1].Id, 1)]), ActorRefs.NoSender);
+            executor.Tell(new OrderBatch(1, Self, 4, [new Order.Disarm(waiting[^1].Id, 1)]), ActorRefs.NoSender);
         else
-            await AdvanceAsync(executor, ExecutorActor.MaxBatchDelay);
+            await AdvanceAsync(executor, ExecutorReports.BusyBatchInterval);
 
         Type[] gathered =
         [
