@@ -106,7 +106,7 @@ public sealed class RunCommandsSpec
     [InlineData("""["n1","n2"]""", "killing backup.20261124T070000Z on n1, n2")]
     [InlineData(
         """["n2"],"awaited":["n2"]""",
-        "killing backup.20261124T070000Z on n2; n2 is away, so the kill takes effect there when it returns"
+        "killing backup.20261124T070000Z on n2; n2 is offline, so the kill takes effect there when it returns"
     )]
     [InlineData("[]", "killed backup.20261124T070000Z (not assigned to any node)")]
     public async Task Kills_an_execution_and_names_its_nodes(string nodes, string output)

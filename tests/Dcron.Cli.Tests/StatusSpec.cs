@@ -58,7 +58,7 @@ public sealed class StatusSpec
         );
 
         Assert.Matches(
-            "1 of 1 up, 2 more away\nattempts +2 running, 6 awaited, 0 queued\n",
+            "1 of 1 up, 2 more offline\nattempts +2 running, 6 on offline nodes, 0 queued\n",
             (await server.RunAsync("status")).Out
         );
     }

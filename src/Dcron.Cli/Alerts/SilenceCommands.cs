@@ -10,7 +10,7 @@ internal static class SilenceCommands
     public static Command Build(GlobalOptions options) =>
         CommandGroup.Create(
             "silence",
-            "Holds back alert notifications for a limited time.",
+            "Mutes alert notifications for a limited time.",
             BuildCreateVerb(options),
             BuildListVerb(options),
             BuildDeleteVerb(options)
@@ -99,7 +99,7 @@ internal static class SilenceCommands
         var reason = new ReasonOptions();
         var verb = new Verb(
             "create",
-            "Holds back the notifications of matching alerts. Alerts that still fire when the silence expires are notified then.",
+            "Mutes the notifications of matching alerts. If an alert is still firing when the silence expires, its notification is sent then.",
             "dcron alert silence create 'backup-*' --until 2h --reason 'disk replacement'",
             options,
             async (parsed, session, cancel) =>

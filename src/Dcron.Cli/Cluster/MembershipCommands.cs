@@ -34,7 +34,7 @@ internal static class MembershipCommands
             options,
             "down",
             "Marks an unreachable node as down immediately. Its running attempts become Lost, and its pending attempts move to other nodes. "
-                + "Also ends the wait for the awaited attempts of a node that has already been removed. "
+                + "For a node that has already been removed, ends the wait for it to return. "
                 + "Use it only if the machine is dead, because commands may still be running on it.",
             "dcron cluster down worker-3",
             "Unless its machine is dead, commands may still be running on {0}, and their jobs can start again elsewhere. Mark {0} as down?",

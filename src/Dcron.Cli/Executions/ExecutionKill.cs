@@ -166,7 +166,7 @@ internal static class ExecutionKill
         answers.SelectMany(answer => answer.Awaited ?? []).Distinct().Order(StringComparer.Ordinal).ToList() switch
         {
             [] => "",
-            [var node] => $"; {node} is away, so the kill takes effect there when it returns",
-            var nodes => $"; {NameList.Summarize(nodes)} are away, so the kill takes effect there when they return",
+            [var node] => $"; {node} is offline, so the kill takes effect there when it returns",
+            var nodes => $"; {NameList.Summarize(nodes)} are offline, so the kill takes effect there when they return",
         };
 }

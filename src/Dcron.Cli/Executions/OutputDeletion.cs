@@ -18,7 +18,7 @@ internal static class OutputDeletion
         };
         return new Verb(
             "delete-output",
-            "Deletes recorded output for good, with its excerpts in alerts. Exits with 1 if an execution is still running.",
+            "Permanently deletes recorded output and its excerpts in alerts. Exits with 1 if an execution is still running.",
             "dcron execution delete-output --job nightly-backup",
             options,
             async (parsed, session, cancel) =>

@@ -46,7 +46,7 @@ internal sealed class JobCreate
     private readonly Option<string?> overlapPolicyOption = Text(
         "--overlap",
         "allow|skip|queue|replace",
-        "Concurrency policy when the previous run has not finished."
+        "Overlap policy: what to do if the previous run has not finished."
     );
     private readonly Option<string?> description = Text("--description", "TEXT", "Description of the job.");
     private readonly Option<string[]> labels = KeyValueOptions.Create("--label", "Label to set on the job.");

@@ -20,7 +20,7 @@ internal static class RunReportVerb
         };
         var owner = new Option<string?>("--owner")
         {
-            Description = "Only jobs whose owner has this name or e-mail address.",
+            Description = "Only jobs whose owner has this name or email address.",
             HelpName = "OWNER",
         };
         var zone = new Option<string?>("--timezone")

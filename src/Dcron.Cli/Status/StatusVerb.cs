@@ -70,14 +70,14 @@ internal static class StatusVerb
             facts.Add("scheduler", $"{cluster.Scheduler.Node} ({active})");
             var away = cluster.Awaited ?? [];
             var removed = away.Select(node => node.Node).Except(cluster.Members.Select(member => member.Name)).Count();
-            var moreAway = removed == 0 ? "" : $", {removed} more away";
-            facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up{moreAway}");
+            var moreOffline = removed == 0 ? "" : $", {removed} more offline";
+            facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up{moreOffline}");
             var running = cluster.Members.Sum(node => node.Running ?? 0);
             var queued = cluster.Members.Sum(node => node.Queued ?? 0);
             var limited = report.WaitingExecutionCount;
             var orMore = limited < MaxQueueItems ? "" : " or more";
             var waiting = limited == 0 ? "" : $", {limited}{orMore} waiting for a concurrency limit";
-            var awaited = away.Count == 0 ? "" : $", {away.Sum(node => node.Attempts)} awaited";
+            var awaited = away.Count == 0 ? "" : $", {away.Sum(node => node.Attempts)} on offline nodes";
             facts.Add("attempts", $"{running} running{awaited}, {queued} queued{waiting}");
             facts.Add("paused labels", string.Join(", ", cluster.Pauses.Select(pause => pause.Label).OfType<string>()));
         }

@@ -22,6 +22,6 @@ internal static class ChangeFormatter
     /// <summary>Null if all nodes have confirmed the change.</summary>
     public static string? DescribeUnconfirmedNodes(ChangeProgress run) =>
         run.Unreached is { Length: > 0 } nodes
-            ? $"{NameList.Summarize(nodes)} did not confirm in time and may still start assigned attempts and watched crontab lines"
+            ? $"{NameList.Summarize(nodes)} did not confirm in time and may still start armed attempts and watched crontab lines"
             : null;
 }

@@ -58,7 +58,7 @@ public sealed partial class ClusterPanels
         {
             var node = (await Service.CheckHandOverAsync(force: false, CancellationToken.None)).SchedulerNode;
             var effect =
-                $"{node} will leave the cluster gracefully and rejoin immediately. Attempts that were already assigned still start on time.";
+                $"{node} will leave the cluster gracefully and rejoin immediately. Armed attempts still start on time.";
             const string title = "Hand over to a standby scheduler?";
             if (await Dialogs.ShowMessageBoxAsync(title, effect, "Hand over", cancelText: "Cancel") != true)
                 return;

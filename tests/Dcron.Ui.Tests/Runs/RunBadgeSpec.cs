@@ -14,9 +14,7 @@ public sealed class RunBadgeSpec
     [InlineData(AttemptState.Running)]
     [InlineData(AttemptState.Armed)]
     [InlineData(AttemptState.Revoking)]
-    public async Task An_attempt_waiting_for_a_node_restart_is_shown_as_awaiting_its_node_in_any_state(
-        AttemptState state
-    )
+    public async Task An_attempt_waiting_for_a_node_restart_is_shown_as_node_offline_in_any_state(AttemptState state)
     {
         var id = ExecutionId.Parse("backup.20261124T120000Z");
         var attempt = new AttemptView(new AttemptId(id, "n1", 1), state, id.Due, null, null)
@@ -32,6 +30,6 @@ public sealed class RunBadgeSpec
             (await renderer.RenderComponentAsync<RunBadge>(parameters)).ToHtmlString()
         );
 
-        Assert.Contains("Awaiting its node", html, StringComparison.Ordinal);
+        Assert.Contains("Node offline", html, StringComparison.Ordinal);
     }
 }
