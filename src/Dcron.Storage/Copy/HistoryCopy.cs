@@ -81,7 +81,8 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     {
         var several = new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancel };
         Task<long> VerifyRowsAsync<T>(Func<T, CancellationToken, ValueTask> verify)
-            where T : class => ForEachPageAsync<T>(page => Parallel.ForEachAsync(page, several, verify), cancel);
+            where T : IHistoryRow<T> =>
+            ForEachPageAsync<T>(page => Parallel.ForEachAsync(page, several, verify), cancel);
         var attempts = await VerifyRowsAsync<AttemptRow>(VerifyAttemptAsync);
         var skips = await VerifyRowsAsync<SkipRow>(VerifySkipAsync);
         await VerifyRowsAsync<TrimPointRow>(VerifyTrimPointAsync);
@@ -123,8 +124,7 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
         return prints;
     }
 
-    private static AttemptRecord ToRecord(AttemptRow row) =>
-        AttemptRow.GroupSortedByExecution([row]).Single().Attempts[0];
+    private static AttemptRecord ToRecord(AttemptRow row) => AttemptRow.SortAndGroupByExecution([row])[0].Attempts[0];
 
     private async ValueTask VerifyAttemptAsync(AttemptRow row, CancellationToken cancel)
     {
@@ -166,12 +166,14 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
         );
 
     private Task<long> ForEachPageAsync<T>(Func<T[], Task> take, CancellationToken cancel)
-        where T : class =>
+        where T : IHistoryRow<T> =>
         source.ReadAsync(
-            async db =>
+            async connection =>
             {
+                await using var command = connection.BuildCommand(T.SelectSql, []);
+                await using var reader = await command.ExecuteReaderAsync(cancel);
                 var count = 0L;
-                foreach (var page in db.GetTable<T>().AsEnumerable().Chunk(PageSize))
+                foreach (var page in ReadRows<T>(reader).Chunk(PageSize))
                 {
                     await take(page);
                     count += page.Length;
@@ -181,4 +183,11 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
             },
             cancel
         );
+
+    private static IEnumerable<T> ReadRows<T>(DbDataReader reader)
+        where T : IHistoryRow<T>
+    {
+        while (reader.Read())
+            yield return T.Read(reader);
+    }
 }

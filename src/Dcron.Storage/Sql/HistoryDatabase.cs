@@ -83,8 +83,6 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>Whether the database is healthy but rejected a value.</summary>
     protected abstract bool IsRejectedValue(Exception fault);
 
-    protected abstract DataConnection CreateDataConnection(DbConnection connection);
-
     /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
     public virtual Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) =>
         TranslateErrorsAsync(async () =>
@@ -123,12 +121,11 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     }
 
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
-    public Task<T> ReadAsync<T>(Func<DataConnection, Task<T>> read, CancellationToken cancel) =>
+    public Task<T> ReadAsync<T>(Func<DbConnection, Task<T>> read, CancellationToken cancel) =>
         TranslateErrorsAsync(async () =>
         {
             await using var connection = await OpenAsync(cancel);
-            await using var linq = CreateDataConnection(connection);
-            return await read(linq);
+            return await read(connection);
         });
 
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>

@@ -1,5 +1,3 @@
-using LinqToDB.Async;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>Selects the candidates for a search in SQL: the executions that have a matching attempt.</summary>
@@ -10,6 +8,15 @@ internal static class HistorySearch
     private const long MaxCharactersPerPage = 32_000_000;
     private const int OutputsPerQuery = 100;
 
+    // The attempt on the node need not be the one that has the outcome.
+    private const string AnyAttemptOnNodeSql = """
+        EXISTS (SELECT 1 FROM dcron_attempts WHERE job = a.job AND due = a.due AND suffix = a.suffix AND node = @node)
+        """;
+
+    // The first condition is redundant, but lets the database seek to the start of the page in the index.
+    private const string AfterCursorSql =
+        "due <= @lastDue AND (due < @lastDue OR job < @lastJob OR (job = @lastJob AND suffix < @lastSuffix))";
+
     public static readonly Comparer<ExecutionId> NewestFirst = Comparer<ExecutionId>.Create(
         (a, b) =>
             a.Due != b.Due ? b.Due.CompareTo(a.Due)
@@ -18,7 +25,7 @@ internal static class HistorySearch
     );
 
     public static async Task<Page<RecordedExecution>> FindCandidatesAsync(
-        DataConnection db,
+        HistoryDatabase database,
         ExecutionQuery query,
         ExecutionId? startAfter,
         int limit,
@@ -26,14 +33,14 @@ internal static class HistorySearch
     )
     {
         if (query.Output is not null)
-            return await SearchOutputAsync(db, query, startAfter, limit, cancel);
-        var found = await ReadExecutionsAsync(db, query, startAfter, limit + 1, cancel);
+            return await SearchOutputAsync(database, query, startAfter, limit, cancel);
+        var found = await ReadExecutionsAsync(database, query, startAfter, limit + 1, cancel);
         var next = found.Count > limit ? found[limit - 1].Id.ToString() : null;
         return new Page<RecordedExecution>([.. found.Take(limit)], next);
     }
 
     private static async Task<Page<RecordedExecution>> SearchOutputAsync(
-        DataConnection db,
+        HistoryDatabase database,
         ExecutionQuery query,
         ExecutionId? startAfter,
         int limit,
@@ -48,7 +55,7 @@ internal static class HistorySearch
             outputs += OutputsPerQuery
         )
         {
-            var batch = await ReadExecutionsAsync(db, query, startAfter, OutputsPerQuery, cancel);
+            var batch = await ReadExecutionsAsync(database, query, startAfter, OutputsPerQuery, cancel);
             foreach (var execution in batch)
             {
                 startAfter = execution.Id;
@@ -68,92 +75,60 @@ internal static class HistorySearch
     }
 
     private static async Task<List<RecordedExecution>> ReadExecutionsAsync(
-        DataConnection db,
+        HistoryDatabase database,
         ExecutionQuery query,
         ExecutionId? startAfter,
         int limit,
         CancellationToken cancel
     )
     {
-        var attempts = db.GetTable<AttemptRow>();
-        var candidates = FilterAfterCursor(FilterByJobTimeAndTrigger(attempts, query), startAfter);
-        var keys = FilterByOutcomeAndNode(attempts, candidates, query)
-            .Select(a => new
-            {
-                a.Due,
-                a.Job,
-                a.Suffix,
-            })
-            .Distinct()
-            .OrderByDescending(k => k.Due)
-            .ThenByDescending(k => k.Job)
-            .ThenByDescending(k => k.Suffix)
-            .Take(limit);
-        var fullRows = keys.InnerJoin(
-            attempts,
-            (k, a) => a.Job == k.Job && a.Due == k.Due && a.Suffix == k.Suffix,
-            (k, a) => a
-        );
-        var selected = query.Output is null ? SqlExecutionStore.WithoutOutput(fullRows) : fullRows;
-        var rows = await selected.ToListAsync(cancel);
-        rows.Sort(AttemptRow.CompareKeys);
-        return [.. AttemptRow.GroupSortedByExecution(rows).OrderBy(e => e.Id, NewestFirst)];
+        var (filter, parameters) = BuildFilter(query, startAfter);
+        var sql = $"""
+            SELECT {AttemptRow.ColumnsBeforeOutput}, {(query.Output is null ? "''" : "output")}
+            FROM (SELECT DISTINCT due, job, suffix FROM dcron_attempts AS a WHERE {filter}
+                  ORDER BY due DESC, job DESC, suffix DESC LIMIT @limit) AS keys
+            JOIN dcron_attempts USING (job, due, suffix)
+            """;
+        var rows = await database.QueryAsync(sql, AttemptRow.Read, cancel, [.. parameters, ("limit", limit)]);
+        return [.. AttemptRow.SortAndGroupByExecution(rows).OrderBy(e => e.Id, NewestFirst)];
     }
 
-    private static IQueryable<AttemptRow> FilterByJobTimeAndTrigger(
-        IQueryable<AttemptRow> attempts,
-        ExecutionQuery query
+    private static (string Sql, List<(string, object)> Parameters) BuildFilter(
+        ExecutionQuery query,
+        ExecutionId? startAfter
     )
     {
-        if (query.Job is { Value: var job })
-            attempts = attempts.Where(a => a.Job == job);
-        if (query.From?.AddTicks(TimeSpan.TicksPerSecond - 1).ToUnixTimeSeconds() is { } from)
-            attempts = attempts.Where(a => a.Due >= from);
-        if (query.To?.ToUnixTimeSeconds() is { } to)
-            attempts = attempts.Where(a => a.Due <= to);
-        if ((int?)query.Trigger is { } trigger)
-            attempts = attempts.Where(a => a.Trigger == trigger);
-        return attempts;
-    }
-
-    private static IQueryable<AttemptRow> FilterByOutcomeAndNode(
-        IQueryable<AttemptRow> all,
-        IQueryable<AttemptRow> attempts,
-        ExecutionQuery query
-    )
-    {
-        var node = query.Node;
-        if (query.Outcomes.IsEmpty)
-            return node is null ? attempts : attempts.Where(a => a.Node == node);
+        List<string> conditions = ["TRUE"];
+        List<(string, object)> parameters = [];
+        if (query.Job is { } job)
+            Add("job = @job", ("job", job.Value));
+        if (query.From is { } from)
+            Add("due >= @from", ("from", from.AddTicks(TimeSpan.TicksPerSecond - 1).ToUnixTimeSeconds()));
+        if (query.To is { } to)
+            Add("due <= @to", ("to", to.ToUnixTimeSeconds()));
+        if (query.Trigger is { } trigger)
+            Add("trigger = @trigger", ("trigger", (int)trigger));
+        if (!query.Outcomes.IsEmpty)
+            Add($"outcome IN ({string.Join(", ", query.Outcomes.Select(outcome => (int)outcome))})");
 
         // This condition is redundant, but lets the database use the small partial index of unsuccessful attempts.
-        if (!query.Outcomes.Contains(Outcome.Succeeded))
-            attempts = attempts.Where(a => a.Outcome > (int)Outcome.Succeeded);
-        var outcomes = query.Outcomes.Select(o => (int)o).ToArray();
-        attempts = attempts.Where(a => outcomes.Contains(a.Outcome));
-        if (node is null)
-            return attempts;
-        return attempts.Where(a =>
-            all.Any(b => b.Job == a.Job && b.Due == a.Due && b.Suffix == a.Suffix && b.Node == node)
-        );
-    }
+        if (!query.Outcomes.IsEmpty && !query.Outcomes.Contains(Outcome.Succeeded))
+            Add("outcome > 1");
+        if (query.Node is { } node)
+            Add(query.Outcomes.IsEmpty ? "node = @node" : AnyAttemptOnNodeSql, ("node", node));
+        if (startAfter is { } id)
+            Add(
+                AfterCursorSql,
+                ("lastDue", id.Due.ToUnixTimeSeconds()),
+                ("lastJob", id.Job.Value),
+                ("lastSuffix", id.Suffix)
+            );
+        return (string.Join(" AND ", conditions), parameters);
 
-    private static IQueryable<AttemptRow> FilterAfterCursor(IQueryable<AttemptRow> attempts, ExecutionId? cursor)
-    {
-        if (cursor is not { } startAfter)
-            return attempts;
-        var due = startAfter.Due.ToUnixTimeSeconds();
-        var job = startAfter.Job.Value;
-        var suffix = startAfter.Suffix;
-
-        // The first condition is redundant, but lets the database seek to the start of the page in the index.
-        return attempts.Where(a =>
-            a.Due <= due
-            && (
-                a.Due < due
-                || string.CompareOrdinal(a.Job, job) < 0
-                || (a.Job == job && string.CompareOrdinal(a.Suffix, suffix) < 0)
-            )
-        );
+        void Add(string condition, params (string, object)[] values)
+        {
+            conditions.Add(condition);
+            parameters.AddRange(values);
+        }
     }
 }

@@ -15,9 +15,6 @@ internal static class HistorySummary
         FROM dcron_attempts WHERE due >= @from AND due < @end GROUP BY due
         """;
 
-    private const string SkipsSql =
-        "SELECT job, through, after, suffix, reason, schedule, timezone, at FROM dcron_skips WHERE through > @after AND after < @through";
-
     // Each key is a 13-character due time followed by a job name. CROSS JOIN keeps SQLite from scanning the table for
     // each key.
     private const string AttemptsByDueTimeSql = $"""
@@ -38,9 +35,9 @@ internal static class HistorySummary
 
         var after = ("after", (object)summary.StartExclusive.ToUnixTimeMilliseconds());
         var through = ("through", (object)summary.EndInclusive.ToUnixTimeMilliseconds());
-        await database.ScanAsync(SkipsSql, row => summary.Add(ReadSkip(row)), cancel, after, through);
-        const string trimmedSql = "SELECT job, through FROM dcron_trimmed WHERE through > @after";
-        await database.ScanAsync(trimmedSql, RecordTrimPoint, cancel, after);
+        var skipsSql = $"{SkipRow.SelectSql} WHERE through > @after AND after < @through";
+        await database.ScanAsync(skipsSql, AddSkip, cancel, after, through);
+        await database.ScanAsync($"{TrimPointRow.SelectSql} WHERE through > @after", RecordTrimPoint, cancel, after);
 
         async Task<List<(long Due, string Jobs)>> ScanPartAsync((long From, long End) part, int number)
         {
@@ -52,6 +49,8 @@ internal static class HistorySummary
             await database.ScanAsync(AttemptsSql, read, cancel, ("from", part.From), ("end", part.End));
             return buffered;
         }
+
+        void AddSkip(DbDataReader row) => summary.Add(SkipRow.Read(row).ToRecord(JobId.Parse(row.GetString(0))));
 
         void RecordTrimPoint(DbDataReader row) =>
             summary.RecordTrimmedThrough(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1)));
@@ -114,17 +113,4 @@ internal static class HistorySummary
                 summary.RecordSuccess(job, due);
         }
     }
-
-    private static SkipRecord ReadSkip(DbDataReader row) =>
-        new SkipRow
-        {
-            Job = row.GetString(0),
-            Through = row.GetInt64(1),
-            After = row.GetInt64(2),
-            Suffix = row.GetString(3),
-            Reason = row.GetString(4),
-            Schedule = row.GetString(5),
-            TimeZone = row.IsDBNull(6) ? null : row.GetString(6),
-            At = row.GetInt64(7),
-        }.ToRecord(JobId.Parse(row.GetString(0)));
 }

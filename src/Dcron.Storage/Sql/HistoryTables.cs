@@ -1,80 +1,70 @@
 using Dcron.Core.Work;
 using Dcron.Storage.Formats;
-using LinqToDB.Mapping;
 
 namespace Dcron.Storage.Sql;
 
-/// <summary>A row of <c>dcron_attempts</c>. Due times are Unix seconds, and other times are Unix milliseconds. Key
-/// columns are marked non-nullable, or joins would also compare nulls and could not use an index.</summary>
-[Table("dcron_attempts")]
-internal sealed record AttemptRow
+/// <summary>A row of one of the history's tables.</summary>
+internal interface IHistoryRow<TSelf>
+    where TSelf : IHistoryRow<TSelf>
+{
+    /// <summary>Selects the whole table, with the columns that <see cref="Read"/> expects.</summary>
+    static abstract string SelectSql { get; }
+
+    static abstract TSelf Read(DbDataReader row);
+}
+
+/// <summary>A row of <c>dcron_attempts</c>. Due times are Unix seconds, and other times are Unix
+/// milliseconds.</summary>
+internal sealed record AttemptRow : IHistoryRow<AttemptRow>
 {
     /// <summary>The columns that <see cref="Read"/> expects before the output column.</summary>
     public const string ColumnsBeforeOutput =
         "job, due, suffix, node, number, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, cpu, peak_memory, request, "
         + "output_cut";
 
-    [Column("job", CanBeNull = false)]
+    public static string SelectSql => $"SELECT {ColumnsBeforeOutput}, output FROM dcron_attempts";
+
     public required string Job { get; init; }
 
-    [Column("due")]
     public required long Due { get; init; }
 
-    [Column("suffix", CanBeNull = false)]
     public required string Suffix { get; init; }
 
-    [Column("node", CanBeNull = false)]
     public required string Node { get; init; }
 
-    [Column("number")]
     public required int Number { get; init; }
 
-    [Column("trigger")]
     public required int Trigger { get; init; }
 
-    [Column("revision")]
     public required long Revision { get; init; }
 
-    [Column("outcome")]
     public required int Outcome { get; init; }
 
-    [Column("exit_code")]
     public required int? ExitCode { get; init; }
 
-    [Column("reason")]
     public required string Reason { get; init; }
 
-    [Column("started")]
     public required long? Started { get; init; }
 
-    [Column("finished")]
     public required long Finished { get; init; }
 
-    [Column("to_start")]
     public long? ToStart { get; init; }
 
-    [Column("planned")]
     public long? Planned { get; init; }
 
-    [Column("cpu")]
     public long? Cpu { get; init; }
 
-    [Column("peak_memory")]
     public long? PeakMemory { get; init; }
 
     /// <summary>The request of a manual run, as JSON.</summary>
-    [Column("request")]
     public string? Request { get; init; }
 
-    [Column("output_cut")]
     public required long OutputCut { get; init; }
 
-    [Column("output")]
     public required string Output { get; init; }
 
     /// <summary>Write-only: the upsert uses it to keep the more reliable record. See
     /// <see cref="History.Evidence"/>.</summary>
-    [NotColumn]
     public int Evidence { get; init; }
 
     public static AttemptRow From(AttemptRecord record) =>
@@ -149,13 +139,6 @@ internal sealed record AttemptRow
 
     private bool IsSameExecution(AttemptRow other) => Due == other.Due && Job == other.Job && Suffix == other.Suffix;
 
-    /// <summary>Groups rows that are sorted by key into executions, preserving the order.</summary>
-    public static IEnumerable<RecordedExecution> GroupSortedByExecution(IEnumerable<AttemptRow> rows) =>
-        from row in rows
-        group row by (row.Job, row.Due, row.Suffix) into rowsOfOne
-        let id = rowsOfOne.First().ToExecutionId()
-        select new RecordedExecution(id, rowsOfOne.Select(r => r.ToRecord(id)).ToImmutableArray());
-
     public static List<RecordedExecution> SortAndGroupByExecution(List<AttemptRow> rows)
     {
         rows.Sort(CompareKeys);
@@ -191,31 +174,25 @@ internal sealed record AttemptRow
 }
 
 /// <summary>A row of <c>dcron_skips</c>; instants in Unix milliseconds.</summary>
-[Table("dcron_skips")]
-internal sealed record SkipRow
+internal sealed record SkipRow : IHistoryRow<SkipRow>
 {
-    [Column("job")]
+    public static string SelectSql =>
+        "SELECT job, through, after, suffix, reason, schedule, timezone, at FROM dcron_skips";
+
     public required string Job { get; init; }
 
-    [Column("through")]
     public required long Through { get; init; }
 
-    [Column("after")]
     public required long After { get; init; }
 
-    [Column("suffix")]
     public string Suffix { get; init; } = "";
 
-    [Column("reason")]
     public required string Reason { get; init; }
 
-    [Column("schedule")]
     public required string Schedule { get; init; }
 
-    [Column("timezone")]
     public required string? TimeZone { get; init; }
 
-    [Column("at")]
     public required long At { get; init; }
 
     public static SkipRow From(SkipRecord skip) =>
@@ -229,6 +206,19 @@ internal sealed record SkipRow
             Schedule = StoredText.Sanitize(skip.Schedule),
             TimeZone = skip.TimeZone is { } zone ? StoredText.Sanitize(zone) : null,
             At = skip.At.ToUnixTimeMilliseconds(),
+        };
+
+    public static SkipRow Read(DbDataReader row) =>
+        new()
+        {
+            Job = row.GetString(0),
+            Through = row.GetInt64(1),
+            After = row.GetInt64(2),
+            Suffix = row.GetString(3),
+            Reason = row.GetString(4),
+            Schedule = row.GetString(5),
+            TimeZone = row.IsDBNull(6) ? null : row.GetString(6),
+            At = row.GetInt64(7),
         };
 
     public SkipRecord ToRecord(JobId job)
@@ -252,12 +242,9 @@ internal sealed record SkipRow
 
 /// <summary>A row of <c>dcron_trimmed</c>: the due time, in Unix milliseconds, up to which a job's records were
 /// deleted.</summary>
-[Table("dcron_trimmed")]
-internal sealed record TrimPointRow
+internal sealed record TrimPointRow(string Job, long Through) : IHistoryRow<TrimPointRow>
 {
-    [Column("job")]
-    public required string Job { get; init; }
+    public static string SelectSql => "SELECT job, through FROM dcron_trimmed";
 
-    [Column("through")]
-    public required long Through { get; init; }
+    public static TrimPointRow Read(DbDataReader row) => new(row.GetString(0), row.GetInt64(1));
 }

@@ -1,6 +1,4 @@
 using System.Net.Sockets;
-using LinqToDB.DataProvider;
-using LinqToDB.DataProvider.PostgreSQL;
 using Npgsql;
 using NpgsqlTypes;
 
@@ -12,8 +10,6 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 {
     // An arbitrary advisory lock key, which must be unique within the database.
     private const long SchemaAdvisoryLockKey = 0x6463726f6e; // "dcron"
-
-    private static readonly IDataProvider Provider = PostgreSQLTools.GetDataProvider(PostgreSQLVersion.v13);
 
     private static readonly string UpsertAttemptsSql = $"""
         INSERT INTO dcron_attempts ({AttemptColumns})
@@ -121,9 +117,6 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     }
 
     public override ValueTask DisposeAsync() => dataSource.DisposeAsync();
-
-    protected override DataConnection CreateDataConnection(DbConnection connection) =>
-        new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
 
     // Classes of SQLSTATE: data exception, integrity constraint violation, program limit exceeded.
     protected override bool IsRejectedValue(Exception fault) =>

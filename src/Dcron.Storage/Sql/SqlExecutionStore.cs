@@ -1,5 +1,3 @@
-using LinqToDB.Async;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>The history in an SQL database: SQLite for one node, PostgreSQL for a cluster. Safe for use by several
@@ -96,35 +94,15 @@ public sealed class SqlExecutionStore : IRowStore
         );
     }
 
-    public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
+    public async Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
-        var startAfter = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
-        return database.ReadAsync(
-            async db =>
-            {
-                var keys = await FilterAfterCursor(QueryAttempts(db, job), startAfter)
-                    .Select(a => new { a.Due, a.Suffix })
-                    .Distinct()
-                    .OrderByDescending(k => k.Due)
-                    .ThenByDescending(k => k.Suffix)
-                    .Take(limit + 1)
-                    .ToListAsync(cancel);
-                if (keys.Count == 0)
-                    return new Page<RecordedExecution>([], null);
-
-                var shown = keys.Take(limit).Select(k => (k.Due, k.Suffix)).ToHashSet();
-                var newest = keys[0].Due;
-                var oldest = keys[shown.Count - 1].Due;
-                var rows = await WithoutOutput(QueryAttempts(db, job).Where(a => a.Due <= newest && a.Due >= oldest))
-                    .ToListAsync(cancel);
-
-                var shownRows = rows.Where(r => shown.Contains((r.Due, r.Suffix)));
-                var items = AttemptRow.GroupSortedByExecution(shownRows).Reverse().ToImmutableArray();
-                var next = keys.Count > limit ? ExecutionCursor.AfterExecution(items[^1].Id).ToString() : null;
-                return new Page<RecordedExecution>(items, next);
-            },
-            cancel
-        );
+        ExecutionId? startAfter =
+            cursor is not null && ExecutionCursor.Parse(cursor) is var (due, suffix)
+                ? new ExecutionId(job, due, suffix)
+                : null;
+        var page = await SearchCandidatesAsync(new ExecutionQuery { Job = job }, startAfter, limit, cancel);
+        var next = page.Next is null ? null : ExecutionCursor.AfterExecution(page.Items[^1].Id).ToString();
+        return page with { Next = next };
     }
 
     public Task<Page<RecordedExecution>> SearchAsync(
@@ -141,7 +119,7 @@ public sealed class SqlExecutionStore : IRowStore
         ExecutionId? startAfter,
         int limit,
         CancellationToken cancel
-    ) => database.ReadAsync(db => HistorySearch.FindCandidatesAsync(db, query, startAfter, limit, cancel), cancel);
+    ) => HistorySearch.FindCandidatesAsync(database, query, startAfter, limit, cancel);
 
     public Task AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel) =>
         ExecutionCounter.ReadAsync(database, chart, request, cancel);
@@ -185,60 +163,54 @@ public sealed class SqlExecutionStore : IRowStore
 
     public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
     {
-        const string sql =
-            $"SELECT {AttemptRow.ColumnsBeforeOutput}, output FROM dcron_attempts "
-            + "WHERE job = @job AND due = @due AND suffix = @suffix";
+        var sql = $"{AttemptRow.SelectSql} WHERE job = @job AND due = @due AND suffix = @suffix";
         var due = id.Due.ToUnixTimeSeconds();
         (string, object)[] key = [("job", id.Job.Value), ("due", due), ("suffix", id.Suffix ?? "")];
         var rows = await database.QueryAsync(sql, AttemptRow.Read, cancel, key);
         return AttemptRow.SortAndGroupByExecution(rows).SingleOrDefault();
     }
 
-    public Task<RecordedRange> ReadRangeAsync(
+    public async Task<RecordedRange> ReadRangeAsync(
         JobId job,
         DateTimeOffset after,
         DateTimeOffset through,
         CancellationToken cancel
     )
     {
-        var afterSeconds = after.ToUnixTimeSeconds();
-        var throughSeconds = through.ToUnixTimeSeconds();
-        var afterMillis = after.ToUnixTimeMilliseconds();
-        var throughMillis = through.ToUnixTimeMilliseconds();
-        return database.ReadAsync(
-            async db =>
-            {
-                var attempts = QueryAttempts(db, job).Where(a => a.Due > afterSeconds && a.Due <= throughSeconds);
-                var tooMany = await attempts
-                    .Select(a => new { a.Due, a.Suffix })
-                    .Distinct()
-                    .OrderBy(k => k.Due)
-                    .ThenBy(k => k.Suffix)
-                    .Skip(Accounting.MaxEntries)
-                    .Take(1)
-                    .ToListAsync(cancel);
-                if (tooMany is [var last])
-                    attempts = attempts.Where(a => a.Due <= last.Due);
-
-                var rows = await WithoutOutput(attempts).ToListAsync(cancel);
-                var skips = await db.GetTable<SkipRow>()
-                    .Where(s => s.Job == job.Value && s.Through > afterMillis && s.After < throughMillis)
-                    .OrderBy(s => s.Through)
-                    .ThenBy(s => s.After)
-                    .Take(Accounting.MaxEntries + 1)
-                    .ToListAsync(cancel);
-                var trimmed = await db.GetTable<TrimPointRow>()
-                    .Where(t => t.Job == job.Value)
-                    .Select(t => t.Through)
-                    .ToListAsync(cancel);
-
-                return new RecordedRange(
-                    AttemptRow.GroupSortedByExecution(rows).Take(Accounting.MaxEntries + 1).ToImmutableArray(),
-                    skips.Select(s => s.ToRecord(job)).ToImmutableArray(),
-                    trimmed is [var instant] ? DateTimeOffset.FromUnixTimeMilliseconds(instant) : null
-                );
-            },
-            cancel
+        // The subquery ends the range at the first execution beyond the limit.
+        var attemptsSql = $"""
+            SELECT {AttemptRow.ColumnsBeforeOutput}, '' FROM dcron_attempts
+            WHERE job = @job AND due > @after AND due <= coalesce((SELECT due FROM (
+              SELECT DISTINCT due, suffix FROM dcron_attempts WHERE job = @job AND due > @after AND due <= @through
+              ORDER BY due, suffix LIMIT 1 OFFSET {Accounting.MaxEntries}) AS beyond), @through)
+            """;
+        var skipsSql = $"""
+            {SkipRow.SelectSql} WHERE job = @job AND through > @after AND after < @through
+            ORDER BY through, after, suffix LIMIT {Accounting.MaxEntries + 1}
+            """;
+        var trimPointSql = $"{TrimPointRow.SelectSql} WHERE job = @job";
+        (string, object) name = ("job", job.Value);
+        var rows = await database.QueryAsync(
+            attemptsSql,
+            AttemptRow.Read,
+            cancel,
+            name,
+            ("after", after.ToUnixTimeSeconds()),
+            ("through", through.ToUnixTimeSeconds())
+        );
+        var skips = await database.QueryAsync(
+            skipsSql,
+            SkipRow.Read,
+            cancel,
+            name,
+            ("after", after.ToUnixTimeMilliseconds()),
+            ("through", through.ToUnixTimeMilliseconds())
+        );
+        var trimmed = await database.QueryAsync(trimPointSql, TrimPointRow.Read, cancel, name);
+        return new RecordedRange(
+            [.. AttemptRow.SortAndGroupByExecution(rows).Take(Accounting.MaxEntries + 1)],
+            [.. skips.Select(s => s.ToRecord(job))],
+            trimmed is [var point] ? DateTimeOffset.FromUnixTimeMilliseconds(point.Through) : null
         );
     }
 
@@ -335,48 +307,4 @@ public sealed class SqlExecutionStore : IRowStore
 
         return rows;
     }
-
-    private static IQueryable<AttemptRow> QueryAttempts(DataConnection db, JobId job) =>
-        db.GetTable<AttemptRow>().Where(a => a.Job == job.Value);
-
-    private static IQueryable<AttemptRow> FilterAfterCursor(IQueryable<AttemptRow> attempts, ExecutionCursor? cursor)
-    {
-        if (cursor is not { } startAfter)
-            return attempts;
-        var due = startAfter.Due.ToUnixTimeSeconds();
-        var suffix = startAfter.Suffix;
-
-        // The first condition is redundant, but lets the database seek to the start of the page in the index.
-        return attempts.Where(a => a.Due <= due && (a.Due < due || string.CompareOrdinal(a.Suffix, suffix) < 0));
-    }
-
-    /// <summary>Selects all columns except the output, in key order.</summary>
-    internal static IQueryable<AttemptRow> WithoutOutput(IQueryable<AttemptRow> attempts) =>
-        attempts
-            .OrderBy(a => a.Due)
-            .ThenBy(a => a.Suffix)
-            .ThenBy(a => a.Node)
-            .ThenBy(a => a.Number)
-            .Select(a => new AttemptRow
-            {
-                Job = a.Job,
-                Due = a.Due,
-                Suffix = a.Suffix,
-                Node = a.Node,
-                Number = a.Number,
-                Trigger = a.Trigger,
-                Revision = a.Revision,
-                Outcome = a.Outcome,
-                ExitCode = a.ExitCode,
-                Reason = a.Reason,
-                Started = a.Started,
-                Finished = a.Finished,
-                ToStart = a.ToStart,
-                Planned = a.Planned,
-                Request = a.Request,
-                Cpu = a.Cpu,
-                PeakMemory = a.PeakMemory,
-                OutputCut = a.OutputCut,
-                Output = "",
-            });
 }

@@ -1,6 +1,3 @@
-using LinqToDB.DataProvider;
-using LinqToDB.DataProvider.SQLite;
-
 namespace Dcron.Storage.Sql;
 
 /// <summary>The history in a SQLite file separate from the journal's, because SQLite allows one writer per file. Writes
@@ -14,8 +11,6 @@ internal sealed class SqliteHistory : HistoryDatabase
     // WAL, because each one waits for an fsync.
     private const string ConnectionPragmas =
         "PRAGMA synchronous = FULL; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 67108864;";
-
-    private static readonly IDataProvider Provider = SQLiteTools.GetDataProvider(SQLiteProvider.Microsoft);
 
     private readonly string databasePath;
     private readonly string connectionString;
@@ -144,9 +139,6 @@ internal sealed class SqliteHistory : HistoryDatabase
         writeLock.Dispose();
         return ValueTask.CompletedTask;
     }
-
-    protected override DataConnection CreateDataConnection(DbConnection connection) =>
-        new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
 
     // SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH.
     protected override bool IsRejectedValue(Exception fault) =>

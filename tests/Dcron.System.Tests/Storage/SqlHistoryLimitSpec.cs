@@ -244,16 +244,8 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     private async Task<long> MeasureSizeAsync()
     {
         await using var database = OpenDatabase();
-        return await database.ReadAsync(
-            db =>
-                Task.FromResult(
-                    LinqToDB.DataExtensions.GetTable<AttemptRow>(db).AsEnumerable().Sum(SqlHistorySizes.EstimateBytes)
-                        + LinqToDB
-                            .DataExtensions.GetTable<SkipRow>(db)
-                            .AsEnumerable()
-                            .Sum(SqlHistorySizes.EstimateBytes)
-                ),
-            Cancel
-        );
+        var attempts = await database.QueryAsync(AttemptRow.SelectSql, AttemptRow.Read, Cancel);
+        var skips = await database.QueryAsync(SkipRow.SelectSql, SkipRow.Read, Cancel);
+        return attempts.Sum(SqlHistorySizes.EstimateBytes) + skips.Sum(SqlHistorySizes.EstimateBytes);
     }
 }
