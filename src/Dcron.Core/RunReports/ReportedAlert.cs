@@ -46,7 +46,8 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             .ToLookup(alert => alert.Subject);
         List<Alert> firing = [],
             resolved = [];
-        foreach (var job in jobs.Where(job => !JobFindings.IsIntentionallyStopped(job)))
+        var alerted = jobs.Where(job => !job.Alerts.IsEmpty || breaches.Contains(job.Definition.Name.Value));
+        foreach (var job in alerted.Where(job => !JobFindings.IsIntentionallyStopped(job)))
         {
             var name = job.Definition.Name;
             var open = job

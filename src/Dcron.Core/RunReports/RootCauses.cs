@@ -37,7 +37,7 @@ public static class RootCauses
         var downstream = traced
             .Where(one => !ReferenceEquals(one.Due, one.Root))
             .ToLookup(one => one.Root.RerunTarget, one => one.Due);
-        var shapes = new Dictionary<(JobId, string), string>();
+        var shapes = new Dictionary<string, string>();
         var groups = traced
             .Where(one => ReferenceEquals(one.Due, one.Root))
             .Select(one => one.Due)
@@ -94,10 +94,9 @@ public static class RootCauses
             // nodes web1 and web2.
             if (UnreportedDueTimes.IsUnreportedReason(text) || StoredReason.IsUnrecorded(text))
                 return (RunReportFormatter.FormatState(root), false, text, null);
-            if (!shapes.TryGetValue((root.Job, text), out var shape))
-                shapes[(root.Job, text)] = shape = OutputLines.ToGroupingKey(
-                    text.Replace($"'{root.Job}'", "", StringComparison.Ordinal)
-                );
+            var withoutJob = text.Replace($"'{root.Job}'", "", StringComparison.Ordinal);
+            if (!shapes.TryGetValue(withoutJob, out var shape))
+                shapes[withoutJob] = shape = OutputLines.ToGroupingKey(withoutJob);
             var isBeingRerun = root is { Fate: Fate.Open, IsRerun: true };
             return (RunReportFormatter.FormatState(root), isBeingRerun, shape, isShared ? null : root.Job);
         }
