@@ -197,19 +197,20 @@ public static class DcronHosting
         var incarnation = new Incarnation(cluster.SelfUniqueAddress.Uid);
         var self = new ListedNode(incarnation, settings.NodeName, ClusterMembers.AddressOf(cluster.SelfAddress));
         var mayPause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause");
+        var stableAfter = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
         var createId = () => Guid.NewGuid().ToString("n");
         var coordinator = new MembershipCoordinator(
             self,
             settings.ClusterName,
             contact.RefreshSeeds(),
             createId,
-            mayPause
+            mayPause,
+            stableAfter
         )
         {
             ChecksRevocations = contact.Trust is not null,
         };
         var effects = new MembershipEffects(system, contact.Trust, settings.RollbackFile, clock);
-        var stableAfter = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
         var warmUp = system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up");
         system.EventStream.Subscribe(warmUp, typeof(MemberList));
         var props = Props.Create(() =>

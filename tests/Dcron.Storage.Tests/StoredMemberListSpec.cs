@@ -34,6 +34,14 @@ public sealed class StoredMemberListSpec
     }
 
     [Fact]
+    public void Stores_the_interval_of_a_heartbeat()
+    {
+        var beat = StoredMemberList.DeserializeHeartbeat(HeartbeatJson) with { Interval = TimeSpan.FromSeconds(0.5) };
+
+        Assert.Equal(beat, StoredMemberList.DeserializeHeartbeat(StoredMemberList.SerializeHeartbeat(beat)));
+    }
+
+    [Fact]
     public void Ignores_JSON_properties_added_by_a_later_version() =>
         Assert.Equal(
             2,

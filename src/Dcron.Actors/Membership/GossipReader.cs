@@ -56,6 +56,7 @@ internal sealed class GossipReader
         )
         {
             Unreachable = unreachableTracker.UnreachableMembers,
+            CurrentlyUnreachable = unreachableTracker.FindCurrentlyUnreachable(voters),
         };
     }
 

@@ -6,15 +6,10 @@ using static Dcron.Actors.Nodes.ClusterMembers;
 namespace Dcron.Actors.Membership;
 
 /// <summary>Maintains the membership table of scheduler nodes. Runs at /user/membership on each scheduler node with a
-/// shared store. It polls the store every second, lets <see cref="MembershipCoordinator"/> decide from the table and
-/// gossip, and executes the decision: write the next table, down members, join or form a cluster, or shut this node
-/// down.</summary>
+/// shared store. It polls the store, lets <see cref="MembershipCoordinator"/> decide from the table and gossip, and
+/// executes the decision: write the next table, down members, join or form a cluster, or shut this node down.</summary>
 internal sealed class MembershipActor : UntypedActor
 {
-    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-
-    public static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(350);
-
     // This is longer than the stores' own timeouts, so that a store notices an unresponsive server itself and avoids it
     // in the next call.
     private static readonly TimeSpan StoreTimeout = MembershipCoordinator.StoreTimeout;
@@ -46,6 +41,7 @@ internal sealed class MembershipActor : UntypedActor
     private bool isShuttingDown;
     private bool? publishedTableIsAuthoritative;
     private long publishedTableVersion;
+    private TimeSpan pollStartedAt;
     private TimeSpan clusterSearchLoggedAt;
 
     /// <param name="coordinator">Passed in, so that its state survives a restart of this actor.</param>
@@ -156,12 +152,12 @@ internal sealed class MembershipActor : UntypedActor
             return;
         isPolling = true;
         shouldPollAgain = false;
-        var own = new StoreHeartbeat(self, ++heartbeatCount, coordinator.IsMember);
-        _ = AskAsync(own).PipeTo(Self);
+        pollStartedAt = TimeSinceBoot;
+        var own = new StoreHeartbeat(self, ++heartbeatCount, coordinator.IsMember, coordinator.HeartbeatInterval);
+        _ = AskAsync(own, pollStartedAt).PipeTo(Self);
 
-        async Task<PollCompleted> AskAsync(StoreHeartbeat beat)
+        async Task<PollCompleted> AskAsync(StoreHeartbeat beat, TimeSpan asked)
         {
-            var asked = TimeSinceBoot;
             try
             {
                 using var timeout = new CancellationTokenSource(StoreTimeout, clock);
@@ -213,11 +209,10 @@ internal sealed class MembershipActor : UntypedActor
         if (shouldPollAgain)
             Poll();
         else
-            timer.WakeAt(clock.Now() + (IsBusy ? BusyPollInterval : PollInterval));
+            timer.WakeAt(clock.Now() + (coordinator.GetNextPollTime(pollStartedAt, SuspectsFailure) - TimeSinceBoot));
     }
 
-    private bool IsBusy =>
-        coordinator.IsMembershipChanging || portRefusals.Count > 0 || cluster.State.Unreachable.Count > 0;
+    private bool SuspectsFailure => portRefusals.Count > 0 || cluster.State.Unreachable.Count > 0;
 
     private void WriteTable(MembershipStep.Write step)
     {

@@ -24,6 +24,17 @@ internal sealed class UnreachableTracker(
     public ImmutableHashSet<Incarnation> UnreachableMembers =>
         [.. reachability.UnreachablePairs.Where(c => c.Observer == self).Select(c => new Incarnation(c.Subject.Uid))];
 
+    /// <summary>Members that this node's side of the cluster cannot reach, however briefly. A member that is set aside
+    /// only for its own reports is not among them.</summary>
+    public ImmutableHashSet<Incarnation> FindCurrentlyUnreachable(IReadOnlyList<Voter> voters)
+    {
+        if (reachability.AreAllReachable)
+            return [];
+        var reports = reachability.UnreachablePairs;
+        var others = Survivors.FindUnreachableFrom(self, voters, reports, reports, monitorsPerMember) ?? [];
+        return [.. reports.Select(c => c.Subject).Where(others.Contains).Select(s => new Incarnation(s.Uid))];
+    }
+
     /// <param name="voters">All members that are not down or exiting, lowest address first.</param>
     /// <param name="oldest">The oldest scheduler node, which runs or last ran the scheduler. A downed one only if it
     /// has no successor yet.</param>

@@ -3,7 +3,8 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.Membership;
 
 /// <summary>Decides which nodes to down, and when. The majority side of a split acts at once. A minority first gives
-/// the other side time to act, unless that side's heartbeats have stopped.</summary>
+/// the other side time to act, unless that side's heartbeats have stopped. An unreachable node is lost after
+/// <c>stable-after</c>, or as soon as its heartbeat is overdue too.</summary>
 internal sealed class DowningPolicy
 {
     /// <summary>A minority waits this long, plus three store reads, so that the majority can act first.</summary>
@@ -82,7 +83,7 @@ internal sealed class DowningPolicy
         var lost = gone.Select(g => g.Process).ToHashSet();
         // Unreachable nodes time out one after another, so count all of them as lost once one has timed out. Otherwise
         // a minority could down them one by one.
-        if (lost.Any(unreachableSince.ContainsKey))
+        if (lost.Any(p => HasTimedOut(p, beats)))
             lost.UnionWith(gossip.Unreachable);
         var ownSide = list.Members.RemoveAll(m => gossip.Find(m.Process) is null || lost.Contains(m.Process));
         if (!ownSide.Any(m => m.Process == self))
@@ -92,12 +93,18 @@ internal sealed class DowningPolicy
             return null;
         // Also down the nodes that have joined the other side since the split.
         gone = [.. gone, .. list.Members.Where(m => gossip.Find(m.Process) is null)];
-        var hasLostContact = gone.Any(g => unreachableSince.ContainsKey(g.Process));
+        var hasLostContact = gone.Any(g => HasTimedOut(g.Process, beats));
         return (gone, hasLostContact ? ListChange.LostContactReason : ListChange.CrashedReason);
     }
 
+    private bool IsSilent(Incarnation process, HeartbeatMonitor beats) =>
+        gossip.CurrentlyUnreachable.Contains(process) && beats.IsOverdue(process);
+
+    private bool HasTimedOut(Incarnation process, HeartbeatMonitor beats) =>
+        unreachableSince.ContainsKey(process) || IsSilent(process, beats);
+
     private bool HasFailed(Incarnation process, HeartbeatMonitor beats) =>
-        unreachableSince.ContainsKey(process)
+        HasTimedOut(process, beats)
         || (
             connectionRefusals.TryGetValue(process, out var refusal)
             && (refusal.IsCertain || beats.IsStalledFor(process, refusal.At, ConnectionRefusedStallThreshold))
@@ -117,6 +124,8 @@ internal sealed class DowningPolicy
         TimeSpan now
     )
     {
+        if (IsSilent(process, beats))
+            return true;
         var isRefusing = connectionRefusals.TryGetValue(process, out var refusal);
         if (isRefusing && beats.IsStalledFor(process, refusal.At, ConnectionRefusedStallThreshold))
             return true;

@@ -16,6 +16,9 @@ public sealed record GossipView(
     /// <summary>Members that this node cannot reach, however briefly.</summary>
     public ImmutableHashSet<Incarnation> Unreachable { get; init; } = [];
 
+    /// <summary>The nodes that this node's part of the cluster cannot reach, however briefly.</summary>
+    public ImmutableHashSet<Incarnation> CurrentlyUnreachable { get; init; } = [];
+
     /// <summary>Whether all scheduler members use the membership table.</summary>
     public bool AllUseMembershipTable
     {

@@ -3,11 +3,17 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.Membership;
 
 /// <summary>Tracks which nodes' heartbeats advance, based on this node's reads of the store.</summary>
-internal sealed class HeartbeatMonitor
+internal sealed class HeartbeatMonitor(Incarnation self)
 {
     private const int MaxObservations = 100;
 
-    private readonly Dictionary<Incarnation, (StoreHeartbeat Beat, TimeSpan? MovedAt)> heartbeatsByProcess = [];
+    /// <summary>How late a heartbeat may be: a freeze of 5 s, plus time for the resumed node to write.</summary>
+    private static readonly TimeSpan MaxHeartbeatDelay = TimeSpan.FromSeconds(5.4);
+
+    /// <summary>A read or a pause between reads of this length means that the store or this node has stalled.</summary>
+    private static readonly TimeSpan InterruptionThreshold = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<Incarnation, TrackedHeartbeat> heartbeatsByProcess = [];
     private readonly List<TimeSpan> observationTimes = [];
     private TimeSpan? lastReadCompletedAt;
 
@@ -24,19 +30,27 @@ internal sealed class HeartbeatMonitor
 
     public void RecordObservation(MembershipObservation observation)
     {
-        var before = new Dictionary<Incarnation, (StoreHeartbeat Beat, TimeSpan? MovedAt)>(heartbeatsByProcess);
+        var completedAt = observation.StartedAt + observation.Duration;
+        var isUninterrupted = IsUninterrupted(observation);
+        var before = new Dictionary<Incarnation, TrackedHeartbeat>(heartbeatsByProcess);
         heartbeatsByProcess.Clear();
         foreach (var beat in observation.Heartbeats)
         {
             var isKnown = before.TryGetValue(beat.Node.Process, out var known);
             var hasMoved = isKnown && known.Beat.Count != beat.Count;
             var previousMove = isKnown ? known.MovedAt : null;
-            heartbeatsByProcess[beat.Node.Process] = (beat, hasMoved ? observation.StartedAt : previousMove);
+            heartbeatsByProcess[beat.Node.Process] = new(
+                beat,
+                hasMoved ? observation.StartedAt : previousMove,
+                isKnown && !hasMoved && isUninterrupted
+                    ? known.OverdueAt
+                    : completedAt + beat.Interval + MaxHeartbeatDelay
+            );
         }
 
         if (observation.StartedAt - lastReadCompletedAt > MembershipCoordinator.MaxObservationAge)
             ReadsResumedAt = observation.StartedAt;
-        lastReadCompletedAt = observation.StartedAt + observation.Duration;
+        lastReadCompletedAt = completedAt;
         observationTimes.Add(observation.StartedAt);
         if (observationTimes.Count > MaxObservations)
             observationTimes.RemoveAt(0);
@@ -56,4 +70,26 @@ internal sealed class HeartbeatMonitor
             && observationTimes[^1] - observationTimes[first] >= length
             && !(LastAdvancedAt(process) > observationTimes[first]);
     }
+
+    /// <summary>Whether uninterrupted reads show that a heartbeat is later than a short freeze explains.</summary>
+    public bool IsOverdue(Incarnation process) =>
+        heartbeatsByProcess.TryGetValue(process, out var known) && observationTimes[^1] >= known.OverdueAt;
+
+    /// <summary>The first time after <paramref name="after"/> at which a read could find a heartbeat overdue.</summary>
+    public TimeSpan? FindNextOverdueTime(TimeSpan after) =>
+        heartbeatsByProcess.Values.Select(s => s.OverdueAt).Where(at => at > after).Min();
+
+    // Each poll increments this node's count, so a step of one shows that no poll has failed and that the store applies
+    // writes. A node that must not be downed early does not down others early either.
+    private bool IsUninterrupted(MembershipObservation observation) =>
+        observation.Duration < InterruptionThreshold
+        && observation.StartedAt - lastReadCompletedAt < InterruptionThreshold
+        && heartbeatsByProcess.TryGetValue(self, out var own)
+        && observation.Heartbeats.Any(b =>
+            b.Node.Process == self && b.Count == own.Beat.Count + 1 && b.Interval is not null
+        );
+
+    /// <param name="OverdueAt">Counted from the end of the first read that showed this heartbeat, because it may have
+    /// been written that late. An interruption restarts the count. Null if the heartbeat has no interval.</param>
+    private readonly record struct TrackedHeartbeat(StoreHeartbeat Beat, TimeSpan? MovedAt, TimeSpan? OverdueAt);
 }

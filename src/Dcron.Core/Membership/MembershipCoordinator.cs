@@ -11,12 +11,14 @@ namespace Dcron.Core.Membership;
 /// <param name="newId">Generates IDs for changes and for a new cluster.</param>
 /// <param name="acceptableHeartbeatPause">The longest tolerated pause of a live node. The seeds are probed for at least this
 /// long.</param>
+/// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
 public sealed class MembershipCoordinator(
     ListedNode self,
     string clusterName,
     ImmutableArray<string> seeds,
     Func<string> newId,
-    TimeSpan acceptableHeartbeatPause = default
+    TimeSpan acceptableHeartbeatPause = default,
+    TimeSpan stableAfter = default
 )
 {
     /// <summary>A store read older than this is too stale to act on.</summary>
@@ -32,10 +34,20 @@ public sealed class MembershipCoordinator(
     // Staggers writes, so that the oldest member normally writes a change.
     private static readonly TimeSpan WriteDelayPerOlderMember = TimeSpan.FromSeconds(1);
 
-    // Heartbeats are written without a disk flush, so a store crash may lose this many.
-    private const int MaxUnflushedHeartbeats = 3;
+    // Heartbeats are written without a disk flush, so a store crash may lose those of this period.
+    private static readonly TimeSpan MaxUnflushedTime = TimeSpan.FromSeconds(3);
 
-    private readonly HeartbeatMonitor heartbeats = new();
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(350);
+
+    // Early downing waits for up to two intervals: one for the missing heartbeat, and one to read the last one.
+    private static readonly TimeSpan EarlyDowningPollInterval = TimeSpan.FromMilliseconds(500);
+
+    // These are the defaults of hocon/dcron.conf. A user who changed them has chosen how long a node may be silent.
+    private readonly bool allowsEarlyDowning =
+        stableAfter == TimeSpan.FromSeconds(5) && acceptableHeartbeatPause <= TimeSpan.FromSeconds(3);
+
+    private readonly HeartbeatMonitor heartbeats = new(self.Process);
     private readonly DowningPolicy downingPolicy = new();
     private readonly GossipSplitDetector splitDetector = new(self);
     private readonly RevocationCheck revocationCheck = new();
@@ -67,10 +79,24 @@ public sealed class MembershipCoordinator(
     /// majority rule applies instead.</summary>
     public bool IsTableAuthoritative => Table is not null && gossip.AllUseMembershipTable;
 
-    /// <summary>While true, the store should be polled more often.</summary>
-    public bool IsMembershipChanging => !IsMember || pendingTableWrite is not null || !downingPolicy.AllReachable;
+    /// <summary>The <see cref="StoreHeartbeat.Interval"/> of this node's heartbeats.</summary>
+    public TimeSpan? HeartbeatInterval =>
+        allowsEarlyDowning && Table is { Members.Length: > 1 } ? EarlyDowningPollInterval : null;
+
+    private TimeSpan IdlePollInterval => HeartbeatInterval ?? PollInterval;
+
+    private bool IsMembershipChanging => !IsMember || pendingTableWrite is not null || !downingPolicy.AllReachable;
 
     private string MixedClusterReason => hasLegacySchedulers ? MemberList.MixedReleasesReason : "";
+
+    /// <summary>When to poll the store next. The interval counts from the start of the last poll, so that a slow or
+    /// failed poll, such as one that spanned a freeze, does not delay the next heartbeat further.</summary>
+    /// <param name="suspectsFailure">Whether a member is unreachable or refuses connections.</param>
+    public TimeSpan GetNextPollTime(TimeSpan lastStartedAt, bool suspectsFailure)
+    {
+        var next = lastStartedAt + (suspectsFailure || IsMembershipChanging ? BusyPollInterval : IdlePollInterval);
+        return heartbeats.FindNextOverdueTime(lastStartedAt) is { } overdueAt && overdueAt < next ? overdueAt : next;
+    }
 
     public void RecordGossip(GossipView seen, TimeSpan now)
     {
@@ -93,10 +119,12 @@ public sealed class MembershipCoordinator(
         // count. The count cannot drop for another reason, because only the heartbeats of nodes that are not in the
         // table are ever deleted.
         var isStillListed = Table?.Contains(self.Process) == true && seen.Table?.Number == Table.Number;
-        var missing = isStillListed ? lastStoreRead!.OwnHeartbeatCount - seen.OwnHeartbeatCount : 0;
-        if (missing > MaxUnflushedHeartbeats)
+        var lostHeartbeats = isStillListed ? lastStoreRead!.OwnHeartbeatCount - seen.OwnHeartbeatCount : 0;
+        var missing = lostHeartbeats * IdlePollInterval;
+        if (missing > MaxUnflushedTime)
             storeRollbackReason ??=
-                $"the store has reverted to an older state, possibly after a restore: about {missing} s of data is missing";
+                "the store has reverted to an older state, possibly after a restore: "
+                + $"about {(long)missing.TotalSeconds} s of data is missing";
         lastStoreRead = seen;
         heartbeats.RecordObservation(seen);
         if (

@@ -19,4 +19,6 @@ public sealed record MembershipObservation(
 /// <param name="Count">Incremented by each heartbeat. Other nodes watch it change, so they need not compare
 /// clocks.</param>
 /// <param name="IsInCluster">Whether the node is in a cluster, rather than searching for one.</param>
-public sealed record StoreHeartbeat(ListedNode Node, long Count, bool IsInCluster);
+/// <param name="Interval">The longest time until the node's next heartbeat, which lets other nodes down it early if
+/// none follows. Null if the node must not be downed early, as with releases before 0.4.0.</param>
+public sealed record StoreHeartbeat(ListedNode Node, long Count, bool IsInCluster, TimeSpan? Interval = null);

@@ -36,13 +36,16 @@ internal sealed record StoredMemberList(
     }
 
     public static string SerializeHeartbeat(StoreHeartbeat beat) =>
-        JsonSerializer.Serialize(new StoredBeat(StoredNode.From(beat.Node), beat.Count, beat.IsInCluster), JsonOptions);
+        JsonSerializer.Serialize(
+            new StoredBeat(StoredNode.From(beat.Node), beat.Count, beat.IsInCluster, beat.Interval),
+            JsonOptions
+        );
 
     public static StoreHeartbeat DeserializeHeartbeat(string text)
     {
         var stored = JsonSerializer.Deserialize<StoredBeat>(text, JsonOptions)
             ?? throw new JsonException("A scheduler node's heartbeat is null.");
-        return new StoreHeartbeat(stored.Node.ToListedNode(), stored.Count, stored.Belongs);
+        return new StoreHeartbeat(stored.Node.ToListedNode(), stored.Count, stored.Belongs, stored.Interval);
     }
 }
 
@@ -82,4 +85,4 @@ internal sealed record StoredChange(
         };
 }
 
-internal sealed record StoredBeat(StoredNode Node, long Count, bool Belongs);
+internal sealed record StoredBeat(StoredNode Node, long Count, bool Belongs, TimeSpan? Interval);

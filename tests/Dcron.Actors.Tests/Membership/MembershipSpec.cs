@@ -62,7 +62,8 @@ public sealed class MembershipSpec
             schedulers: 1 + scenario.Length % 5,
             executors: scenario.Length % 3,
             seed: scenario[0].Time,
-            hasCertificates: true
+            hasCertificates: true,
+            scenario[0].Wait % 4 == 0 ? FailureTimeouts.Short : FailureTimeouts.Default
         );
         world.Advance(TimeSpan.FromSeconds(20));
         foreach (var fault in scenario)

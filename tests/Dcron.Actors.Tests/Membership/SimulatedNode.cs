@@ -65,7 +65,14 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     public void Start()
     {
         if (schedules)
-            Coordinator = new MembershipCoordinator(Self, "sim", world.Seeds, () => $"{process}-{++lastChangeId}")
+            Coordinator = new MembershipCoordinator(
+                Self,
+                "sim",
+                world.Seeds,
+                () => $"{process}-{++lastChangeId}",
+                world.Timeouts.AcceptableHeartbeatPause,
+                world.Timeouts.StableAfter
+            )
             {
                 ChecksRevocations = world.Revocations.ChecksRevocations(host),
             };
@@ -116,28 +123,29 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
 
     private void PollStore()
     {
-        nextStorePoll =
-            world.Now
-            + (
-                Coordinator!.IsMembershipChanging || !reachability.AreAllReachable
-                    ? MembershipActor.BusyPollInterval
-                    : MembershipActor.PollInterval
-            );
+        nextStorePoll = TimeSpan.MaxValue;
         var asked = world.Now;
-        var own = new StoreHeartbeat(Self, ++heartbeatCount, IsMember);
+        var own = new StoreHeartbeat(Self, ++heartbeatCount, IsMember, Coordinator!.HeartbeatInterval);
         isPolling = true;
         world.AskStore(
             this,
             store => store.WriteHeartbeatAndRead(own),
             (answer, took) =>
             {
-                isPolling = false;
                 Coordinator!.RecordObservation(
                     new MembershipObservation(answer.List, answer.Beats, asked, took, !world.Store.HasTerms)
                 );
+                ScheduleNextPoll();
             },
-            () => isPolling = false
+            ScheduleNextPoll
         );
+
+        void ScheduleNextPoll()
+        {
+            isPolling = false;
+            if (nextStorePoll > world.Now)
+                nextStorePoll = Coordinator!.GetNextPollTime(asked, !reachability.AreAllReachable);
+        }
     }
 
     private void RequestLease()
@@ -218,12 +226,13 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         unreachableTracker ??= new UnreachableTracker(
             GetUniqueAddress(process),
             reachability,
-            SimulatedWorld.StableAfter,
+            world.Timeouts.StableAfter,
             monitorsPerMember: 9
         );
         return new GossipView(nodes, unreachableTracker.FindLostMembers(voters, oldest.FirstOrDefault(), world.Now))
         {
             Unreachable = unreachableTracker.UnreachableMembers,
+            CurrentlyUnreachable = unreachableTracker.FindCurrentlyUnreachable(voters),
         };
     }
 
@@ -235,7 +244,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         var isFirst = firstSeenAt.Count == 0;
         foreach (var known in View.Keys)
             firstSeenAt.TryAdd(known, isFirst && known != process ? TimeSpan.MinValue / 2 : world.Now);
-        return world.Now - firstSeenAt[member] > 2 * SimulatedWorld.StableAfter;
+        return world.Now - firstSeenAt[member] > 2 * world.Timeouts.StableAfter;
     }
 
     private UniqueAddress GetUniqueAddress(Incarnation other) => new(GetAddress(other), (int)other.Value);

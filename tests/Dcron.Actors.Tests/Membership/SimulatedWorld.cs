@@ -13,8 +13,7 @@ internal sealed class SimulatedWorld : IBootClock
 {
     public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
-    public static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
     private readonly List<SimulatedNode> processes = [];
     private readonly Dictionary<Incarnation, SimulatedNode> nodesByProcess = [];
@@ -25,8 +24,15 @@ internal sealed class SimulatedWorld : IBootClock
     private readonly List<string> eventLog = [];
     private int lastActionNumber;
 
-    public SimulatedWorld(int schedulers, int executors, int seed, bool hasCertificates = false)
+    public SimulatedWorld(
+        int schedulers,
+        int executors,
+        int seed,
+        bool hasCertificates = false,
+        FailureTimeouts? timeouts = null
+    )
     {
+        Timeouts = timeouts ?? FailureTimeouts.Default;
         Gossip = new SimulatedGossip(this);
         Singleton = new SimulatedSingleton(this);
         Revocations = new SimulatedRevocations(this, hasCertificates);
@@ -36,6 +42,7 @@ internal sealed class SimulatedWorld : IBootClock
             StartNode(host);
     }
 
+    public FailureTimeouts Timeouts { get; }
     public SimulatedGossip Gossip { get; }
     public SimulatedSingleton Singleton { get; }
     public SimulatedRevocations Revocations { get; }
@@ -189,7 +196,9 @@ internal sealed class SimulatedWorld : IBootClock
 
     /// <summary>The failure detection delay, which differs for each pair of nodes.</summary>
     public TimeSpan GetDetectionDelay(Incarnation by, Incarnation of) =>
-        TimeSpan.FromSeconds(4) + TimeSpan.FromMilliseconds(100 * ((by.Value * 7 + of.Value * 3) % 12));
+        Timeouts.AcceptableHeartbeatPause
+        + Second
+        + TimeSpan.FromMilliseconds(100 * ((by.Value * 7 + of.Value * 3) % 12));
 
     public bool CanReceiveFrom(int host, int other) =>
         host == other
@@ -379,4 +388,16 @@ internal sealed class SimulatedWorld : IBootClock
             $"at {(Now - origin).TotalSeconds:0.0} s {violation}\n{EventLog}\n{string.Join('\n', lastWrites)}"
         );
     }
+}
+
+/// <summary>The Akka settings that decide how long a node may be silent.</summary>
+internal sealed record FailureTimeouts(TimeSpan AcceptableHeartbeatPause, TimeSpan StableAfter)
+{
+    public static readonly FailureTimeouts Default = FromSeconds(3, 5);
+
+    /// <summary>The option for a faster failover in docs/operate/high-availability.md.</summary>
+    public static readonly FailureTimeouts Short = FromSeconds(1, 1);
+
+    public static FailureTimeouts FromSeconds(int pause, int stableAfter) =>
+        new(TimeSpan.FromSeconds(pause), TimeSpan.FromSeconds(stableAfter));
 }

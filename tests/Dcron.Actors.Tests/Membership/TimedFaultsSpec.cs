@@ -179,8 +179,9 @@ public abstract class TimedFaultsSpec : IDisposable
         world.Kill(a.Host, isMachine: true, LongFault);
         Advance(4.5);
 
+        // Node a is downed before b is found unreachable, so b gets the full wait for its heartbeat.
         world.Freeze(b.Host, LongFault);
-        Advance(7);
+        Advance(8);
 
         Assert.Same(c, world.Scheduler);
     }

@@ -1,0 +1,110 @@
+using Dcron.Core.Membership;
+
+namespace Dcron.Actors.Tests.Membership;
+
+/// <summary>When the simulated cluster downs an active scheduler that has gone silent. Each store call takes 0.2 s, and
+/// each seed gives the nodes' polls other phases.</summary>
+public sealed class SilentNodeSpec
+{
+    private static readonly TimeSpan LongFault = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan ShortFreeze = TimeSpan.FromSeconds(5);
+
+    [Theory]
+    [InlineData(2, 3, 5, 5.4, 7)]
+    [InlineData(3, 3, 5, 5.4, 7)]
+    [InlineData(5, 3, 5, 5.4, 7)]
+    [InlineData(3, 3, 6, 9.4, 11)] // a configured stable-after disables early downing
+    [InlineData(3, 4, 5, 9.5, 11)] // and so does a longer acceptable-heartbeat-pause
+    [InlineData(3, 1, 1, 2.9, 4)] // the option for a faster failover
+    public void Downs_a_frozen_or_lost_machine_in_bounded_time(
+        int schedulers,
+        int pause,
+        int stableAfter,
+        double earliest,
+        double latest
+    )
+    {
+        foreach (var world in CreateWorlds(schedulers, FailureTimeouts.FromSeconds(pause, stableAfter)))
+        {
+            var active = world.Scheduler!;
+            var failedAt = world.Now;
+            if (world.Random.Next(2) == 0)
+                world.Freeze(active.Host, LongFault);
+            else
+                world.Kill(active.Host, isMachine: true, LongFault);
+
+            world.AdvanceUntil(() => world.Scheduler is { } next && next != active);
+
+            var (table, _, downedAt) = world.Store.Written[^1];
+            Assert.Equal([active.Self], table.Changes[^1].Nodes);
+            Assert.Equal(ListChange.LostContactReason, table.Changes[^1].Why);
+            Assert.InRange((downedAt - failedAt).TotalSeconds, earliest, latest);
+        }
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Downs_no_node_after_a_freeze_of_five_seconds(int schedulers)
+    {
+        foreach (var world in CreateWorlds(schedulers, FailureTimeouts.Default))
+        {
+            // Gossip recovers late, so that only the heartbeat in the store can save the node.
+            world.Partition([world.Scheduler!.Host], isOneWay: false, withStore: true, TimeSpan.FromSeconds(8));
+            world.Freeze(world.Scheduler.Host, ShortFreeze);
+
+            AssertNoNodeIsDowned(world);
+        }
+    }
+
+    [Fact]
+    public void Downs_no_node_after_overlapping_freezes_of_up_to_five_seconds()
+    {
+        foreach (var world in CreateWorlds(3, FailureTimeouts.Default))
+        {
+            foreach (var node in world.LiveNodes.ToList())
+            {
+                world.Freeze(node.Host, ShortFreeze - world.Random.Next(10) * SimulatedWorld.Tick);
+                world.Advance(world.Random.Next(10) * SimulatedWorld.Tick);
+            }
+
+            AssertNoNodeIsDowned(world);
+        }
+    }
+
+    [Fact]
+    public void Does_not_count_a_store_outage_towards_the_silence_of_a_node()
+    {
+        foreach (var world in CreateWorlds(3, FailureTimeouts.Default))
+        {
+            world.StartStoreOutage(2 * SimulatedWorld.Second);
+            world.Advance(2 * SimulatedWorld.Second);
+            world.Freeze(world.Scheduler!.Host, ShortFreeze);
+
+            AssertNoNodeIsDowned(world);
+        }
+    }
+
+    private static void AssertNoNodeIsDowned(SimulatedWorld world)
+    {
+        world.Advance(TimeSpan.FromSeconds(11));
+        Assert.DoesNotContain(world.Store.List!.Changes, change => change.Kind == ListChangeKind.TakenOut);
+        world.CheckHealed();
+    }
+
+    private static IEnumerable<SimulatedWorld> CreateWorlds(int schedulers, FailureTimeouts timeouts)
+    {
+        for (var seed = 1; seed <= TestDepth.Scale(10); seed++)
+        {
+            var world = new SimulatedWorld(schedulers, executors: seed % 2, seed, timeouts: timeouts);
+            world.Advance(TimeSpan.FromSeconds(15));
+            foreach (var node in world.LiveNodes.ToList())
+            {
+                node.PollStoreNow();
+                world.Advance(world.Random.Next(1, 11) * SimulatedWorld.Tick);
+            }
+
+            yield return world;
+        }
+    }
+}
