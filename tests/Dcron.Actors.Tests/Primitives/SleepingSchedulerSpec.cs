@@ -53,7 +53,7 @@ public sealed class SleepingSchedulerSpec : IDisposable
     [Fact]
     public void A_repeating_task_runs_once_after_a_freeze_and_no_more_after_it_is_cancelled()
     {
-        using var cancelable = new Cancelable(scheduler);
+        using var cancelable = new Cancelable(Tasks);
         Tasks.ScheduleRepeatedly(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), Record("a"), cancelable);
 
         clock.Advance(TimeSpan.FromSeconds(20));
