@@ -160,7 +160,8 @@ internal sealed class ExecutorReports(
 
     public void SendHistoryRecords()
     {
-        if (BatchDeadline is not null)
+        // A backlog does not wait for the next batch of reports, or pacing would limit the history's throughput.
+        if (BatchDeadline is not null && !historyOutbox.IsBacklogged)
             return;
         var targets = peers.GetHistoryActors();
         if (targets.Count == 0)

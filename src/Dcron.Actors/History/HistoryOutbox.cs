@@ -47,6 +47,10 @@ public sealed class HistoryOutbox(
     public OutboxBatch UnacknowledgedRecords =>
         CreateBatch(0, [.. inFlightBatches.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. unsentEntries]);
 
+    /// <summary>Whether the last <see cref="TakeBatchesToSend"/> left records unsent, because too many batches were in
+    /// flight.</summary>
+    public bool IsBacklogged { get; private set; }
+
     public long DroppedOutputCount { get; private set; }
 
     /// <summary>Queues a record.</summary>
@@ -93,6 +97,7 @@ public sealed class HistoryOutbox(
             unanswered.Add(flight);
         }
 
+        IsBacklogged = unsentEntries.Count > 0;
         foreach (var flight in unanswered)
             flight.SentAt = now;
         return unanswered.ConvertAll(f => new OutboxSend(targetNodeIndex, f.Batch));

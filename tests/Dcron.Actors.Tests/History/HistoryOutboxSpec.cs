@@ -69,6 +69,11 @@ public sealed class HistoryOutboxSpec
 
         outbox.Acknowledge(2);
         Assert.Equal(5, Assert.Single(outbox.TakeBatchesToSend(Noon)).Batch.Number);
+        Assert.True(outbox.IsBacklogged);
+
+        outbox.Acknowledge(1);
+        Assert.Single(outbox.TakeBatchesToSend(Noon));
+        Assert.False(outbox.IsBacklogged);
     }
 
     [Fact]
