@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Dcron.Actors.Executor;
+using Dcron.Actors.History;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Core.Executor;
@@ -82,6 +83,36 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
             gathered,
             (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.Select(report => report.GetType())
         );
+        Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
+    }
+
+    [Fact]
+    public async Task A_history_backlog_is_sent_while_reports_are_paced()
+    {
+        var executor = await StartConnectedAsync();
+        // The history acknowledges nothing yet, so the final result of this loop stays unsent.
+        for (var i = 0; i <= HistoryOutbox.MaxInFlightBatches; i++)
+        {
+            (await StartAttemptAsync(executor, Attempt($"done-{i}", Noon))).Complete(RunEnd.Succeeded(0));
+            await Scheduler.ExpectMsgAsync<ReportBatch>();
+            if (i < HistoryOutbox.MaxInFlightBatches)
+                await History.ExpectMsgAsync<RecordAttempts>();
+        }
+
+        var later = Enumerable
+            .Range(0, ExecutorReports.BusyReportCount)
+            .Select(i => Attempt($"later-{i}", Noon.AddHours(1)))
+            .ToList();
+        await SendOrdersAsync(executor, [.. later.Select(attempt => new Order.Arm(attempt))]);
+        await SendOrdersAsync(executor, [.. later.Select(attempt => new Order.Disarm(attempt.Id, 1))]);
+        await Scheduler.ExpectMsgAsync<ReportBatch>();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("paced", Noon)));
+        await Runner.WaitForStartAsync();
+        await WaitUntilIdleAsync(executor);
+        await AssertNoMessageAsync(Scheduler);
+
+        executor.Tell(new AttemptsRecorded(Self, 1), ActorRefs.NoSender);
+
         Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
     }
 
