@@ -269,8 +269,8 @@ public sealed record JobState
         return next with { Pause = pause };
     }
 
-    // Ending the job's own pause resets the failure count, whoever set the pause, because an operator may have replaced
-    // a pause set by the failure guard. Lifting a pause rule does not reset the count.
+    // Ending the job's own pause resets the failure count, regardless of the pause's author, because an operator may
+    // have replaced a pause set by the failure guard. Lifting a pause rule does not reset the count.
     private JobState ApplyResumed()
     {
         var failures = Definition.PauseAfterFailures > 0 && Pause is { Rule: null } ? 0 : ConsecutiveFailures;
