@@ -167,7 +167,8 @@ public sealed class EtcdJournal : AsyncWriteJournal
 
         if (records.Count - from > LargeWriteCommitter.MaxEvents)
             throw new NotSupportedException(
-                $"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; the etcd journal supports at most {LargeWriteCommitter.MaxEvents}."
+                $"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; "
+                    + $"the etcd journal supports at most {LargeWriteCommitter.MaxEvents}."
             );
 
         var most = LargeWriteCommitter.GetMaxTagCount(settings.MaxTransactionOperations);

@@ -131,7 +131,8 @@ internal static class CalendarWriteVerbs
     {
         var imported = answer.Imported;
         terminal.Out.WriteLine(
-            $"{ValueText.FormatChangeKind(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.ToDisplayText()} and before {imported?.Before.ToDisplayText()}"
+            $"{ValueText.FormatChangeKind(answer.Change)} {name}: {imported?.Dates} dates "
+                + $"from {imported?.From.ToDisplayText()} and before {imported?.Before.ToDisplayText()}"
         );
         if (imported is { TimedLeftOut: > 0 and var timed })
             terminal.PrintNote(

@@ -56,7 +56,9 @@ public static class Targeting
             return $"no node with this crontab line is up ({NameList.Summarize(holders)})";
         if (target.Tags.IsEmpty || nodes.Count == 0)
             return "no executor is up";
-        return $"none of {nodes.Count} executors has {FormatTags(target.Tags)}{DescribeClosestMatches(target, nodes)}{ConnectorTag.GetInstallHintSuffix(target, nodes)}";
+        return $"none of {nodes.Count} executors has {FormatTags(target.Tags)}"
+            + DescribeClosestMatches(target, nodes)
+            + ConnectorTag.GetInstallHintSuffix(target, nodes);
     }
 
     // Lists the nodes that lack the fewest tags, unless they lack all of them.

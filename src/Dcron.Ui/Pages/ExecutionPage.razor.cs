@@ -35,7 +35,8 @@ public sealed partial class ExecutionPage
     private string? Asked { get; set; }
 
     private string Title =>
-        $"{(job is null ? execution!.Id.Job.Value : JobFormatter.GetDisplayName(job.Definition))} at {TimeFormatter.FormatShort(execution!.Id.Due, Clock.GetUtcNow(), Viewer)}";
+        (job is null ? execution!.Id.Job.Value : JobFormatter.GetDisplayName(job.Definition))
+        + $" at {TimeFormatter.FormatShort(execution!.Id.Due, Clock.GetUtcNow(), Viewer)}";
 
     private ExecutionId OriginalExecutionId => execution!.InPlaceOf ?? execution.Id;
 

@@ -179,7 +179,8 @@ internal static class Effects
     private static void RecordSkipForUndeliveredResult(Partition partition, JobEvent e, UndeliveredEnd end)
     {
         var reason =
-            $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, and {ParentOutbox.MaxUndeliveredResults} later ends wait to be told";
+            $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, "
+            + $"and {ParentOutbox.MaxUndeliveredResults} later ends wait to be told";
         var schedule = new AfterSchedule([e.Job], AfterOn.Success, AfterJoin.All).Text;
         foreach (var dependent in end.Dependents)
             partition.HistoryOutbox.Add(

@@ -204,9 +204,10 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     [Fact]
     public void Packing_accounts_for_every_record_field() =>
         Assert.Equal(
-            "ExitCode ExpectedStartAt FinishedAt Id JobRevision ManualRunRequest Outcome Output PlannedAt Reason Result RetentionPolicy StartedAt Trigger TruncatedOutputBytes Usage".Split(
-                ' '
-            ),
+            (
+                "ExitCode ExpectedStartAt FinishedAt Id JobRevision ManualRunRequest Outcome Output PlannedAt "
+                + "Reason Result RetentionPolicy StartedAt Trigger TruncatedOutputBytes Usage"
+            ).Split(' '),
             typeof(AttemptRecord)
                 .GetProperties()
                 .Concat(typeof(AttemptResult).GetProperties())
