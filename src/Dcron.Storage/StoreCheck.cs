@@ -169,6 +169,9 @@ public static class StoreCheck
             await connection.OpenAsync(cancel);
             if (!store.IsSqlite)
                 return await CheckEncodingAsync(connection, cancel);
+            // Each journal entry changes five pages, whatever its size. This affects only a new file.
+            if (what == "journal")
+                await QueryScalarAsync(connection, "PRAGMA page_size = 1024", cancel);
             await PrepareSqliteAsync(connection, cancel);
             return null;
         }

@@ -48,6 +48,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         await using var connection = new SqliteConnection(config.JournalSqlStore!.ConnectionString);
         await connection.OpenAsync(TestContext.Current.CancellationToken);
         Assert.Equal("wal", QueryScalar(connection, "PRAGMA journal_mode"));
+        Assert.Equal("1024", QueryScalar(connection, "PRAGMA page_size"));
         Assert.Equal("2", QueryScalar(connection, "PRAGMA synchronous"));
     }
 
