@@ -88,7 +88,7 @@ public static class DcronHosting
                     formats,
                     clock
                 );
-                var props = Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge));
+                var props = Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge, formats));
                 system.ActorOf(props, ClusterPeers.HistoryName);
             }
         );

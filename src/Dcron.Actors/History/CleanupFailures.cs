@@ -6,6 +6,7 @@ internal enum CleanupTask
     StoreMaintenance,
     TrimJobs,
     TrimByAge,
+    Migration,
 }
 
 /// <summary>Remembers each failing cleanup task until that same task succeeds, so that the health check does not

@@ -1,6 +1,7 @@
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Telemetry;
+using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.History;
 
@@ -10,7 +11,6 @@ namespace Dcron.Actors.History;
 public sealed class HistoryActor : UntypedActor
 {
     private const int MaxPageSize = 1_000;
-    private const int JobsPerTrimStep = 20;
     private const int MaxRowsTrimmedPerJob = 200;
     private const int RowsPerTrimStep = 2_000;
     private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromMinutes(1);
@@ -21,6 +21,7 @@ public sealed class HistoryActor : UntypedActor
     private readonly IExecutionStore store;
     private readonly TimeProvider clock;
     private readonly TimeSpan maxAge;
+    private readonly FormatGate? formats;
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly CancellationTokenSource shutdownSource = new();
     private readonly CancellationToken shutdownToken;
@@ -40,6 +41,8 @@ public sealed class HistoryActor : UntypedActor
     private bool isTrimming;
     private bool needsMaintenance = true;
     private bool mayHaveExpiredRows;
+    private bool mayNeedMigration = true;
+    private DateTimeOffset? migratedThrough;
     private long rejectedBatchCount;
     private HistoryEviction? loggedEviction;
     private (long Count, string Latest) rejectedRecords = (0, "");
@@ -48,11 +51,13 @@ public sealed class HistoryActor : UntypedActor
     private List<WriteQueue.Batch> batchesBeingWritten = [];
 
     /// <param name="maxAge">The maximum age of a finished record, or zero for no age limit.</param>
-    public HistoryActor(IExecutionStore store, TimeProvider clock, TimeSpan maxAge)
+    /// <param name="formats">If null, the store is never migrated.</param>
+    public HistoryActor(IExecutionStore store, TimeProvider clock, TimeSpan maxAge, FormatGate? formats)
     {
         this.store = store;
         this.clock = clock;
         this.maxAge = maxAge;
+        this.formats = formats;
         shutdownToken = shutdownSource.Token;
         var self = Self;
         minuteTimer = CreateTimer(MinutePassed.Instance, MaintenanceInterval);
@@ -204,8 +209,7 @@ public sealed class HistoryActor : UntypedActor
     {
         if (isBusy || isBackingOff)
             return;
-        var needsTrimming = deletions.HasPending || needsMaintenance || mayHaveExpiredRows || trimPlan.HasQueuedJobs;
-        if (isStoreOpen && !isTrimming && batchesBeingWritten.Count == 0 && needsTrimming)
+        if (isStoreOpen && !isTrimming && batchesBeingWritten.Count == 0)
             StartNextTrimStep();
         if (!isStoreOpen)
             OpenStore();
@@ -322,15 +326,41 @@ public sealed class HistoryActor : UntypedActor
         }
         else if (trimPlan.HasQueuedJobs)
         {
-            var jobs = trimPlan.DequeueJobBatch(JobsPerTrimStep);
+            var jobs = trimPlan.DequeueJobBatch(store.JobsPerTrimStep);
             var trimming = RunOnThreadPool(() => store.TrimAsync(jobs, now, MaxRowsTrimmedPerJob, shutdownToken));
             StartCleanup(CleanupTask.TrimJobs, jobs.Keys, trimming, trimPlan.Requeue);
         }
-        else
+        else if (mayHaveExpiredRows)
         {
             var trimming = RunOnThreadPool(() => store.TrimOlderAsync(now - maxAge, RowsPerTrimStep, shutdownToken));
             StartCleanup(CleanupTask.TrimByAge, [], trimming, rows => mayHaveExpiredRows = rows >= RowsPerTrimStep);
         }
+        else if (mayNeedMigration && formats is not null)
+        {
+            mayNeedMigration = false;
+            var migrating = RunOnThreadPool(() => store.ContinueMigrationAsync(formats, shutdownToken));
+            StartCleanup(CleanupTask.Migration, [], migrating, OnMigrationStepDone);
+        }
+    }
+
+    private void OnMigrationStepDone(DateTimeOffset? position)
+    {
+        if (position is null && migratedThrough is not null)
+            log.Info("Finished copying the history to the new storage format");
+        var hasBegun = position is not null && migratedThrough is null;
+        migratedThrough = position;
+        mayNeedMigration |= position is not null;
+        if (hasBegun)
+            LogMigrationProgress();
+    }
+
+    private void LogMigrationProgress()
+    {
+        if (migratedThrough is { } due)
+            log.Info(
+                "Copying the history to the new storage format while jobs run; reached the runs due at {0:u}",
+                due
+            );
     }
 
     private void StartCleanup<T>(CleanupTask kind, IReadOnlyCollection<JobId> jobs, Task<T> task, Action<T> then) =>
@@ -349,7 +379,7 @@ public sealed class HistoryActor : UntypedActor
     {
         cleanupFailures.RecordFailure(kind, reason, clock.GetUtcNow(), jobs);
         log.Warning("History cleanup failed; retrying in a minute. {0}", reason);
-        if (kind == CleanupTask.StoreMaintenance)
+        if (kind is CleanupTask.StoreMaintenance or CleanupTask.Migration)
             return;
         mayHaveExpiredRows = false;
         trimPlan.Postpone(jobs);
@@ -375,6 +405,8 @@ public sealed class HistoryActor : UntypedActor
             );
         rejectedBatchCount = 0;
         LogEviction();
+        LogMigrationProgress();
+        mayNeedMigration = true;
         mayHaveExpiredRows |= maxAge > TimeSpan.Zero;
         needsMaintenance = true;
         trimPlan.QueueJobsDueForTrim(clock.GetUtcNow(), store.ShouldPostponeTrimming, store.HasPacks);

@@ -1,4 +1,5 @@
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.History;
 
@@ -101,6 +102,16 @@ public interface IExecutionStore
 
     /// <summary>Whether trimming this job is expensive enough to postpone. Checked every minute.</summary>
     bool ShouldPostponeTrimming(JobId job) => false;
+
+    /// <summary>How many jobs one call of <see cref="TrimAsync"/> should get. etcd needs a small number, because it
+    /// copies its write buffer for each read.</summary>
+    int JobsPerTrimStep => 20;
+
+    /// <summary>Runs one short step of a migration to a newer format, if one is needed. Called at startup and every
+    /// minute, and again until it returns null.</summary>
+    /// <returns>The due time that the migration has reached, or null if none is in progress.</returns>
+    Task<DateTimeOffset?> ContinueMigrationAsync(FormatGate formats, CancellationToken cancel) =>
+        Task.FromResult<DateTimeOffset?>(null);
 
     /// <summary>Runs the store's own maintenance. Called at startup and every minute.</summary>
     Task RunMaintenanceAsync(CancellationToken cancel) => Task.CompletedTask;

@@ -6,6 +6,9 @@ namespace Dcron.Actors.Upgrades;
 /// data.</summary>
 public interface IStoreFormatMarker
 {
+    /// <summary>The newest format that this kind of store can have.</summary>
+    StoreFormat LatestFormat => StoreFormat.V3;
+
     Task<StoreFormat> ReadFormatAsync(CancellationToken cancel);
 
     /// <summary>Makes the releases of older formats refuse the store. It never lowers the format.</summary>
@@ -102,14 +105,15 @@ public sealed class FormatGate(
         {
             StoreFormat.V1 => "rollback to 0.1.0, 0.2.0 or 0.3.0 is possible",
             StoreFormat.V2 => "rollback to 0.2.0 or 0.3.0 is possible",
-            _ => "rollback to 0.3.0 is possible",
+            StoreFormat.V3 => "rollback to 0.3.0 is possible",
+            _ => "rollback to 0.3.0 needs a backup",
         };
         var newer = Enum.GetValues<StoreFormat>()
-            .Where(format => format > stored)
+            .Where(format => format > stored && format <= storeFormatMarker.LatestFormat)
             .Select(format =>
                 GetBlockingNodes(format) is { Count: > 0 } holders
                     ? $"; format {format:D} is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}"
-                    : $"; format {format:D} begins when it is needed, unless dcron.cluster.keep-way-back is on"
+                    : $"; format {format:D} begins when it is needed, unless dcron.cluster.keep-way-back is set"
             );
         return $"Storage format {stored:D}: {rollback}{string.Concat(newer)}";
     }

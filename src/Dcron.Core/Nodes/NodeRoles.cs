@@ -85,6 +85,10 @@ public static class NodeRoles
     /// it.</summary>
     public static readonly KeyValuePair<string, string> Format3Capability = new("formats-3", "on");
 
+    /// <summary>Advertised by a scheduler node that keeps a rollback to release 0.3.0 possible. Nodes of that release
+    /// need not block <see cref="StoreFormat.V4"/>, because they never open another node's SQLite file.</summary>
+    public static readonly KeyValuePair<string, string> Format4Hold = new("formats-4", "off");
+
     /// <summary>Only scheduler nodes read format 2. Format 3 also travels in messages, so it concerns every
     /// member.</summary>
     public static bool AllowsFormat(IReadOnlySet<string> encoded, StoreFormat format) =>
@@ -92,7 +96,8 @@ public static class NodeRoles
         {
             StoreFormat.V1 => true,
             StoreFormat.V2 => !encoded.Contains(Scheduler) || Advertises(encoded, Format2Capability),
-            _ => Advertises(encoded, Format3Capability),
+            StoreFormat.V3 => Advertises(encoded, Format3Capability),
+            _ => Advertises(encoded, Format3Capability) && !Advertises(encoded, Format4Hold),
         };
 
     private static bool Advertises(IEnumerable<string> encoded, KeyValuePair<string, string> capability) =>

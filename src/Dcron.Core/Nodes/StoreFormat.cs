@@ -12,4 +12,8 @@ public enum StoreFormat
 
     /// <summary>Release 0.3.0: any manifest, event or enum value that release 0.2.0 cannot read.</summary>
     V3 = 3,
+
+    /// <summary>Release 0.4.0: a SQLite history that is keyed by due time. Other stores never have this
+    /// format.</summary>
+    V4 = 4,
 }

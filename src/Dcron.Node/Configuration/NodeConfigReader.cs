@@ -390,9 +390,12 @@ internal sealed partial class NodeConfigReader(
             );
         if (roles is not [NodeRoles.Executor] && ConnectionRules.CanUseDcronTransport(settings))
             advertised = advertised.Add(NodeRoles.LinksCapability.Key, NodeRoles.LinksCapability.Value);
-        var keepsRollbackPossible =
-            roles.Contains(NodeRoles.Scheduler)
-            && RootReader.ReadString("dcron.cluster.keep-way-back") is not ("off" or "false");
+        var rollback = roles.Contains(NodeRoles.Scheduler)
+            ? RootReader.ReadString("dcron.cluster.keep-way-back")
+            : "off";
+        var keepsRollbackPossible = rollback is "on" or "true";
+        if (rollback == "0.3.0")
+            advertised = advertised.Add(NodeRoles.Format4Hold.Key, NodeRoles.Format4Hold.Value);
         if (roles.Contains(NodeRoles.Scheduler) && !keepsRollbackPossible)
             advertised = advertised.Add(NodeRoles.Format2Capability.Key, NodeRoles.Format2Capability.Value);
         if (!keepsRollbackPossible)

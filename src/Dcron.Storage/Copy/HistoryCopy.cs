@@ -57,7 +57,8 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     public async Task CopyAsync(CancellationToken cancel)
     {
         await target.InitializeAsync(cancel);
-        await target.RaiseFormatAsync(await HistorySchema.ReadFormatAsync(source, cancel), cancel);
+        var format = await HistorySchema.ReadFormatAsync(source, cancel);
+        await target.RaiseFormatAsync(format < target.LatestFormat ? format : target.LatestFormat, cancel);
         await ForEachPageAsync<AttemptRow>(page => target.WriteAsync([.. page.Select(ToRecord)], [], cancel), cancel);
         await ForEachPageAsync<SkipRow>(
             page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Parse(s.Job)))], cancel),

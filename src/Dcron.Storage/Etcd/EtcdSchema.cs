@@ -15,6 +15,7 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
     /// <returns>Null for a version that this release does not know.</returns>
     public static StoreFormat? ToStoreFormat(string version) =>
         Enum.GetValues<StoreFormat>()
+            .Where(format => format <= StoreFormat.V3)
             .Cast<StoreFormat?>()
             .FirstOrDefault(format => ToSchemaVersion(format!.Value) == version);
 

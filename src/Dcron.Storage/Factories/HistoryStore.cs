@@ -42,10 +42,12 @@ public static class HistoryStore
             { } sql => SqlExecutionStore.CreateForPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
         };
 
-    // Reports a corrupt history as having the latest storage format, so that watched crontabs do not wait for a format
+    // Reports a corrupt history as having storage format 3, so that watched crontabs do not wait for a format
     // upgrade. This is safe: the format marker only locks out earlier releases, which refuse a corrupt history anyway.
     private sealed class CorruptionTolerantFormatMarker(IStoreFormatMarker history) : IStoreFormatMarker
     {
+        public StoreFormat LatestFormat => history.LatestFormat;
+
         public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)
         {
             try

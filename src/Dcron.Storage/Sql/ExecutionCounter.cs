@@ -44,7 +44,12 @@ internal sealed class ExecutionCounter
         var from = counts.fromUnixSeconds;
         var end = chart.End.ToUnixTimeSeconds();
         if (asked.Job is { } job)
-            await ScanAsync($"{AttemptsPerSecondSql} AND job = @job", ("from", from), ("end", end), ("job", job.Value));
+            await ScanAsync(
+                $"{AttemptsPerSecondSql} AND {database.JobConditionSql("@job")}",
+                ("from", from),
+                ("end", end),
+                ("job", job.Value)
+            );
         else
             await Task.WhenAll(
                 (await HistorySummary.SplitDueRangeAsync(database, from, end, cancel)).Select(ScanPartAsync)

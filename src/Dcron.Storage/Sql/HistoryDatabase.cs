@@ -1,3 +1,5 @@
+using Dcron.Actors.Upgrades;
+
 namespace Dcron.Storage.Sql;
 
 /// <summary>Base class for the SQL history databases, which differ in connection handling, bulk upserts and error
@@ -50,14 +52,32 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>A SQL table expression whose <c>value</c> column lists the strings of a JSON array parameter.</summary>
     public abstract string JsonArrayTableSql(string parameter);
 
+    /// <summary>The condition that selects a job's attempts through an index.</summary>
+    /// <param name="job">A parameter or a column that holds the job's name.</param>
+    public virtual string JobConditionSql(string job) => $"job = {job}";
+
+    /// <summary>A query for a lower bound on the due times of a job's attempts. It returns null if there are
+    /// none.</summary>
+    public virtual string OldestDueSql(string job) => $"SELECT min(due) FROM dcron_attempts WHERE job = {job}";
+
     /// <summary>SQL that replaces the output of matching attempts with <c>@output</c> and counts the old output as
     /// truncated.</summary>
     public abstract string ReplaceOutputSql(string condition);
 
     public abstract Task<DbConnection> OpenAsync(CancellationToken cancel);
 
-    /// <summary>Serializes the schema upgrades of nodes that start at the same time.</summary>
-    public abstract Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel);
+    /// <inheritdoc cref="IStoreFormatMarker.LatestFormat"/>
+    public abstract StoreFormat LatestFormat { get; }
+
+    /// <summary>Creates or upgrades the tables. Several nodes may do so at the same time.</summary>
+    public abstract Task InitializeAsync(DbTransaction transaction, CancellationToken cancel);
+
+    /// <inheritdoc cref="Dcron.Actors.History.IExecutionStore.ContinueMigrationAsync"/>
+    public virtual Task<DateTimeOffset?> ContinueMigrationAsync(FormatGate formats, CancellationToken cancel) =>
+        Task.FromResult<DateTimeOffset?>(null);
+
+    /// <summary>Lets the database keep the plan of a frequent command, if that is possible.</summary>
+    public virtual Task PrepareAsync(DbCommand command, CancellationToken cancel) => Task.CompletedTask;
 
     /// <summary>The rows must be sorted by key and have no duplicate keys.</summary>
     public abstract Task UpsertAsync(
@@ -100,7 +120,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
         WriteAsync(
             async transaction =>
             {
-                using var commands = new ReusedCommands(transaction);
+                using var commands = new ReusedCommands(this, transaction);
                 return await write(commands);
             },
             cancel

@@ -17,6 +17,9 @@ internal static class HistorySchema
     /// cannot read.</summary>
     private const int Format3SchemaVersion = 7;
 
+    /// <summary>Set before <see cref="Format4Migration"/> begins.</summary>
+    private const int Format4SchemaVersion = 8;
+
     // The primary key, read backwards, serves a job's pages newest first. The columns that listings read precede the
     // output, so that listing never reads overflow pages. One covering index serves all cross-job queries and counts,
     // because each extra index slows writes. Unsuccessful attempts are rare and have a partial index. "(text)" is a
@@ -116,25 +119,27 @@ internal static class HistorySchema
         const string sql = "SELECT version FROM dcron_schema WHERE part = 'history'";
         return await database.QueryAsync(sql, row => row.GetInt32(0), cancel) switch
         {
+            [>= Format4SchemaVersion] => StoreFormat.V4,
             [>= Format3SchemaVersion] => StoreFormat.V3,
             [>= CompressedJournalSchemaVersion] => StoreFormat.V2,
             _ => StoreFormat.V1,
         };
     }
 
-    public static Task RaiseFormatAsync(DbTransaction transaction, StoreFormat format, CancellationToken cancel)
-    {
-        var version = format switch
-        {
-            StoreFormat.V1 => FirstSchemaVersion,
-            StoreFormat.V2 => CompressedJournalSchemaVersion,
-            _ => Format3SchemaVersion,
-        };
-        return RaiseVersionAsync(transaction, version, cancel);
-    }
+    public static Task RaiseFormatAsync(DbTransaction transaction, StoreFormat format, CancellationToken cancel) =>
+        RaiseVersionAsync(transaction, GetVersion(format), cancel);
 
     public static Task RaiseToPackedVersionAsync(DbTransaction transaction, CancellationToken cancel) =>
         RaiseVersionAsync(transaction, PackedResultsSchemaVersion, cancel);
+
+    private static int GetVersion(StoreFormat format) =>
+        format switch
+        {
+            StoreFormat.V1 => FirstSchemaVersion,
+            StoreFormat.V2 => CompressedJournalSchemaVersion,
+            StoreFormat.V3 => Format3SchemaVersion,
+            _ => Format4SchemaVersion,
+        };
 
     private static Task RaiseVersionAsync(DbTransaction transaction, int version, CancellationToken cancel)
     {
@@ -152,10 +157,11 @@ internal static class HistorySchema
         );
         var found = await ReadVersionAsync("history");
         var added = await ReadVersionAsync("history-additions");
-        if (found > Format3SchemaVersion)
+        var supported = GetVersion(database.LatestFormat);
+        if (found > supported)
         {
             throw new StoreUnavailableException(
-                $"The history in {database.Location} has schema version {found}, written by a newer dcrond. This release supports version {Format3SchemaVersion}. "
+                $"The history in {database.Location} has schema version {found}, written by a newer dcrond. This release supports version {supported}. "
                     + "Run the newer release, or use a different database."
             );
         }

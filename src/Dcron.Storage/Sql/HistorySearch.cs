@@ -82,7 +82,7 @@ internal static class HistorySearch
         CancellationToken cancel
     )
     {
-        var (filter, parameters) = BuildFilter(query, startAfter);
+        var (filter, parameters) = BuildFilter(database, query, startAfter);
         var sql = $"""
             SELECT {AttemptRow.ColumnsBeforeOutput}, {(query.Output is null ? "''" : "output")}
             FROM (SELECT DISTINCT due, job, suffix FROM dcron_attempts AS a WHERE {filter}
@@ -94,6 +94,7 @@ internal static class HistorySearch
     }
 
     private static (string Sql, List<(string, object)> Parameters) BuildFilter(
+        HistoryDatabase database,
         ExecutionQuery query,
         ExecutionId? startAfter
     )
@@ -101,7 +102,7 @@ internal static class HistorySearch
         List<string> conditions = ["TRUE"];
         List<(string, object)> parameters = [];
         if (query.Job is { } job)
-            Add("job = @job", ("job", job.Value));
+            Add(database.JobConditionSql("@job"), ("job", job.Value));
         if (query.From is { } from)
             Add("due >= @from", ("from", from.AddTicks(TimeSpan.TicksPerSecond - 1).ToUnixTimeSeconds()));
         if (query.To is { } to)

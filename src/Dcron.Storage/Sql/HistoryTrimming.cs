@@ -3,15 +3,14 @@ namespace Dcron.Storage.Sql;
 /// <summary>Deletes old history in small batches, oldest first, and records each job's last deleted due time.</summary>
 internal static class HistoryTrimming
 {
-    private const string ThroughExecutionSql = "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
-    private const string ThroughDueTimeSql = "job = @job AND due <= @due ORDER BY due, suffix";
-    private const string OldAttemptsSql = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
+    private const string ThroughExecutionSql = "(due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
+    private const string ThroughDueTimeSql = "due <= @due ORDER BY due, suffix";
+    private const string OldAttemptsSql = "due < @due AND finished < @before ORDER BY due, suffix";
     private const string SkipsThroughSql = "job = @job AND through <= @through ORDER BY through";
     private const string OldSkipsSql = "job = @job AND at < @before ORDER BY through";
 
     /// <summary>Deletes a limited number of rows per job, and returns the jobs that may have more to delete.</summary>
     public static async Task<IReadOnlyCollection<JobId>> TrimAsync(
-        HistoryDatabase database,
         ReusedCommands sql,
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
         DateTimeOffset now,
@@ -23,12 +22,14 @@ internal static class HistoryTrimming
         // for each of them.
         var contents = await sql.QueryAsync(
             $"""
-            SELECT value, (SELECT min(due) FROM dcron_attempts WHERE job = value), (SELECT min(through) FROM dcron_skips WHERE job = value)
-            FROM {database.JsonArrayTableSql("@jobs")}
+            SELECT value, ({sql.Database.OldestDueSql(
+                "value"
+            )}), (SELECT min(through) FROM dcron_skips WHERE job = value)
+            FROM {sql.Database.JsonArrayTableSql("@jobs")}
             """,
             r => new JobHistoryProbe(JobId.Parse(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), !r.IsDBNull(2)),
             cancel,
-            ("jobs", JsonSerializer.Serialize(jobs.Keys.Select(job => job.Value)))
+            SqlCommands.JobsParameter(jobs.Keys)
         );
 
         var more = new List<JobId>();
@@ -53,7 +54,7 @@ internal static class HistoryTrimming
 
         // Find the newest execution beyond the retention count. It and all older ones are deleted.
         var excess = await sql.QueryAsync(
-            "SELECT DISTINCT due, suffix FROM dcron_attempts WHERE job = @job ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
+            $"SELECT DISTINCT due, suffix FROM dcron_attempts WHERE {OfJob(sql)} ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
             r => (Due: r.GetInt64(0), Suffix: r.GetString(1)),
             cancel,
             name,
@@ -78,7 +79,7 @@ internal static class HistoryTrimming
             if (contents.OldestDueUnixSeconds < before.ToUnixTimeSeconds())
                 deleted += await DeleteAttemptsAsync(
                     sql,
-                    OldAttemptsSql,
+                    $"{OfJob(sql)} AND {OldAttemptsSql}",
                     maxRows - deleted,
                     cancel,
                     name,
@@ -102,7 +103,7 @@ internal static class HistoryTrimming
     ) =>
         DeleteAttemptsAsync(
             sql,
-            ThroughExecutionSql,
+            $"{OfJob(sql)} AND {ThroughExecutionSql}",
             most,
             cancel,
             ("job", job.Value),
@@ -116,7 +117,7 @@ internal static class HistoryTrimming
         long due,
         int most,
         CancellationToken cancel
-    ) => DeleteAttemptsAsync(sql, ThroughDueTimeSql, most, cancel, ("job", job), ("due", due));
+    ) => DeleteAttemptsAsync(sql, $"{OfJob(sql)} AND {ThroughDueTimeSql}", most, cancel, ("job", job), ("due", due));
 
     public static Task<int> DeleteSkipsThroughAsync(
         ReusedCommands sql,
@@ -139,6 +140,8 @@ internal static class HistoryTrimming
         var deleted = await DeleteAttemptsAsync(sql, oldAttempts, most, cancel, instant, due);
         return deleted + await DeleteSkipsAsync(sql, "at < @before ORDER BY at", most - deleted, cancel, instant);
     }
+
+    private static string OfJob(ReusedCommands sql) => sql.Database.JobConditionSql("@job");
 
     private static Task<int> DeleteAttemptsAsync(
         ReusedCommands sql,
@@ -173,8 +176,10 @@ internal static class HistoryTrimming
     {
         if (most <= 0)
             return 0;
+
+        // If the limit were a bare parameter, SQLite would compile the statement again for each job.
         var deleted = await sql.QueryAsync(
-            $"DELETE FROM {table} WHERE ({key}) IN (SELECT {key} FROM {table} WHERE {which} LIMIT @most) RETURNING job, {due}",
+            $"DELETE FROM {table} WHERE ({key}) IN (SELECT {key} FROM {table} WHERE {which} LIMIT @most + 0) RETURNING job, {due}",
             r => (Job: r.GetString(0), Due: r.GetInt64(1)),
             cancel,
             [.. parameters, ("most", most)]
@@ -191,6 +196,6 @@ internal static class HistoryTrimming
         return deleted.Count;
     }
 
-    /// <param name="OldestDueUnixSeconds">Null if the job has no attempts.</param>
+    /// <param name="OldestDueUnixSeconds">A lower bound, or null if the job has no attempts.</param>
     private sealed record JobHistoryProbe(JobId Job, long? OldestDueUnixSeconds, bool HasSkips);
 }

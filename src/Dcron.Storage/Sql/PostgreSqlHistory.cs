@@ -27,6 +27,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     private readonly NpgsqlDataSource dataSource;
     private readonly NpgsqlConnectionStringBuilder settings;
+    private volatile bool hasOwnSessions;
 
     /// <exception cref="StoreUnavailableException">The connection string is invalid. The message does not quote it,
     /// because any part may be the password.</exception>
@@ -54,6 +55,8 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     public override bool StoresOutputInline => false;
 
+    public override StoreFormat LatestFormat => StoreFormat.V3;
+
     public override string JsonArrayTableSql(string parameter) =>
         $"json_array_elements_text(CAST({parameter} AS json))";
 
@@ -65,8 +68,19 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     public override async Task<DbConnection> OpenAsync(CancellationToken cancel) =>
         await dataSource.OpenConnectionAsync(cancel);
 
-    public override Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel) =>
-        transaction.ExecuteAsync("SELECT pg_advisory_xact_lock(@key)", cancel, ("key", SchemaAdvisoryLockKey));
+    // This also runs after a failed write, so a pooler that was added since the start is noticed.
+    public override async Task InitializeAsync(DbTransaction transaction, CancellationToken cancel)
+    {
+        // A pooler gives its clients an invented process ID.
+        var processId = await transaction.ScalarAsync("SELECT pg_backend_pid()", cancel);
+        hasOwnSessions = Equals(processId, ((NpgsqlConnection)transaction.Connection!).ProcessID);
+        await transaction.ExecuteAsync("SELECT pg_advisory_xact_lock(@key)", cancel, ("key", SchemaAdvisoryLockKey));
+        await HistorySchema.UpgradeAsync(transaction, this, cancel);
+    }
+
+    // Prepared statements belong to a session, which a pooler such as PgBouncer swaps between transactions.
+    public override Task PrepareAsync(DbCommand command, CancellationToken cancel) =>
+        hasOwnSessions ? command.PrepareAsync(cancel) : Task.CompletedTask;
 
     public override async Task UpsertAsync(
         DbTransaction transaction,
@@ -95,6 +109,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         AddArrayParameter(command, "to_start", NpgsqlDbType.Bigint, attempts, r => r.ToStart);
         AddArrayParameter(command, "cpu", NpgsqlDbType.Bigint, attempts, r => r.Cpu);
         AddArrayParameter(command, "peak_memory", NpgsqlDbType.Bigint, attempts, r => r.PeakMemory);
+        await PrepareAsync(command, cancel);
         await command.ExecuteNonQueryAsync(cancel);
     }
 
@@ -113,6 +128,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         AddArrayParameter(command, "schedule", NpgsqlDbType.Text, skips, r => r.Schedule);
         AddArrayParameter(command, "timezone", NpgsqlDbType.Text, skips, r => r.TimeZone);
         AddArrayParameter(command, "at", NpgsqlDbType.Bigint, skips, r => r.At);
+        await PrepareAsync(command, cancel);
         await command.ExecuteNonQueryAsync(cancel);
     }
 

@@ -1,24 +1,26 @@
 namespace Dcron.Storage.Sql;
 
-/// <summary>Caches commands that a transaction repeats for many jobs. SQLite takes longer to compile such a statement
-/// than to run it.</summary>
-internal sealed class ReusedCommands(DbTransaction transaction) : IDisposable
+/// <summary>Caches commands that a transaction repeats for many jobs. Both databases take longer to compile such a
+/// statement than to run it.</summary>
+internal sealed class ReusedCommands(HistoryDatabase database, DbTransaction transaction) : IDisposable
 {
     private readonly Dictionary<string, DbCommand> commands = [];
 
-    public Task<List<T>> QueryAsync<T>(
+    public HistoryDatabase Database => database;
+
+    public async Task<List<T>> QueryAsync<T>(
         string sql,
         Func<DbDataReader, T> read,
         CancellationToken cancel,
         params (string Name, object Value)[] parameters
-    ) => GetOrCreateCommand(sql, parameters).ReadRowsAsync(read, cancel);
+    ) => await (await GetOrCreateCommandAsync(sql, parameters, cancel)).ReadRowsAsync(read, cancel);
 
     /// <summary>Returns the number of rows that the statement changed.</summary>
-    public Task<int> ExecuteAsync(
+    public async Task<int> ExecuteAsync(
         string sql,
         CancellationToken cancel,
         params (string Name, object Value)[] parameters
-    ) => GetOrCreateCommand(sql, parameters).ExecuteNonQueryAsync(cancel);
+    ) => await (await GetOrCreateCommandAsync(sql, parameters, cancel)).ExecuteNonQueryAsync(cancel);
 
     public void Dispose()
     {
@@ -26,12 +28,14 @@ internal sealed class ReusedCommands(DbTransaction transaction) : IDisposable
             command.Dispose();
     }
 
-    // Does not call Prepare: prepared statements belong to a PostgreSQL session, which PgBouncer swaps between
-    // transactions.
-    private DbCommand GetOrCreateCommand(string sql, (string Name, object Value)[] parameters)
+    private async ValueTask<DbCommand> GetOrCreateCommandAsync(
+        string sql,
+        (string Name, object Value)[] parameters,
+        CancellationToken cancel
+    )
     {
         if (!commands.TryGetValue(sql, out var command))
-            return commands[sql] = transaction.BuildCommand(sql, parameters);
+            await database.PrepareAsync(commands[sql] = command = transaction.BuildCommand(sql, parameters), cancel);
         foreach (var (name, value) in parameters)
             command.Parameters[name].Value = value;
         return command;

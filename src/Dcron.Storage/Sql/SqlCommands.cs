@@ -3,6 +3,10 @@ namespace Dcron.Storage.Sql;
 /// <summary>Helpers that run parameterized SQL on both SQLite and PostgreSQL.</summary>
 internal static class SqlCommands
 {
+    /// <summary>The parameter <c>@jobs</c>, for <see cref="HistoryDatabase.JsonArrayTableSql"/>.</summary>
+    public static (string Name, object Value) JobsParameter(IEnumerable<JobId> jobs) =>
+        ("jobs", JsonSerializer.Serialize(jobs.Select(job => job.Value)));
+
     public static async Task ExecuteAsync(
         this DbTransaction transaction,
         string sql,

@@ -1,11 +1,11 @@
+using Dcron.Actors.Upgrades;
+
 namespace Dcron.Storage.Sql;
 
 /// <summary>The history in an SQL database: SQLite for one node, PostgreSQL for a cluster. Safe for use by several
 /// threads and nodes at once.</summary>
 public sealed class SqlExecutionStore : IRowStore
 {
-    private const int JobsPerStatement = 100;
-
     private readonly HistoryDatabase database;
     private readonly SqlHistoryEviction? eviction;
 
@@ -24,6 +24,11 @@ public sealed class SqlExecutionStore : IRowStore
 
     public HistoryEviction? LastEviction => eviction?.LastEviction;
 
+    public StoreFormat LatestFormat => database.LatestFormat;
+
+    // Jobs that are due together share pages, which each commit writes again.
+    public int JobsPerTrimStep => 100;
+
     /// <summary>Opens <c>history.db</c> in an existing directory.</summary>
     /// <param name="maxBytes">The size limit that <see cref="RunMaintenanceAsync"/> enforces, or 0 for no
     /// limit.</param>
@@ -40,8 +45,7 @@ public sealed class SqlExecutionStore : IRowStore
         database.WriteAsync(
             async transaction =>
             {
-                await database.LockSchemaAsync(transaction, cancel);
-                await HistorySchema.UpgradeAsync(transaction, database, cancel);
+                await database.InitializeAsync(transaction, cancel);
                 return true;
             },
             cancel
@@ -141,10 +145,21 @@ public sealed class SqlExecutionStore : IRowStore
     {
         static ExecutionId ReadId(DbDataReader r) =>
             new(JobId.Parse(r.GetString(0)), DateTimeOffset.FromUnixTimeSeconds(r.GetInt64(1)), r.GetString(2));
-        var all = $"SELECT job, due, suffix FROM dcron_attempts WHERE due BETWEEN {from} AND {through}";
-        return jobs is null
-            ? [.. await database.QueryAsync(all, ReadId, cancel)]
-            : [.. await QueryByJobsAsync(jobs, names => $"{all} AND job IN ({names})", ReadId, cancel)];
+        var inRange = $"due BETWEEN {from} AND {through}";
+        if (jobs is null)
+            return
+            [
+                .. await database.QueryAsync(
+                    $"SELECT job, due, suffix FROM dcron_attempts WHERE {inRange}",
+                    ReadId,
+                    cancel
+                ),
+            ];
+        var sql = $"""
+            SELECT job, due, suffix FROM {database.JsonArrayTableSql("@jobs")} CROSS JOIN dcron_attempts
+            WHERE {database.JobConditionSql("value")} AND {inRange}
+            """;
+        return [.. await database.QueryAsync(sql, ReadId, cancel, SqlCommands.JobsParameter(jobs))];
     }
 
     public async Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(
@@ -152,11 +167,11 @@ public sealed class SqlExecutionStore : IRowStore
         CancellationToken cancel
     )
     {
-        var counts = await QueryByJobsAsync(
-            jobs,
-            names => $"SELECT job, count(*), min(at) FROM dcron_skips WHERE job IN ({names}) GROUP BY job",
+        var counts = await database.QueryAsync(
+            $"SELECT job, count(*), min(at) FROM dcron_skips WHERE job IN (SELECT value FROM {database.JsonArrayTableSql("@jobs")}) GROUP BY job",
             r => (JobId.Parse(r.GetString(0)), ((int)r.GetInt64(1), r.GetInt64(2))),
-            cancel
+            cancel,
+            SqlCommands.JobsParameter(jobs)
         );
         return counts.ToDictionary();
     }
@@ -177,11 +192,13 @@ public sealed class SqlExecutionStore : IRowStore
         CancellationToken cancel
     )
     {
+        var ofJob = database.JobConditionSql("@job");
+
         // The subquery ends the range at the first execution beyond the limit.
         var attemptsSql = $"""
             SELECT {AttemptRow.ColumnsBeforeOutput}, '' FROM dcron_attempts
-            WHERE job = @job AND due > @after AND due <= coalesce((SELECT due FROM (
-              SELECT DISTINCT due, suffix FROM dcron_attempts WHERE job = @job AND due > @after AND due <= @through
+            WHERE {ofJob} AND due > @after AND due <= coalesce((SELECT due FROM (
+              SELECT DISTINCT due, suffix FROM dcron_attempts WHERE {ofJob} AND due > @after AND due <= @through
               ORDER BY due, suffix LIMIT 1 OFFSET {Accounting.MaxEntries}) AS beyond), @through)
             """;
         var skipsSql = $"""
@@ -221,7 +238,7 @@ public sealed class SqlExecutionStore : IRowStore
         CancellationToken cancel
     ) =>
         database.WriteWithReusedCommandsAsync(
-            sql => HistoryTrimming.TrimAsync(database, sql, jobs, now, maxRows, cancel),
+            sql => HistoryTrimming.TrimAsync(sql, jobs, now, maxRows, cancel),
             cancel
         );
 
@@ -275,6 +292,9 @@ public sealed class SqlExecutionStore : IRowStore
         }
     }
 
+    public Task<DateTimeOffset?> ContinueMigrationAsync(FormatGate formats, CancellationToken cancel) =>
+        database.ContinueMigrationAsync(formats, cancel);
+
     public ValueTask DisposeAsync() => database.DisposeAsync();
 
     /// <summary>Imports another store's trim points: the due time up to which each job's history is deleted.</summary>
@@ -289,22 +309,4 @@ public sealed class SqlExecutionStore : IRowStore
             },
             cancel
         );
-
-    private async Task<List<T>> QueryByJobsAsync<T>(
-        IEnumerable<JobId> jobs,
-        Func<string, string> sql,
-        Func<DbDataReader, T> read,
-        CancellationToken cancel
-    )
-    {
-        var rows = new List<T>();
-        foreach (var chunk in jobs.Chunk(JobsPerStatement))
-        {
-            (string Name, object Value)[] names = [.. chunk.Select((job, i) => ($"@j{i}", (object)job.Value))];
-            var query = sql(string.Join(", ", names.Select(n => n.Name)));
-            rows.AddRange(await database.QueryAsync(query, read, cancel, names));
-        }
-
-        return rows;
-    }
 }

@@ -112,13 +112,14 @@ internal sealed class SqlHistoryEviction(
         async (sql, most, cancel) =>
         {
             const string key = "job, due, suffix, node, number";
+            var ofJob = database.JobConditionSql("@job");
             var hasOutput = $"octet_length(output) > {limit.OutputRemovedNote.Length}";
 
             // The output condition is repeated outside the subquery. The database checks it again after waiting for
             // another node's row lock, so a row's output_cut grows only once.
             var which = $"""
                 {hasOutput} AND ({key}) IN (
-                  SELECT {key} FROM dcron_attempts WHERE job = @job AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)
+                  SELECT {key} FROM dcron_attempts WHERE {ofJob} AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)
                 """;
             var changed = await sql.QueryAsync(
                 $"{database.ReplaceOutputSql(which)} RETURNING due",

@@ -74,41 +74,42 @@ internal static class SqlHistorySizes
             $"{key} + {KeyCopiesPerRow} * octet_length(node) + octet_length(reason) + coalesce(octet_length(request), 0) + octet_length(output)";
         var skip = $"{key} + octet_length(reason) + octet_length(schedule)";
 
-        var jobs = new SortedDictionary<string, JobSize>(StringComparer.Ordinal);
-        JobSize? current = null;
-        var attempts = ScanAsync(database, "dcron_attempts", "due", attempt, removable, cancel);
+        var jobs = new Dictionary<string, JobSize>();
+        var attempts = ScanAsync(database, "dcron_attempts", "due", isByJob: false, attempt, removable, cancel);
         await foreach (var (job, due, bytes, output) in attempts)
             SizeOf(job).Add(new HistoryEntry(due * 1000, IsAttempt: true, bytes - output, output));
-        await foreach (var (job, through, bytes, _) in ScanAsync(database, "dcron_skips", "through", skip, "0", cancel))
+        var skips = ScanAsync(database, "dcron_skips", "through", isByJob: true, skip, "0", cancel);
+        await foreach (var (job, through, bytes, _) in skips)
             SizeOf(job).Add(new HistoryEntry(through, IsAttempt: false, bytes, 0));
-        return [.. jobs.Values];
+        return [.. jobs.Values.OrderBy(job => job.JobName, StringComparer.Ordinal)];
 
-        JobSize SizeOf(string job)
-        {
-            if (current?.JobName != job && !jobs.TryGetValue(job, out current))
-                jobs[job] = current = new JobSize(job);
-            return current!;
-        }
+        JobSize SizeOf(string job) => jobs.TryGetValue(job, out var size) ? size : jobs[job] = new JobSize(job);
     }
 
+    /// <param name="isByJob">Whether the table's index begins with the job, rather than with the due time.</param>
     private static async IAsyncEnumerable<(string Job, long Due, long Bytes, long Output)> ScanAsync(
         HistoryDatabase database,
         string table,
         string due,
+        bool isByJob,
         string bytes,
         string output,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
+        var (after, order) = isByJob
+            ? ($"(job, {due}) < (@job, @due)", $"job DESC, {due} DESC")
+            : ($"({due}, job) < (@due, @job)", $"{due} DESC, job DESC");
+
         // LIMIT applies to the rows before they are grouped. If it applied to the groups, PostgreSQL might sort the
         // whole table for each page.
         var sql = $"""
             SELECT job, {due}, sum(bytes), sum(removable), count(*) FROM (
-              SELECT job, {due}, {bytes} AS bytes, {output} AS removable FROM {table} WHERE (job, {due}) < (@job, @due)
-              ORDER BY job DESC, {due} DESC LIMIT @most) AS page
-            GROUP BY job, {due} ORDER BY job DESC, {due} DESC
+              SELECT job, {due}, {bytes} AS bytes, {output} AS removable FROM {table} WHERE {after}
+              ORDER BY {order} LIMIT @most) AS page
+            GROUP BY job, {due} ORDER BY {order}
             """;
-        for (var (before, most) = ((Job: MaxJobNameSentinel, Due: 0L), RowsPerQuery); ; )
+        for (var (before, most) = ((Job: MaxJobNameSentinel, Due: long.MaxValue), RowsPerQuery); ; )
         {
             var page = await database.QueryAsync(
                 sql,

@@ -1,3 +1,5 @@
+using Dcron.Actors.Upgrades;
+
 namespace Dcron.Storage.Sql;
 
 /// <summary>The history in a SQLite file separate from the journal's, because SQLite allows one writer per file. Writes
@@ -6,6 +8,10 @@ namespace Dcron.Storage.Sql;
 internal sealed class SqliteHistory : HistoryDatabase
 {
     public const string FileName = "history.db";
+
+    /// <summary>The attempts per minute at which storage format 4 begins. Below that rate it saves little, and it rules
+    /// out a rollback.</summary>
+    public const int Format4AttemptsPerMinute = 6_000;
 
     // Per-connection settings; journal_mode is stored in the file and set once. Checkpoints run only every 16 MB of
     // WAL, because each one waits for an fsync.
@@ -16,6 +22,8 @@ internal sealed class SqliteHistory : HistoryDatabase
     private readonly string connectionString;
     private readonly SemaphoreSlim writeLock = new(1);
     private volatile bool isWalEnabled;
+    private volatile bool isKeyedByDueTime;
+    private int attemptsSinceMigrationCheck;
 
     /// <param name="dataDir">An existing directory.</param>
     public SqliteHistory(string dataDir)
@@ -40,6 +48,14 @@ internal sealed class SqliteHistory : HistoryDatabase
     public override bool StoresOutputInline => true;
 
     public override string JsonArrayTableSql(string parameter) => $"json_each({parameter})";
+
+    public override StoreFormat LatestFormat => StoreFormat.V4;
+
+    public override string JobConditionSql(string job) =>
+        isKeyedByDueTime ? AttemptSeries.JobConditionSql(job) : base.JobConditionSql(job);
+
+    public override string OldestDueSql(string job) =>
+        isKeyedByDueTime ? AttemptSeries.OldestDueSql(job) : base.OldestDueSql(job);
 
     // An UPDATE would leave each shrunken row alone on its page. Replacing the row frees the page.
     public override string ReplaceOutputSql(string condition)
@@ -93,7 +109,7 @@ internal sealed class SqliteHistory : HistoryDatabase
 
     public override async Task ManageDiskSpaceAsync(CancellationToken cancel)
     {
-        var disk = new DriveInfo(Path.GetDirectoryName(databasePath)!);
+        var disk = GetDisk();
         LowSpaceWarning = SqliteSpaceReclaimer.GetLowSpaceWarning(
             databasePath,
             disk.AvailableFreeSpace,
@@ -117,14 +133,53 @@ internal sealed class SqliteHistory : HistoryDatabase
         }
     }
 
-    // Nothing to do: a Microsoft.Data.Sqlite transaction takes the write lock when it begins.
-    public override Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel) => Task.CompletedTask;
+    // A Microsoft.Data.Sqlite transaction takes the write lock when it begins.
+    public override async Task InitializeAsync(DbTransaction transaction, CancellationToken cancel)
+    {
+        await HistorySchema.UpgradeAsync(transaction, this, cancel);
+        isKeyedByDueTime = await Format4Migration.IsCompleteAsync(transaction, cancel);
+    }
+
+    public override async Task<DateTimeOffset?> ContinueMigrationAsync(FormatGate formats, CancellationToken cancel)
+    {
+        if (isKeyedByDueTime)
+            return null;
+        if (await HistorySchema.ReadFormatAsync(this, cancel) < StoreFormat.V4)
+        {
+            var isBusy = Interlocked.Exchange(ref attemptsSinceMigrationCheck, 0) >= Format4AttemptsPerMinute;
+            if (!isBusy || !formats.AllMembersAccept(StoreFormat.V4))
+                return null;
+            await Format4Migration.CheckSpaceAsync(this, GetDisk().AvailableFreeSpace, cancel);
+            if (!await formats.EnableAsync(StoreFormat.V4))
+                return null;
+        }
+
+        // Queries by job alone are correct in both layouts, so this flag may follow the commit.
+        var position = await WriteAsync(
+            transaction => Format4Migration.StepAsync(transaction, Format4Migration.RowsPerStep, cancel),
+            cancel
+        );
+        isKeyedByDueTime = position is null;
+        return position;
+    }
 
     public override Task UpsertAsync(
         DbTransaction transaction,
         IReadOnlyList<AttemptRow> attempts,
         CancellationToken cancel
-    ) => UpsertAsync(transaction, "dcron_attempts", AttemptColumns, AttemptConflictClause, attempts, BindRow, cancel);
+    )
+    {
+        Interlocked.Add(ref attemptsSinceMigrationCheck, attempts.Count);
+        return UpsertAsync(
+            transaction,
+            "dcron_attempts",
+            AttemptColumns,
+            AttemptConflictClause,
+            attempts,
+            BindRow,
+            cancel
+        );
+    }
 
     public override Task UpsertAsync(
         DbTransaction transaction,
@@ -146,6 +201,8 @@ internal sealed class SqliteHistory : HistoryDatabase
 
     protected override string? DescribeDatabaseError(Exception fault) =>
         fault is SqliteException e ? $"The history in {databasePath} {DescribeError(e)}" : null;
+
+    private DriveInfo GetDisk() => new(Path.GetDirectoryName(databasePath)!);
 
     private string DescribeError(SqliteException fault) =>
         fault.SqliteErrorCode switch

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Threading.Channels;
 using Dcron.Actors.History;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
@@ -29,6 +30,9 @@ internal sealed class FakeStore : IExecutionStore
 
     /// <summary>Supplies the task that <see cref="RunMaintenanceAsync"/> returns.</summary>
     public Func<Task> OnTidy { get; set; } = () => Task.CompletedTask;
+
+    /// <summary>Supplies the result of each step of a migration.</summary>
+    public Func<DateTimeOffset?> OnMigrationStep { get; set; } = () => null;
 
     /// <summary>If set, trimming by job fails with this message.</summary>
     public string? TrimFault { get; set; }
@@ -128,6 +132,9 @@ internal sealed class FakeStore : IExecutionStore
     }
 
     public Task RunMaintenanceAsync(CancellationToken cancel) => OnTidy();
+
+    public Task<DateTimeOffset?> ContinueMigrationAsync(FormatGate formats, CancellationToken cancel) =>
+        Task.FromResult(OnMigrationStep());
 
     private static Task<T> NextAsync<T>(Channel<T> channel) =>
         channel.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);

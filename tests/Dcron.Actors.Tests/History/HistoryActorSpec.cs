@@ -28,7 +28,10 @@ public sealed class HistoryActorSpec : TestKit
         : base(LongTimeouts.Settings + "akka.loglevel = WARNING")
     {
         sender = CreateTestProbe();
-        history = Sys.ActorOf(Props.Create(() => new HistoryActor(store, clock, TimeSpan.FromDays(90))), "history");
+        history = Sys.ActorOf(
+            Props.Create(() => new HistoryActor(store, clock, TimeSpan.FromDays(90), null)),
+            "history"
+        );
     }
 
     [Fact]
@@ -96,7 +99,7 @@ public sealed class HistoryActorSpec : TestKit
         var unavailable = new FakeStore();
         for (var i = 0; i < 2; i++)
             unavailable.FailingOpens.Enqueue(new IOException("server down"));
-        var late = Sys.ActorOf(Props.Create(() => new HistoryActor(unavailable, clock, TimeSpan.Zero)));
+        var late = Sys.ActorOf(Props.Create(() => new HistoryActor(unavailable, clock, TimeSpan.Zero, null)));
         late.Tell(new RecordAttempts(Node, 1, [Attempt(0)]), sender);
         await AwaitFailingAsync(late, "server down");
         late.Tell(new FindExecution(Attempt(0).Id.Execution), sender);

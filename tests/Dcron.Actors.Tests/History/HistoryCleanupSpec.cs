@@ -2,8 +2,10 @@ using Akka.Actor;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.History;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Definitions;
 using Dcron.Core.Primitives;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using static Dcron.Actors.Tests.History.HistoryRecords;
 
@@ -63,6 +65,20 @@ public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka
     }
 
     [Fact]
+    public async Task A_migration_continues_at_once_after_a_step_and_a_minute_after_a_failure()
+    {
+        var steps = 0;
+        store.OnMigrationStep = () => ++steps < 4 ? Noon : throw new IOException("No room.");
+        var history = await StartAsync();
+        await AwaitWarningAsync(history, ExpectedWarning(Noon, "No room."));
+        Assert.Equal(4, steps);
+
+        store.OnMigrationStep = () => null;
+        clock.Advance(Minute);
+        await AwaitWarningAsync(history, "");
+    }
+
+    [Fact]
     public void Success_with_another_task_or_job_does_not_clear_a_failure()
     {
         var failures = new CleanupFailures();
@@ -82,7 +98,8 @@ public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka
     // The reply proves that the actor has started its timer.
     private async Task<IActorRef> StartAsync()
     {
-        var history = Sys.ActorOf(Props.Create(() => new HistoryActor(store, clock, TimeSpan.FromDays(90))));
+        var formats = new FormatGate(null!, () => [], NullLogger.Instance, clock);
+        var history = Sys.ActorOf(Props.Create(() => new HistoryActor(store, clock, TimeSpan.FromDays(90), formats)));
         await history.Ask<HistoryHealth>(AskHistoryHealth.Instance, Patience);
         return history;
     }

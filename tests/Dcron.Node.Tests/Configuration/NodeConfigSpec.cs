@@ -1,4 +1,5 @@
 using System.Net;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Node.Tests.Configuration;
 
@@ -94,17 +95,18 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Theory]
-    [InlineData("off", 2)]
-    [InlineData("on", 0)]
-    public void Advertises_newer_formats_unless_rollback_is_allowed(string keep, int formats) =>
-        Assert.Equal(
-            formats,
-            loading
-                .Set($"dcron.cluster.keep-way-back={keep}")
-                .Load()
-                .Hocon.GetStringList("akka.cluster.roles")
-                .Count(role => role is "setting:formats-2=on" or "setting:formats-3=on")
+    [InlineData("off", StoreFormat.V4)]
+    [InlineData("0.3.0", StoreFormat.V3)]
+    [InlineData("on", StoreFormat.V1)]
+    public void Advertises_newer_formats_unless_rollback_is_allowed(string keep, StoreFormat newest)
+    {
+        var config = loading.Set($"dcron.cluster.keep-way-back={keep}").Load();
+        HashSet<string> roles = [.. config.Hocon.GetStringList("akka.cluster.roles")];
+
+        Assert.All(Enum.GetValues<StoreFormat>(), format =>
+            Assert.Equal(format <= newest, NodeRoles.AllowsFormat(roles, format))
         );
+    }
 
     [Theory]
     [InlineData("dcron.executor.lease = 9s", "dcron.executor.warrant", "9s")]

@@ -21,6 +21,28 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     }
 
     [Fact]
+    public async Task Prepares_statements_on_a_direct_connection()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var database = new PostgreSqlHistory(await postgres.CreateDatabaseAsync());
+        await database.WriteAsync(
+            async transaction =>
+            {
+                await database.InitializeAsync(transaction, cancel);
+                return true;
+            },
+            cancel
+        );
+
+        var prepared = await database.WriteWithReusedCommandsAsync(
+            sql => sql.QueryAsync("SELECT count(*) FROM pg_prepared_statements", row => row.GetInt64(0), cancel),
+            cancel
+        );
+
+        Assert.Equal([1], prepared);
+    }
+
+    [Fact]
     public async Task Reports_a_wrong_password_without_revealing_it()
     {
         var server = await postgres.GetServerAsync();

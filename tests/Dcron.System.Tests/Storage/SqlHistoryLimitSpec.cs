@@ -12,7 +12,7 @@ namespace Dcron.SystemTests.Storage;
 
 public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 {
-    public static readonly TheoryData<string> Kinds = ["sqlite", "postgresql"];
+    public static readonly TheoryData<string> Kinds = ["sqlite", "sqlite-format-4", "postgresql"];
 
     private const string RemovedNotice = "[output removed: the history reached dcron.history.sql.max-size]\n";
 
@@ -234,7 +234,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
             ? SqlExecutionStore.CreateForSqlite(folder, maxBytes)
             : SqlExecutionStore.CreateForPostgreSql(connection, maxBytes);
         await store.InitializeAsync(Cancel);
-        return store;
+        return kind == "sqlite-format-4" ? await Format4Spec.MigrateAsync(store) : store;
     }
 
     private HistoryDatabase OpenDatabase() =>

@@ -231,8 +231,9 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
             INSERT INTO snapshot VALUES ('emptied', 7, 638844534137181711, zeroblob(2000000), 'large', 4707)
             """
         );
-        await using var history = SqlExecutionStore.CreateForSqlite(source.DataDir);
-        await history.InitializeAsync(default);
+
+        // Format 4 exists only in SQLite, so the target must not be given it.
+        await using var history = await Format4Spec.MigrateAsync(SqlExecutionStore.CreateForSqlite(source.DataDir));
         var skip = Records.Skip(Records.Noon, Records.Noon.AddHours(1), job: MovedJob);
         await history.WriteAsync([Records.Attempt(Records.Noon, MovedJob, output: LongOutput)], [skip], default);
         var packing = new PackedHistory(history, TimeProvider.System)

@@ -1,4 +1,5 @@
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.History.Packs;
 
@@ -40,6 +41,8 @@ public sealed class PackedHistory(IRowStore rowStore, TimeProvider clock) : IExe
         new[] { rowStore.LastEviction, maintenance.LastEviction }.MaxBy(e => e?.EvictedAt);
 
     public string LowSpaceWarning => rowStore.LowSpaceWarning;
+
+    public int JobsPerTrimStep => rowStore.JobsPerTrimStep;
 
     public async Task InitializeAsync(CancellationToken cancel)
     {
@@ -194,6 +197,9 @@ public sealed class PackedHistory(IRowStore rowStore, TimeProvider clock) : IExe
         maintenance.TrimOlderAsync(before, maxRows, cancel);
 
     public Task RunMaintenanceAsync(CancellationToken cancel) => maintenance.RunMaintenanceAsync(cancel);
+
+    public Task<DateTimeOffset?> ContinueMigrationAsync(FormatGate formats, CancellationToken cancel) =>
+        rowStore.ContinueMigrationAsync(formats, cancel);
 
     public ValueTask DisposeAsync()
     {

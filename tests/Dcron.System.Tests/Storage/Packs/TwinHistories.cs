@@ -9,8 +9,8 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.SystemTests.Storage.Packs;
 
-/// <summary>Applies the same random operations to an unpacked history and to one that two nodes pack, and compares all
-/// query results.</summary>
+/// <summary>Applies the same random operations to a history of plain rows and to one that is stored differently, for
+/// example packed by two nodes, and compares all query results.</summary>
 internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistory[] nodes)
 {
     // The first two jobs hash to the same bucket of packs. The names "a" and "a-1" sort differently in SQL and etcd.
@@ -29,7 +29,9 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
     private readonly List<AttemptRecord[]> sentBatches = [];
     private int step;
 
-    public async Task RunAsync(int steps)
+    public int SecondsBetweenDueTimes { get; init; } = 50;
+
+    public async Task RunAsync(int steps, Func<Task>? afterStep = null)
     {
         for (step = 0; step < steps; step++)
         {
@@ -42,6 +44,8 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
                     _ => WriteAsync(),
                 }
             );
+            if (afterStep is not null)
+                await afterStep();
             await CompareAsync(Pick(Jobs), acrossJobs: step % 5 == 4);
         }
 
@@ -75,7 +79,8 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
 
     // Returns one of a few distinct due times, so that records collide. The times advance with the test's step counter,
     // so they cross the packs' time slices and the latest packed due time.
-    private DateTimeOffset RandomDueTime() => Noon.AddSeconds((50 * ((step / 3) - random.Next(7))) + random.Next(2));
+    private DateTimeOffset RandomDueTime() =>
+        Noon.AddSeconds((SecondsBetweenDueTimes * ((step / 3) - random.Next(7))) + random.Next(2));
 
     private DateTimeOffset RandomInstant() => RandomDueTime().AddMilliseconds(Pick(0, 0, -1, 500, 1_500));
 
@@ -234,6 +239,6 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
         var found = await read(Pick(nodes));
         foreach (var (one, other) in wanted.Append("the end").Zip(found.Append("the end")))
             if (!Equals(one, other))
-                Assert.Fail($"Seed {seed}, step {step}, {asked}:\nrows have  {one}\npacks have {other}");
+                Assert.Fail($"Seed {seed}, step {step}, {asked}:\nrows have  {one}\ntwin has   {other}");
     }
 }
