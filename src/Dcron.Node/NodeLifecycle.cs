@@ -149,7 +149,8 @@ internal sealed class NodeLifecycle(
                 failures = 1;
             var seconds = Math.Min(failures, MaxRetryDelaySeconds);
             log.Warning(
-                "Plain crontab lines keep running, and their history follows later. Trying to join again in {Seconds} s",
+                "Per-node crontab lines keep running, and their history follows later. "
+                    + "Trying to join again in {Seconds} s",
                 seconds
             );
             await reloaded

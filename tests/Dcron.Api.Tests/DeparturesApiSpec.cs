@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Api.Dkron;
 using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -85,16 +86,20 @@ public sealed class DeparturesApiSpec : ApiSpec
         };
         var open = Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
         Client.SetJob((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { OpenExecutions = [open] });
-        const string away = "it is away, and its attempts are awaited until 2026-11-24T07:01:00Z";
+        const string offline = "it is offline, and the scheduler waits for it until 2026-11-24T07:01:00Z";
 
         Assert.Contains(
             """awaited":[{"node":"n2","until":"2026-11-24T07:01:00Z","attempts":1}]""",
             (await Host.GetAsync("/api/cluster")).Text
         );
-        Assert.Contains(away, (await Host.GetAsync("/api/nodes/n2")).AssertProblem(404, "node-not-found"));
+        Assert.Contains(offline, (await Host.GetAsync("/api/nodes/n2")).AssertProblem(404, "node-not-found"));
         Assert.Contains(
-            away,
+            offline,
             (await Host.SendAsync(HttpMethod.Post, "/api/nodes/n2/drain")).AssertProblem(404, "node-not-found")
+        );
+        Assert.Equal(
+            "it is away, and its attempts are awaited until 2026-11-24T07:01:00Z",
+            DkronWording.ToReleasedWording(offline)
         );
         Assert.Contains(
             """awaited":["n2"]""",

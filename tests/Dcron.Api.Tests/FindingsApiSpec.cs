@@ -129,7 +129,7 @@ public sealed class FindingsApiSpec : ApiSpec
         ["awaited"] = (
             ArrangeAwaitedAttempt,
             0,
-            "awaited +warning +c is away, and 1 attempt is awaited until 2026-11-24T07:01:00Z.*down c' only if the machine is dead"
+            "awaited +warning +c is offline, and 1 attempt waits for it until 2026-11-24T07:01:00Z.*down c' only if the machine is dead"
         ),
     };
 

@@ -80,8 +80,12 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         const string Dependent = """{"after":{"jobs":["php"]},"work":{"kind":"noop"}}""";
         StoreWatchedJob();
         Assert.Contains(
-            $"({Source}); dependent jobs require '# dcron: once'",
+            $"is a per-node crontab line ({Source}); dependent jobs require '# dcron: once'",
             (await Host.PutJobAsync("next", Dependent)).AssertProblem(409, "refused")
+        );
+        Assert.Contains(
+            $"is a plain crontab line ({Source})",
+            (await PostAsync("/v1/jobs", """{"name":"next","schedule":"@manually","parent_job":"php"}""")).Text
         );
 
         StoreWatchedJob(once: true);

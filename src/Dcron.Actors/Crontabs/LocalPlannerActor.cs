@@ -201,7 +201,8 @@ internal sealed class LocalPlannerActor : UntypedActor
         if (diskProblem is not null)
             yield return diskProblem;
         if (schedulerSync.FailingSince is { } since && now - since > SyncProblemThreshold)
-            yield return $"No result of a plain line has been recorded since {Instants.Format(since)}. Check the scheduler and its store";
+            yield return $"No result of a per-node line has been recorded since {Instants.Format(since)}. "
+                + "Check the scheduler and its store";
     }
 
     /// <param name="Session">Null if no report is due.</param>

@@ -28,7 +28,8 @@ internal sealed class ExecutorCrontabs(
 
     public string? CrontabProblem =>
         RelayedCrontabs is not null && !connection.SchedulerAwaitsNodeRestart
-            ? "Plain lines run without history, and once lines do not run, because the scheduler runs an earlier release. Upgrade the scheduler nodes"
+            ? "Per-node lines run without history, and once lines do not run, "
+                + "because the scheduler runs an earlier release. Upgrade the scheduler nodes"
             : RelayedCrontabs?.ScanProblem ?? RelayedCrontabs?.PlannerProblem;
 
     public void ConnectPlanner(Hello hello, IActorRef executor)

@@ -39,6 +39,7 @@ internal static class DkronWording
         ),
         ("are passed as environment variables, which", "are variables of a process, and"),
         (" jobs do not have", " work has none"),
+        ("' is a per-node crontab line", "' is a plain crontab line"),
         // An unavailable or busy scheduler
         ("No scheduler responded within", "No scheduler answered within"),
         ("No scheduler sent this node the job list", "No scheduler has told this node of its jobs"),
@@ -60,6 +61,7 @@ internal static class DkronWording
             "This node's node directory is not responding; check its log",
             "This node's own directory of nodes does not answer; its log may tell why"
         ),
+        ("it is offline, and the scheduler waits for it", "it is away, and its attempts are awaited"),
         ("The history did not respond: unexpected response", "The history did not answer: unexpected answer"),
         ("The history did not respond", "The history did not answer"),
         (

@@ -36,7 +36,7 @@ internal static class MembershipApi
                 nodes. If the node is still alive, it exits when it learns that it was downed. The cluster normally does this automatically after a
                 few seconds; use this request when it cannot decide.
 
-                It also ends the wait for the node's awaited attempts (`awaitedUntil`), even if the node has already been removed from the cluster.
+                It also ends the wait for the node's running attempts (`awaitedUntil`), even if the node has already been removed from the cluster.
                 Do that only if the machine is dead, because commands may still be running on it.
 
                 Rejected for a reachable node. Also rejected if half or more of the scheduler nodes are unreachable, because they may be the surviving

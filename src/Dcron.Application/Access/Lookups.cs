@@ -11,7 +11,8 @@ public static class Lookups
         if (nodes.FirstOrDefault(node => node.Name == name) is { } found)
             return found;
         var remedy = jobs.Current.AwaitedNodes.FirstOrDefault(node => node.Name == name) is { } awaited
-            ? $"it is away, and its attempts are awaited until {Instants.Format(awaited.AwaitedUntil)}. Start dcrond on it."
+            ? $"it is offline, and the scheduler waits for it until {Instants.Format(awaited.AwaitedUntil)}. "
+                + "Start dcrond on it."
             : FormatUnknownNodeHint(name, nodes);
         var detail = $"Node '{Excerpt.TruncateForErrorMessage(name)}' is not in the cluster; {remedy}";
         throw new RefusalException(ProblemKind.NodeNotFound, detail);

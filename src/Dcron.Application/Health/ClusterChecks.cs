@@ -126,12 +126,12 @@ internal static class ClusterChecks
 
     public static IEnumerable<Finding> CheckNodesAwaitingRestart(IEnumerable<AwaitedNode> nodes) =>
         from node in nodes
-        let attempts = DisplayText.Pluralize(node.AttemptCount, "attempt is", "attempts are")
+        let attempts = DisplayText.Pluralize(node.AttemptCount, "attempt waits", "attempts wait")
         select new Finding(
             "awaited",
             "node-awaited",
             Severity.Warning,
-            $"{node.Name} is away, and {attempts} awaited until {Instants.Format(node.AwaitedUntil)}",
+            $"{node.Name} is offline, and {attempts} for it until {Instants.Format(node.AwaitedUntil)}",
             $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it."
         ).ForNodes(node.Name);
 

@@ -6,7 +6,8 @@ namespace Dcron.Application.Health;
 /// Thread-safe.</summary>
 public sealed class StandaloneStatus(string nodeName) : IOutageProbe
 {
-    private const string RetryNotice = "Plain crontab lines keep running, and the node retries at least once a minute.";
+    private const string RetryNotice =
+        "Per-node crontab lines keep running, and the node retries at least once a minute.";
 
     private volatile Failure latestFailure = new(NodeExitCode.InternalError, "");
 
@@ -46,7 +47,7 @@ public sealed class StandaloneStatus(string nodeName) : IOutageProbe
         return Task.FromResult(new Outage(description, storeFailure, null) { HasReportedError = true });
     }
 
-    private string DescribeFailure(string cause) => $"Node {nodeName} runs only its plain crontab lines. {cause}";
+    private string DescribeFailure(string cause) => $"Node {nodeName} runs only its per-node crontab lines. {cause}";
 
     private sealed record Failure(NodeExitCode Code, string Cause);
 }

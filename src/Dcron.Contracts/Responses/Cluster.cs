@@ -29,9 +29,7 @@ public sealed record ClusterResponse(
 {
     [
         OmitEmpty,
-        Description(
-            "Nodes that are away while their commands may still be running. Counts only jobs that the caller can view."
-        )
+        Description("Offline nodes whose commands may still be running. Counts only jobs that the caller can view.")
     ]
     public IReadOnlyList<ClusterAwaitedNode>? Awaited { get; init; }
 }

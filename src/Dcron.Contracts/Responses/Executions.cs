@@ -78,7 +78,8 @@ public sealed record AttemptResponse(
     [
         OmitEmpty,
         Description(
-            "Only while its node is away and its command may still be running. Unless the node returns by then, the attempt becomes `Lost`."
+            "Only while its node is offline and its command may still be running. "
+                + "Unless the node returns by then, the attempt becomes `Lost`."
         )
     ]
         DateTimeOffset? AwaitedUntil
@@ -106,7 +107,7 @@ public sealed record KilledResponse(
     [Description("Nodes with attempts to stop.")] IReadOnlyList<string> Nodes
 )
 {
-    [OmitEmpty, Description("Those of the nodes that are away. The kill takes effect there when they return.")]
+    [OmitEmpty, Description("Those of the nodes that are offline. The kill takes effect there when they return.")]
     public IReadOnlyList<string>? Awaited { get; init; }
 }
 

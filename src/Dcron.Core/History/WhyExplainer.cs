@@ -215,7 +215,8 @@ public static class WhyExplainer
             attempt.State == AttemptState.Revoking ? " No further runs are planned until then."
             : job.Definition.Overlap == OverlapPolicy.Skip ? " The overlap policy 'skip' skips runs meanwhile."
             : "";
-        return $"{attempt.Id.Execution} may still be running on {attempt.Id.Node}, which is away. It is awaited until {FormatTime(until)}, and then recorded as lost."
+        return $"{attempt.Id.Execution} may still be running on {attempt.Id.Node}, which is offline. "
+            + $"Unless the node returns by {FormatTime(until)}, the attempt is recorded as lost."
             + $"{kill}{meanwhile} Run 'dcron cluster down {attempt.Id.Node}' only if the machine is dead, because commands may still be running on it.";
     }
 

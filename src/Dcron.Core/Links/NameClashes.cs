@@ -20,7 +20,8 @@ public sealed class NameClashes(LinkTimeouts timeouts)
             .ToImmutableDictionary(
                 one => one.Key,
                 one =>
-                    $"The machine at {one.Value.Host} is rejected, and runs only its plain crontab lines, without history. Stop dcrond there. "
+                    $"The machine at {one.Value.Host} is rejected, and runs only its per-node crontab lines, "
+                    + "without history. Stop dcrond there. "
                     + "To add it as a node of its own, join it with an empty data directory and another name, or set dcron.node.name."
             );
 

@@ -83,11 +83,13 @@ public static class WatchedJobs
 
     public static string? WhyMarkSucceededRefused(JobDefinition job) =>
         job.IsLocal
-            ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}), whose results only its node records; start a manual run instead"
+            ? $"job '{job.Name}' is a per-node crontab line ({job.Crontab}), whose results only its node records; "
+                + "start a manual run instead"
             : null;
 
     public static string? WhyDependentJobsRefused(JobDefinition job) =>
         job.IsLocal
-            ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}); dependent jobs require '# dcron: once' above the line"
+            ? $"job '{job.Name}' is a per-node crontab line ({job.Crontab}); "
+                + "dependent jobs require '# dcron: once' above the line"
             : null;
 }

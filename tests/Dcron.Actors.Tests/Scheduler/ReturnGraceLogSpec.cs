@@ -39,7 +39,7 @@ public sealed class ReturnGraceLogSpec
         Assert.Equal(
             [
                 WaitingMessage,
-                "Node n1 did not return within its return grace. Its awaited attempts are recorded as Lost.",
+                "Node n1 did not return within its return grace. Its running attempts are recorded as Lost.",
             ],
             Lines
         );
@@ -56,7 +56,8 @@ public sealed class ReturnGraceLogSpec
         Assert.Equal(
             [
                 WaitingMessage,
-                "No longer waiting for node n1, because an operator marked it as down. Its awaited attempts are recorded as Lost.",
+                "No longer waiting for node n1, because an operator marked it as down. "
+                    + "Its running attempts are recorded as Lost.",
             ],
             Lines
         );

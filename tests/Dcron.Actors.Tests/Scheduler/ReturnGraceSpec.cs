@@ -276,7 +276,7 @@ public sealed class ReturnGraceSpec
         );
 
         Assert.Equal((state, Due.AddHours(1)), (view.State, view.NodeRestartDeadline));
-        Assert.Equal("node n1 is away; the attempt is awaited until 2026-11-24T13:00:00Z", view.Reason);
+        Assert.Equal("node n1 is offline; waiting for it to return until 2026-11-24T13:00:00Z", view.Reason);
         Assert.False(ExecutionViews.IsOverdueToStart(view, story.Now));
         Assert.Empty(story.Partition.SampleWork(story.Now).Items);
         Assert.Null(times.Duration);

@@ -129,7 +129,8 @@ public sealed class WhySpec
         };
 
         Assert.Equal(
-            "backup.20261124T120100Z may still be running on n1, which is away. It is awaited until 2026-11-24T12:31:00Z, and then recorded as lost."
+            "backup.20261124T120100Z may still be running on n1, which is offline. "
+                + "Unless the node returns by 2026-11-24T12:31:00Z, the attempt is recorded as lost."
                 + $"{meanwhile} Run 'dcron cluster down n1' only if the machine is dead, because commands may still be running on it.",
             Assert.Single(GetBlockers(JobWith(d => d with { Overlap = overlap }) with { OpenExecutions = [awaited] }))
         );

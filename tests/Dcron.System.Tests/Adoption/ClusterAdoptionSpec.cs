@@ -145,7 +145,7 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
             TimeProvider.System.GetUtcNow().AddMinutes(31)
         );
         Assert.Contains(
-            "which is away. It is awaited until",
+            "which is offline. Unless the node returns by",
             await jobs.DcronAsync("job why exclusive"),
             StringComparison.Ordinal
         );

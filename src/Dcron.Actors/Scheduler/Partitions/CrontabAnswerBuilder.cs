@@ -14,7 +14,8 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
         if (holders is null or [])
             return new(orders);
         var problem =
-            $"Plain lines run without history, and once lines do not run, because storage format 3 is held back by {NameList.Summarize(holders)}. "
+            "Per-node lines run without history, and once lines do not run, "
+            + $"because storage format 3 is held back by {NameList.Summarize(holders)}. "
             + "Upgrade all nodes and turn dcron.cluster.keep-way-back off";
         return new(orders with { Problems = [problem] });
     }

@@ -153,7 +153,7 @@ internal static class JobViews
         string GetReason()
         {
             if (awaited is { } until)
-                return $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Format(until)}";
+                return $"node {attempt.Id.Node} is offline; waiting for it to return until {Instants.Format(until)}";
             if (waits is not null)
                 return waits;
             if (attempt.Phase == AttemptPhase.Unplaced)

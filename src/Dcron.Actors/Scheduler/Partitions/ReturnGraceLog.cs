@@ -23,7 +23,7 @@ internal sealed class ReturnGraceLog
     {
         if (TryMarkAsLogged(process, hasEnded: true))
             log.Warning(
-                "Node {0} did not return within its return grace. Its awaited attempts are recorded as Lost.",
+                "Node {0} did not return within its return grace. Its running attempts are recorded as Lost.",
                 process.Node
             );
     }
@@ -32,7 +32,8 @@ internal sealed class ReturnGraceLog
     {
         if (TryMarkAsLogged(process, hasEnded: true))
             log.Warning(
-                "No longer waiting for node {0}, because an operator marked it as down. Its awaited attempts are recorded as Lost.",
+                "No longer waiting for node {0}, because an operator marked it as down. "
+                    + "Its running attempts are recorded as Lost.",
                 process.Node
             );
     }
