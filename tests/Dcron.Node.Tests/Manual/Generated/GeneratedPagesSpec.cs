@@ -17,6 +17,9 @@ public sealed class GeneratedPagesSpec
     public void The_metrics_reference_is_current() => AssertCurrent("metrics.md", MetricsPage.Render());
 
     [Fact]
+    public void The_limits_reference_is_current() => AssertCurrent("limits.md", LimitsPage.Render());
+
+    [Fact]
     public async Task The_endpoint_reference_is_current()
     {
         await using var host = await ApiHost.StartAsync();
