@@ -32,14 +32,17 @@ internal static class CommandsPage
             '\n',
             [
                 Introduction,
-                .. RenderSections(global::Dcron.Cli.CommandLine.BuildRootCommand(terminal), "dcron"),
-                .. RenderSections(dcrond, "dcrond"),
+                .. RenderSections(global::Dcron.Cli.CommandLine.BuildRootCommand(terminal), "dcron", []),
+                .. RenderSections(dcrond, "dcrond", []),
             ]
         );
     }
 
-    private static List<string> RenderSections(Command command, string path)
+    /// <param name="programRows">The option rows of the root command, which a subcommand only refers to.</param>
+    private static List<string> RenderSections(Command command, string path, HashSet<string> programRows)
     {
+        var options = command.Options.Where(option => !option.Hidden).ToList();
+        var repeated = options.FindAll(option => programRows.Contains(RenderRow(option)));
         List<string> lines = [$"{(command is RootCommand ? "##" : "###")} {path}", ""];
         // Indented lines are aligned columns, which only a fenced code block preserves.
         var isFormatted = command.Description?.Contains("\n  ", StringComparison.Ordinal) == true;
@@ -58,14 +61,23 @@ internal static class CommandsPage
                 ["Argument or option", "Description"],
                 [
                     .. command.Arguments.Where(argument => !argument.Hidden).Select(RenderRow),
-                    .. command.Options.Where(option => !option.Hidden).Select(RenderRow),
+                    .. options.Except(repeated).Select(RenderRow),
                 ]
             )
         );
+        if (repeated.Count > 0)
+        {
+            var names = string.Join(", ", repeated.Select(option => Markdown.Code(option.Name)));
+            var program = path.Split(' ')[0];
+            lines.AddRange([$"Options of [{program}](#{program}): {names}", ""]);
+        }
+
+        if (command is RootCommand)
+            programRows = [.. options.Select(RenderRow)];
         lines.AddRange(
             command
                 .Subcommands.Where(inner => !inner.Hidden)
-                .SelectMany(inner => RenderSections(inner, $"{path} {inner.Name}"))
+                .SelectMany(inner => RenderSections(inner, $"{path} {inner.Name}", programRows))
         );
         return lines;
     }
