@@ -29,7 +29,7 @@ public sealed class RequestSlotsSpec
             .Started.Where(start => start.Attempt.Work is HttpWork)
             .CountBy(start => (start.StartedAt - began).TotalMilliseconds);
         Assert.Equal(
-            [(0, 200), (100, 200), (200, 200), (300, 200), (400, 200)],
+            [(0, 200), (10, 200), (20, 200), (30, 200), (40, 200)],
             steps.Select(step => ((int)step.Key, step.Value))
         );
         Assert.Equal(
