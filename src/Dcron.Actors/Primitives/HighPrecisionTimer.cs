@@ -4,10 +4,13 @@ namespace Dcron.Actors.Primitives;
 /// late on Linux.</summary>
 internal sealed class HighPrecisionTimer : ITimer
 {
+    private static readonly TimeSpan Tolerance = TimeSpan.FromMicroseconds(100);
+
     private readonly object gate = new();
     private readonly TimeProvider clock;
     private readonly Action callback;
     private long dueTimestamp = long.MaxValue;
+    private long awaitedTimestamp = long.MaxValue;
     private bool disposed;
 
     private HighPrecisionTimer(TimeProvider clock, string threadName, Action callback)
@@ -29,13 +32,13 @@ internal sealed class HighPrecisionTimer : ITimer
         ArgumentOutOfRangeException.ThrowIfNotEqual(period, Timeout.InfiniteTimeSpan);
         lock (gate)
         {
-            var before = dueTimestamp;
             dueTimestamp =
                 dueTime == Timeout.InfiniteTimeSpan
                     ? long.MaxValue
                     : clock.GetTimestamp() + (long)(dueTime.TotalSeconds * clock.TimestampFrequency);
-            // A later due time needs no signal: the thread checks again when it wakes.
-            if (dueTimestamp < before)
+            // A later due time needs no signal: the thread checks again when it wakes. An executor sets the same
+            // instant after every result, and its timestamp varies by microseconds.
+            if (dueTimestamp < awaitedTimestamp - (long)(Tolerance.TotalSeconds * clock.TimestampFrequency))
                 Monitor.Pulse(gate);
             return !disposed;
         }
@@ -67,12 +70,16 @@ internal sealed class HighPrecisionTimer : ITimer
         lock (gate)
         {
             while (!disposed && clock.GetTimestamp() is var now && now < dueTimestamp)
+            {
+                awaitedTimestamp = dueTimestamp;
                 Monitor.Wait(
                     gate,
                     dueTimestamp == long.MaxValue
                         ? Timeout.Infinite
                         : (int)Math.Ceiling(clock.GetElapsedTime(now, dueTimestamp).TotalMilliseconds)
                 );
+            }
+
             dueTimestamp = long.MaxValue;
             return !disposed;
         }
