@@ -41,8 +41,11 @@ public sealed record JobDefinition
     public string Description { get; init; } = "";
 
     [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true, AffectsWhatRuns = false)]
-    public ImmutableSortedDictionary<string, string> Labels { get; init; } =
-        ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Labels
+    {
+        get;
+        init => field = LabelCache.Share(value);
+    } = ImmutableSortedDictionary<string, string>.Empty;
 
     public Owner Owner { get; init; } = Owner.None;
 
