@@ -30,8 +30,18 @@ public sealed class JobReadModelFilter(
             all.MapRowBlocks(block => filteredBlockCache.GetValue(block, FilterBlock), FilterLeftovers(all))
         );
 
+    // The search text is built on the unfiltered row, because only that row passes it on to later versions.
     private JobRow[] FilterBlock(JobRow[] block) =>
-        [.. from row in block let job = filterJob(row.Job) where job is not null select row with { Job = job }];
+        [
+            .. from row in block
+            let job = filterJob(row.Job)
+            where job is not null
+            select row with
+            {
+                Job = job,
+                SearchText = row.SearchText,
+            },
+        ];
 
     private ImmutableDictionary<JobId, LeftoverExecutions> FilterLeftovers(JobReadModel all) =>
         ImmutableDictionary.CreateRange(

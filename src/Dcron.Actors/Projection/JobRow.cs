@@ -4,14 +4,12 @@ namespace Dcron.Actors.Projection;
 
 /// <summary>A job with the values that lists filter and sort by, computed once per change.</summary>
 /// <remarks>A class, because on a busy node each version of the read model copies every block of rows.</remarks>
-/// <param name="SearchText">Lower case, one field per line.</param>
 /// <param name="StateIndex">Index in <see cref="JobView.StateNames"/>.</param>
 /// <param name="NextDueTicks">0 if the job has no next due time.</param>
 /// <param name="LastEndTicks">0 if no execution has ended.</param>
 internal sealed record JobRow(
     JobId Id,
     JobView Job,
-    string SearchText,
     long NextDueTicks,
     long LastEndTicks,
     Outcome? LastOutcome,
@@ -19,18 +17,27 @@ internal sealed record JobRow(
     bool IsRunning
 )
 {
+    private string? searchText;
+
+    /// <summary>Lower case, one field per line. It is built on first use, to save memory.</summary>
+    public string SearchText
+    {
+        get => searchText ??= BuildSearchText(Job.Definition);
+        init => searchText = value;
+    }
+
     /// <param name="before">The job's previous row, whose text is reused if the version is unchanged.</param>
     public static JobRow Create(JobView job, JobRow? before = null)
     {
-        var text =
-            before?.Job is { } known && JobVersion.FromView(known) == JobVersion.FromView(job)
-                ? before.SearchText
-                : BuildSearchText(job.Definition);
+        var keepsText = before?.searchText is not null && JobVersion.FromView(before.Job) == JobVersion.FromView(job);
         var nextTicks = job.NextDueTimes.IsEmpty ? 0 : job.NextDueTimes[0].UtcTicks;
         var lastTicks = job.LastOutcomes.IsEmpty ? 0 : job.LastOutcomes[0].At.UtcTicks;
         Outcome? lastOutcome = job.LastOutcomes.IsEmpty ? null : job.LastOutcomes[0].Outcome;
         var stateIndex = (byte)JobView.StateNames.IndexOf(job.State);
-        return new(job.Definition.Name, job, text, nextTicks, lastTicks, lastOutcome, stateIndex, job.IsRunning);
+        return new(job.Definition.Name, job, nextTicks, lastTicks, lastOutcome, stateIndex, job.IsRunning)
+        {
+            searchText = keepsText ? before!.searchText : null,
+        };
     }
 
     /// <summary>Smaller keys sort first.</summary>

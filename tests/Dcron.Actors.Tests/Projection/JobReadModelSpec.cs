@@ -34,6 +34,22 @@ public sealed class JobReadModelSpec
     public void Text_search_matches_jobs_that_contain_all_words(string text, string expected) =>
         Assert.Equal(expected, SelectNames(JobQuery.All with { SearchText = text }));
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Search_text_follows_an_edit_whether_or_not_it_was_built_before(bool wasBuilt)
+    {
+        var before = JobRow.Create(Job("alpha", "backup.sh"));
+        if (wasBuilt)
+            Assert.Contains("backup.sh", before.SearchText, StringComparison.Ordinal);
+
+        var edited = JobRow.Create(Job("alpha", "restore.sh") with { Revision = before.Job.Revision + 1 }, before);
+        var text = edited.SearchText;
+
+        Assert.Contains("restore.sh", text, StringComparison.Ordinal);
+        Assert.Same(text, JobRow.Create(edited.Job.WithNextDueIn(30), edited).SearchText);
+    }
+
     [Fact]
     public void Filters_by_label_state_outcome_and_node()
     {
