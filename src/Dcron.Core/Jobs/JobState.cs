@@ -406,10 +406,21 @@ public sealed record JobState
         {
             Open = open,
             EndedAhead = endedAhead,
-            Last = [last, .. Last.AsSpan(0, Math.Min(Last.Length, MaxLastOutcomes - 1))],
+            Last = PrependLastOutcome(last),
             Recent = Recent.Prepend(last.Outcome),
             ConsecutiveFailures = FailureStreak.ApplyOutcome(ConsecutiveFailures, last.Outcome),
         };
+
+    // Copies the earlier outcomes, so that everything from one run becomes garbage at the next. A single surviving
+    // object per run would fragment generation 2, which the background collector does not compact.
+    private ImmutableArray<LastOutcome> PrependLastOutcome(LastOutcome latest)
+    {
+        var outcomes = ImmutableArray.CreateBuilder<LastOutcome>(Math.Min(Last.Length + 1, MaxLastOutcomes));
+        outcomes.Add(latest);
+        foreach (var earlier in Last.AsSpan(0, outcomes.Capacity - 1))
+            outcomes.Add(earlier with { });
+        return outcomes.MoveToImmutable();
+    }
 
     // The end time is capped at the time when the result was reported, so that a node whose clock is far ahead cannot
     // prolong the cooldown and block the job.
