@@ -35,14 +35,18 @@ internal sealed record WindowUsage(
     (double AllocatedBytes, double PausePercent)? GarbageCollection
 )
 {
+    private const int ScrapeLeadSeconds = 5;
+
     public ProcessResourceUsage Total => Process + StoreServer;
 
     public static async Task<WindowUsage> MeasureAsync(IContender contender, Window window)
     {
+        // A scrape with thousands of per-job series takes half a second of CPU, so it precedes the window.
+        await (window with { StartUnixSeconds = window.StartUnixSeconds - ScrapeLeadSeconds }).WaitForStartAsync();
+        var before = await contender.ScrapeMetricsAsync();
         await window.WaitForStartAsync();
         var own = ProcessResourceUsage.ForProcess(contender.ProcessId);
         var server = contender.StoreServerUsage;
-        var before = await contender.ScrapeMetricsAsync();
         await window.WaitForEndAsync();
         return new WindowUsage(
             ProcessResourceUsage.ForProcess(contender.ProcessId) - own,
