@@ -5,6 +5,9 @@ internal sealed class ExecutorMeters : IDisposable
 {
     public const string MeterName = "Dcron.Executor";
 
+    // The exporter's limit. Further jobs share one series.
+    private const int MaxJobSeries = 2_000;
+
     private static readonly double[] LatenessBucketsSeconds =
     [
         0.001,
@@ -48,6 +51,7 @@ internal sealed class ExecutorMeters : IDisposable
     private readonly Counter<long> endedAttempts;
     private readonly Counter<long> succeededAttempts;
     private readonly Counter<long> failedAttempts;
+    private readonly HashSet<JobId> jobsWithSeries = [];
     private volatile GaugeValues gauges = new(0, 0, 0);
 
     private sealed record GaugeValues(int ArmedCount, int RunningCount, long Term);
@@ -107,6 +111,8 @@ internal sealed class ExecutorMeters : IDisposable
     /// <summary>Starts the job's counters at 0: Prometheus sees no increase in a series that begins at 1.</summary>
     public void RecordArmed(ArmedAttempt attempt)
     {
+        if (jobsWithSeries.Count >= MaxJobSeries || !jobsWithSeries.Add(attempt.Id.Execution.Job))
+            return;
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
         succeededAttempts.Add(0, job);
         failedAttempts.Add(0, job);

@@ -37,6 +37,22 @@ public sealed class ExecutorMetersSpec
         );
     }
 
+    [Fact]
+    public void Starts_the_counters_of_a_job_at_zero_once()
+    {
+        using var meters = new ExecutorMeters(scope: this);
+        var seen = new List<string>();
+        using var listener = Listen(this, seen);
+
+        meters.RecordArmed(Runs.Create(new NoopWork()).Attempt);
+        meters.RecordArmed(Runs.Create(new NoopWork()).Attempt);
+
+        Assert.Equal(
+            ["dkron.job.executions.succeeded 0 job_name=backup", "dkron.job.executions.failed 0 job_name=backup"],
+            seen
+        );
+    }
+
     // Filters by scope, because the executors of other specs have meters with the same name.
     private static MeterListener Listen(object scope, List<string> seen)
     {
