@@ -183,7 +183,10 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     public async Task A_shim_that_cannot_listen_runs_commands_and_the_node_warns()
     {
         Gates.Open("n1.shims");
-        var node = await machine.StartAsync();
+        machine.Options = machine.Options with { StartsOnDemand = true };
+        var node = machine.NewClient();
+        await node.OpenAsync();
+        await Until.TrueAsync("a problem before the first command", () => node.Shims.Problem is not null);
 
         var command = node.Start("job", Gates.Command("job"));
         await Gates.UntilBegunAsync("job");

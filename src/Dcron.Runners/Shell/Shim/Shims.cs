@@ -109,7 +109,9 @@ public sealed class Shims
             adoptedCommands = [.. unacknowledgedCommands.Values];
         }
 
-        if (!options.StartsOnDemand)
+        // A shim that will be unable to listen starts now, so that its problem is reported before a command needs it.
+        var socketFolder = options.IsAdoptionEnabled ? options.SocketFolder : null;
+        if (!options.StartsOnDemand || (socketFolder is not null && !FallbackFolder.IsWritable(socketFolder)))
             TryGetOrStartShim(out _);
     }
 
