@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Dcron.Api.Http;
 using Dcron.Application.Alerts;
 using OpenTelemetry.Metrics;
@@ -8,6 +9,22 @@ namespace Dcron.Api.Metrics;
 /// <summary>Serves Dcron, .NET runtime and web server metrics to Prometheus at <c>/metrics</c>.</summary>
 public static class MetricsEndpoint
 {
+    // The library allocates 200 KB per metric for its default limit of 2,000 series. Most metrics have a few series.
+    private const int DefaultSeriesLimit = 100;
+
+    // Metrics with a label for a job, node, limit, channel, route or error type. They keep the library's limit.
+    private static readonly string[] HighCardinalityPrefixes =
+    [
+        "dkron.job.",
+        "dcron.node.",
+        "dcron.slots.",
+        "dcron.alerts.tries",
+        "dotnet.exceptions",
+        "http.server.request.duration",
+        "kestrel.connection.duration",
+        "kestrel.tls_handshake.duration",
+    ];
+
     // The exported meters are selected by name and not by instance, because the executor creates its own meter.
     private static readonly string[] MeterNames =
     [
@@ -31,21 +48,21 @@ public static class MetricsEndpoint
     public static MeterProviderBuilder AddDcronMeters(this MeterProviderBuilder metrics) =>
         metrics
             .AddMeter(MeterNames)
-            .AddView(instrument =>
-                instrument.Meter.Name == JobMeters.MeterName
-                    ? new MetricStreamConfiguration { CardinalityLimit = JobMeters.MaxJobs }
-                    : null
-            );
+            .AddView(instrument => new MetricStreamConfiguration { CardinalityLimit = GetSeriesLimit(instrument) });
 
     /// <summary>Requires the job read model.</summary>
-    public static IServiceCollection AddJobMetrics(this IServiceCollection services) =>
+    /// <param name="exportsOverOtlp">Whether the metrics are read even without a scrape.</param>
+    public static IServiceCollection AddJobMetrics(this IServiceCollection services, bool exportsOverOtlp = false) =>
         services
             .AddSingleton(provider =>
             {
                 var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.ServiceKey);
                 var clock = provider.GetRequiredService<TimeProvider>();
                 IDcronClient GetClient() => provider.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
-                return new JobMeters(jobs, () => new JobWarningProvider(GetClient(), jobs, jobs, clock), clock);
+                return new JobMeters(jobs, () => new JobWarningProvider(GetClient(), jobs, jobs, clock), clock)
+                {
+                    WaitsForFirstScrape = !exportsOverOtlp,
+                };
             })
             .AddHostedService(provider => provider.GetRequiredService<JobMeters>());
 
@@ -59,6 +76,15 @@ public static class MetricsEndpoint
                 endpoint.RequestDelegate = WrapScrapeWithMeterRefresh(meters, endpoint.RequestDelegate!)
             );
         return app;
+    }
+
+    private static int? GetSeriesLimit(Instrument instrument)
+    {
+        if (instrument.Meter.Name == JobMeters.MeterName)
+            return JobMeters.MaxJobs;
+        return HighCardinalityPrefixes.Any(prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal))
+            ? null
+            : DefaultSeriesLimit;
     }
 
     private static RequestDelegate WrapScrapeWithMeterRefresh(JobMeters meters, RequestDelegate scrape) =>

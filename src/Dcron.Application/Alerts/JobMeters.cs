@@ -18,9 +18,14 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
     // costs more than running them.
     private static readonly TimeSpan SampleLifetime = TimeSpan.FromSeconds(10);
 
+    private readonly Lock gate = new();
     private readonly Meter meter = new(MeterName);
     private readonly Lazy<JobWarningProvider> warningProvider = new(createWarningProvider);
     private volatile Sample? latestSample;
+    private bool hasGauges;
+
+    /// <summary>Saves the 5 MiB that the gauges reserve on a node that is never scraped.</summary>
+    public bool WaitsForFirstScrape { get; init; }
 
     private Sample? UnexpiredSample =>
         latestSample is { } known && clock.GetElapsedTime(known.TakenTimestamp) < SampleLifetime ? known : null;
@@ -28,6 +33,34 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _ = warningProvider.Value;
+        if (!WaitsForFirstScrape)
+            CreateGaugesOnce();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Refreshes the node list, so that jobs are not evaluated against the last scrape's nodes.</summary>
+    public Task RefreshBeforeScrapeAsync(CancellationToken cancel)
+    {
+        CreateGaugesOnce();
+        return UnexpiredSample is null ? warningProvider.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => meter.Dispose();
+
+    private void CreateGaugesOnce()
+    {
+        lock (gate)
+        {
+            if (!hasGauges)
+                CreateGauges();
+            hasGauges = true;
+        }
+    }
+
+    private void CreateGauges()
+    {
         meter.CreateObservableGauge(
             "dcron.job.healthy",
             () => GetSample().Health,
@@ -46,16 +79,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
             "s",
             "Duration of the last attempt that succeeded, failed or timed out, by job_name."
         );
-        return Task.CompletedTask;
     }
-
-    /// <summary>Refreshes the node list, so that jobs are not evaluated against the last scrape's nodes.</summary>
-    public Task RefreshBeforeScrapeAsync(CancellationToken cancel) =>
-        UnexpiredSample is null ? warningProvider.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public void Dispose() => meter.Dispose();
 
     private Sample GetSample()
     {

@@ -104,7 +104,7 @@ internal static class NodeHost
                 config.ActorSettings.ClientTimeout
             ))
             .AddDcronMetrics(config.Name)
-            .AddJobMetrics()
+            .AddJobMetrics(exportsOverOtlp: config.Telemetry?.Metrics is not null)
             .AddDcronBackups()
             .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));

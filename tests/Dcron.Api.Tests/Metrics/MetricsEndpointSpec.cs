@@ -31,12 +31,19 @@ public sealed class MetricsEndpointSpec
         meter
             .CreateCounter<long>("dkron.job.executions.succeeded")
             .Add(3, new KeyValuePair<string, object?>("job_name", "backup"));
+        var failures = meter.CreateCounter<long>("dkron.job.executions.failed");
+        for (var job = 1; job < 2000; job++)
+            failures.Add(1, new KeyValuePair<string, object?>("job_name", $"job-{job}"));
+        var buckets = new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.125] };
+        meter.CreateHistogram("dcron.attempt.lateness", "s", advice: buckets).Record(0.1);
         using var http = new HttpClient();
         using var response = await http.GetAsync(new Uri(app.Urls.Single() + "/metrics"));
         var text = await response.Content.ReadAsStringAsync();
 
         Assert.Equal("text/plain", response.Content.Headers.ContentType!.MediaType);
         Assert.Matches("""dkron_job_executions_succeeded_total\{[^}]*job_name="backup"[^}]*\} 3""", text);
+        Assert.Contains("job_name=\"job-1999\"", text, StringComparison.Ordinal);
+        Assert.Contains("le=\"0.125\"", text, StringComparison.Ordinal);
         Assert.Contains("""service_name="dcron",service_instance_id="n1" """.TrimEnd(), text, StringComparison.Ordinal);
     }
 
