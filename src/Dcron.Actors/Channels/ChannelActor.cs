@@ -19,8 +19,7 @@ internal sealed class ChannelActor(
     private const int EventsPerSnapshot = 50;
 
     // Resend even without a change, so that a key file copied to one node reaches the others.
-    private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(10),
-        ConfirmationCheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(10);
 
     private readonly HashSet<ChannelKey> encryptionKeys = [];
     private readonly Dictionary<long, (ChannelsConfirmed State, long At)> confirmationsByNodeId = [];
@@ -155,7 +154,7 @@ internal sealed class ChannelActor(
         foreach (var node in recipients.Where(node => !IsNodeUpToDate(node) || IsResendDue(node)))
             node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. encryptionKeys]), Self);
         SendConfirmedOrTimedOutReplies(recipients);
-        Timer.WakeAt(Clock.Now() + ConfirmationCheckInterval);
+        Timer.WakeAtNextTick();
     }
 
     private bool IsResendDue(ChannelNode node) =>

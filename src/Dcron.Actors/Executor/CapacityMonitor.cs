@@ -10,12 +10,19 @@ internal sealed class CapacityMonitor(
     ILoggingAdapter log
 )
 {
+    // Reading /proc is the most expensive housekeeping of an idle executor.
+    private const int UpdatesSkippedWhenIdle = 9;
+
+    private int skippableUpdates;
     private long openFilesWhenIdle;
     private bool hasWarnedOfFileLimit;
 
     public void UpdateCapacity()
     {
+        if (skippableUpdates-- > 0 && ledger is { ArmedCount: 0, SlotsInUse: 0 })
+            return;
         var files = runners.MeasureOpenFiles(ComputeCapacity(files: null).RequiredFileDescriptors);
+        skippableUpdates = files is null ? UpdatesSkippedWhenIdle : 0;
         // Counting open files needs a file descriptor, so it can fail when none is left. In that case, keep the
         // capacity that the open-file limit has already reduced.
         var isLimitLowered = (ledger.Capacity.RequestPoolCapacity ?? ledger.Capacity).OpenFileLimit is not null;

@@ -36,6 +36,9 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
     private bool isMembershipTableAuthoritative;
     private Drains drains = Drains.None;
 
+    private bool IsAlone =>
+        members.Count == 1 && members.GetValueOrDefault(cluster.SelfAddress)?.Status == MemberStatus.Up;
+
     protected override void PreStart()
     {
         cluster.Subscribe(
@@ -65,6 +68,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
                 break;
             case ClusterEvent.IMemberEvent m:
                 OnMemberEvent(m);
+                (Context.System.Scheduler as SleepingScheduler)?.SetNodeAlone(IsAlone);
                 break;
             case ClusterEvent.UnreachableMember m:
                 OnUnreachable(m.Member);

@@ -12,6 +12,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
     private readonly TimeSpan resolution;
     private readonly ITimer timer;
     private long lastSequence;
+    private bool isNodeAlone;
     private bool isDisposed;
 
     public SleepingScheduler(Config config, ILoggingAdapter log)
@@ -32,6 +33,28 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
     public override TimeSpan HighResMonotonicClock => MonotonicClock;
 
     protected override DateTimeOffset TimeNow => clock.GetUtcNow();
+
+    /// <summary>While the node is alone, gossip and leader actions have nothing to do, so no task repeats more often
+    /// than the housekeeping tick. The configured intervals resume at once, so that joining and leaving stay
+    /// fast.</summary>
+    public void SetNodeAlone(bool isAlone)
+    {
+        lock (gate)
+        {
+            var resumes = isNodeAlone && !isAlone;
+            isNodeAlone = isAlone;
+            if (!resumes || isDisposed)
+                return;
+            var slowed = tasks.UnorderedItems.Where(item => item.Element.Interval < Clock.TickInterval).ToList();
+            foreach (var (task, _) in slowed)
+            {
+                tasks.Remove(task, out _, out _);
+                Enqueue(task, GetNextRepetition(task.Interval!.Value));
+            }
+
+            SetTimer();
+        }
+    }
 
     /// <summary>Runs the remaining one-time tasks early, as Akka's scheduler does, so that nothing waits for them
     /// forever.</summary>
@@ -105,7 +128,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
     // multiples of their interval, which lets them share wake-ups with each other and with the housekeeping tick.
     private TimeSpan GetNextRepetition(TimeSpan interval) =>
         interval <= Clock.TickInterval
-            ? RoundUp(MonotonicClock + TimeSpan.FromTicks(1), interval)
+            ? RoundUp(MonotonicClock + TimeSpan.FromTicks(1), isNodeAlone ? Clock.TickInterval : interval)
             : MonotonicClock + interval;
 
     private static TimeSpan RoundUp(TimeSpan time, TimeSpan step) =>

@@ -7,6 +7,7 @@ using Dcron.Actors.Settings;
 using Dcron.Core.Executor;
 using Dcron.Core.Health;
 using Dcron.Core.Primitives;
+using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Tests;
@@ -160,6 +161,31 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         Volatile.Write(ref limit, 4096);
         await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(1));
         Assert.Equal(1, (await GetAttemptsAsync(executor, "j11")).Running);
+    }
+
+    [Fact]
+    public void Measures_open_files_every_ten_seconds_while_idle_and_every_second_with_armed_attempts()
+    {
+        var measurements = 0;
+        var runners = new RunnerSet(Noop)
+        {
+            MeasureOpenFiles = _ =>
+            {
+                measurements++;
+                return null;
+            },
+        };
+        var ledger = new ExecutorLedger();
+        var monitor = new CapacityMonitor(ledger, runners, Settings, Sys.Log);
+
+        for (var second = 0; second < 11; second++)
+            monitor.UpdateCapacity();
+        Assert.Equal(2, measurements);
+
+        ledger.Arm(Attempt("job", Noon));
+        monitor.UpdateCapacity();
+        monitor.UpdateCapacity();
+        Assert.Equal(4, measurements);
     }
 
     [Theory]

@@ -51,6 +51,20 @@ public sealed class SleepingSchedulerSpec : IDisposable
     }
 
     [Fact]
+    public void Frequent_tasks_run_once_a_second_while_the_node_is_alone_and_resume_at_once()
+    {
+        Tasks.ScheduleRepeatedly(TimeSpan.FromMilliseconds(70), TimeSpan.FromMilliseconds(250), Record("a"));
+        Tasks.ScheduleOnce(TimeSpan.FromMilliseconds(1200), Record("once"));
+
+        scheduler.SetNodeAlone(true);
+        AdvanceInSteps(TimeSpan.FromMilliseconds(2100));
+        scheduler.SetNodeAlone(false);
+        AdvanceInSteps(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(["a 100", "a 1000", "once 1200", "a 2000", "a 2300", "a 2500", "a 2800", "a 3000"], runs);
+    }
+
+    [Fact]
     public void A_repeating_task_runs_once_after_a_freeze_and_no_more_after_it_is_cancelled()
     {
         using var cancelable = new Cancelable(Tasks);

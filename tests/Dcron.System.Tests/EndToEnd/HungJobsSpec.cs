@@ -10,13 +10,13 @@ public sealed class HungJobsSpec
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The open file limit is watched on Linux only.");
         await using var node = await OneNode.StartAsync("dcron.executor.max-running=1500");
         await new Command("prlimit", "--pid", $"{node.Process.Id}", "--nofile=1024:1024").OutputAsync();
-        await node.UntilAsync("the log names the limit", () =>
-            node.Process.Log.Contains("The open file limit of 1024 allows only", StringComparison.Ordinal)
-        );
 
         var hung = new { schedule = "* * * * * *", work = new { kind = "shell", command = "exec sleep 600" } };
         for (var i = 0; i < 30; i++)
             await node.Process.PutJobAsync($"hung-{i}", hung);
+        await node.UntilAsync("the log names the limit", () =>
+            node.Process.Log.Contains("The open file limit of 1024 allows only", StringComparison.Ordinal)
+        );
         await node.Process.PutJobAsync(
             "healthy",
             new { schedule = "@manually", work = new { kind = "shell", command = "true" } }
