@@ -19,6 +19,13 @@ public static unsafe partial class LibC
 
     public const int ExecuteAccess = 1; // X_OK
 
+    /// <summary>Returns the free pages of glibc's heap to the system. Other C libraries have no such call.</summary>
+    public static void TrimNativeHeap()
+    {
+        if (NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "malloc_trim", out var trim))
+            _ = ((delegate* unmanaged<nuint, int>)trim)(0);
+    }
+
     [LibraryImport("libc")]
     public static partial uint geteuid();
 
