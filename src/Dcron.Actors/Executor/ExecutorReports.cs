@@ -30,7 +30,7 @@ internal sealed class ExecutorReports(
 
     private readonly HistoryOutbox historyOutbox = new();
     private readonly List<Report> pendingReports = [];
-    private readonly ReportResendBackoff resendBackoff = new();
+    private readonly ResendBackoff resendBackoff = new(maxBackoff: TimeSpan.FromMinutes(1), Random.Shared);
 
     /// <summary>Whether a pending report answers a disarm order. A user's command may be waiting for that report, so it
     /// must not be delayed.</summary>

@@ -19,6 +19,12 @@ internal sealed class ExecutorLink : UntypedActor
     private const int MaxInFlightBatches = 8;
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>Below the default <c>arm-ahead</c>, so that a lost arm order is still resent in time.</summary>
+    private static readonly TimeSpan MaxResendBackoff = TimeSpan.FromSeconds(8);
+
+    /// <summary>Below <see cref="ResendBackoff.InitialBackoff"/>, after which executors resend a result.</summary>
+    private static readonly TimeSpan MaxAcknowledgementDelay = TimeSpan.FromSeconds(1);
+
     private readonly long term;
     private readonly IReadOnlyList<IActorRef> partitions;
     private readonly TimeProvider clock;
@@ -26,6 +32,7 @@ internal sealed class ExecutorLink : UntypedActor
     private readonly Queue<(Order Order, int Bytes)> queuedOrders = new();
     private readonly Queue<(OrderBatch Batch, int Bytes)> inFlightBatches = new();
     private readonly List<LedgerReport> ledgerParts = [];
+    private readonly ResendBackoff backoff = new(MaxResendBackoff, Random.Shared);
     private readonly WakeTimer resendTimer;
     private NodeInfo node;
     private ICanTell executor;
@@ -35,6 +42,10 @@ internal sealed class ExecutorLink : UntypedActor
     private bool isHandshakeComplete;
     private bool hasCompletedHandshakeBefore;
     private bool isDraining;
+    private bool isFlushRequested;
+
+    /// <summary>Whether an order that a user may be waiting for, such as a revocation, may be unacknowledged.</summary>
+    private bool hasUrgentOrder;
     private long lastBatchNumber;
     private long sessionNumber;
     private long lastCrontabReportNumber;
@@ -72,6 +83,7 @@ internal sealed class ExecutorLink : UntypedActor
                 executor.Tell(m.Orders, Self);
                 break;
             case FlushOrders:
+                isFlushRequested = false;
                 SendQueuedOrders();
                 break;
             case ExecutorMessage when isLinkedExecutor && !executor.Equals(Sender):
@@ -115,6 +127,7 @@ internal sealed class ExecutorLink : UntypedActor
                 break;
             case Wake:
                 ResendUnacknowledged();
+                SendQueuedOrders();
                 break;
             case ReportBatch m:
                 LogMisaddressedResults(m);
@@ -130,6 +143,7 @@ internal sealed class ExecutorLink : UntypedActor
     private void StartHandshake()
     {
         isHandshakeComplete = false;
+        hasUrgentOrder = false;
         lastBatchNumber = 0;
         queuedOrders.Clear();
         inFlightBatches.Clear();
@@ -137,12 +151,19 @@ internal sealed class ExecutorLink : UntypedActor
         // Based on the clock, so that the session number increases even if this actor restarts.
         sessionNumber = Math.Max(sessionNumber + 1, clock.Now().UtcTicks);
         SendHello();
+        ScheduleResend(isRepeat: false);
     }
 
-    private void SendHello()
-    {
+    private void SendHello() =>
         executor.Tell(new Hello(term, node.Incarnation, sessionNumber) { AwaitsReturn = true }, Self);
-        resendTimer.WakeAt(clock.Now() + ResendInterval);
+
+    // Linked executors back off, because thousands of them would otherwise turn a delay into an overload. They rarely
+    // need a resend, since a broken connection normally leads to a new handshake.
+    private void ScheduleResend(bool isRepeat)
+    {
+        var now = clock.Now();
+        backoff.ScheduleNext(isRepeat, now);
+        resendTimer.WakeAt(isLinkedExecutor && !hasUrgentOrder ? backoff.NextResendAt : now + ResendInterval);
     }
 
     // A ledger's parts come in order. A repeated hello is answered by the whole ledger again, from its first part.
@@ -198,11 +219,28 @@ internal sealed class ExecutorLink : UntypedActor
     {
         if (!isHandshakeComplete)
             return;
-        // Send through the mailbox, so that orders already queued there join the same batch.
-        if (queuedOrders.Count == 0)
-            Self.Tell(FlushOrders.Instance);
+        if (!hasUrgentOrder && orders.Any(order => order is not (Order.Arm or Order.Acknowledge)))
+        {
+            hasUrgentOrder = true;
+            if (isLinkedExecutor)
+                ScheduleResend(isRepeat: false);
+        }
+
+        // A linked executor's batch often has a single order, so acknowledgements wait for the next batch.
+        if (!isLinkedExecutor || isDraining || orders.Any(order => order is not Order.Acknowledge))
+            RequestFlush();
+        else if (queuedOrders.Count == 0 && inFlightBatches.Count == 0)
+            resendTimer.WakeAt(clock.Now() + MaxAcknowledgementDelay);
         foreach (var order in orders)
             queuedOrders.Enqueue(isLinkedExecutor || isRemote ? ReplaceOrderIfOversized(order) : (order, 0));
+    }
+
+    // Sends through the mailbox, so that orders already queued there join the same batch.
+    private void RequestFlush()
+    {
+        if (!isFlushRequested)
+            Self.Tell(FlushOrders.Instance);
+        isFlushRequested = true;
     }
 
     // Batches are delivered in order, so one that never arrives would block all later ones.
@@ -223,7 +261,7 @@ internal sealed class ExecutorLink : UntypedActor
 
     private void SendQueuedOrders()
     {
-        // Unconfirmed batches are repeated every second, and a link disconnects when too many bytes wait to be sent.
+        // Unconfirmed batches are resent, and a link disconnects when too many bytes wait to be sent.
         while (
             queuedOrders.Count > 0
             && inFlightBatches.Count < MaxInFlightBatches
@@ -243,17 +281,21 @@ internal sealed class ExecutorLink : UntypedActor
         var batch = new OrderBatch(term, node.Incarnation, ++lastBatchNumber, orders);
         inFlightBatches.Enqueue((batch, bytes));
         executor.Tell(batch, Self);
-        resendTimer.WakeAt(clock.Now() + ResendInterval);
+        if (inFlightBatches.Count == 1)
+            ScheduleResend(isRepeat: false);
     }
 
     private void OnBatchesAcknowledged(long through)
     {
-        if (!isHandshakeComplete)
+        if (!inFlightBatches.TryPeek(out var oldest) || oldest.Batch.SequenceNumber > through)
             return;
         while (inFlightBatches.TryPeek(out var sent) && sent.Batch.SequenceNumber <= through)
             inFlightBatches.Dequeue();
         SendQueuedOrders();
-        if (inFlightBatches.Count == 0)
+        hasUrgentOrder &= inFlightBatches.Count > 0;
+        if (inFlightBatches.Count > 0)
+            ScheduleResend(isRepeat: false);
+        else
             resendTimer.WakeAt(null);
     }
 
@@ -264,7 +306,7 @@ internal sealed class ExecutorLink : UntypedActor
         foreach (var (batch, _) in inFlightBatches)
             executor.Tell(batch, Self);
         if (!isHandshakeComplete || inFlightBatches.Count > 0)
-            resendTimer.WakeAt(clock.Now() + ResendInterval);
+            ScheduleResend(isRepeat: true);
     }
 
     private void DistributeReports(ImmutableArray<Report> reports)
@@ -326,6 +368,7 @@ internal sealed class ExecutorLink : UntypedActor
     private void RouteViaGateway(IActorRef? gateway)
     {
         isLinkedExecutor = true;
+        ScheduleResend(isRepeat: false);
         if (gateway is not null && !executor.Equals(gateway))
         {
             executor = gateway;
@@ -349,6 +392,8 @@ internal sealed class ExecutorLink : UntypedActor
         if (isDraining)
             return;
         isDraining = true;
+        // The executor's shutdown waits for the acknowledgements of its results.
+        SendQueuedOrders();
         if (term != LocalPlannerTerm)
             log.Info("Executor {0} is draining: withdrawing its armed attempts.", node.Name);
         TellPartitions(new NodeLeaving(node.Incarnation));

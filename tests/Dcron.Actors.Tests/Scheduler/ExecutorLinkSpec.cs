@@ -164,6 +164,87 @@ public sealed class ExecutorLinkSpec : TestKit
         await AssertNoMessageAsync(executor);
     }
 
+    [Fact]
+    public async Task Backs_off_from_a_linked_executor_until_it_acknowledges_a_batch()
+    {
+        await ConnectAsLinkedExecutorAsync();
+        link.Tell(new SendOrders(session, [Arm(1, 0)]));
+        await ExpectBatchesAsync(1);
+        link.Tell(new SendOrders(session, [Arm(2, 0)]));
+        await ExpectBatchesAsync(1);
+
+        foreach (var seconds in new[] { 2, 4, 8, 8 })
+        {
+            await AdvanceAsync(seconds * 0.7);
+            await AssertNoMessageAsync(executor);
+            await AdvanceAsync(seconds * 0.3);
+            Assert.Equal([(1, 1), (2, 1)], await ExpectBatchesAsync(2));
+        }
+
+        link.Tell(new OrdersTaken(Term, Node.Incarnation, 1), executor.Ref);
+        await AdvanceAsync(2);
+        Assert.Equal([(2, 1)], await ExpectBatchesAsync(1));
+    }
+
+    [Fact]
+    public async Task Backs_off_the_handshake_with_a_linked_executor()
+    {
+        var hello = await ExpectHelloAsync();
+        RouteViaGateway();
+
+        await AdvanceAsync(2);
+        Assert.Equal(hello, await ExpectHelloAsync());
+        await AdvanceAsync(2);
+        await AssertNoMessageAsync(executor);
+    }
+
+    [Fact]
+    public async Task A_revocation_is_sent_at_once_and_suspends_the_backoff()
+    {
+        await ConnectAsLinkedExecutorAsync();
+        link.Tell(new SendOrders(session, [Arm(1, 0)]));
+        await AdvanceAsync(2);
+        Assert.Equal([(1, 1), (1, 1)], await ExpectBatchesAsync(2));
+
+        SendDisarmOrders(1);
+        Assert.Equal([(2, 1)], await ExpectBatchesAsync(1));
+        for (var i = 0; i < 3; i++)
+        {
+            await AdvanceAsync(1);
+            Assert.Equal([(1, 1), (2, 1)], await ExpectBatchesAsync(2));
+        }
+
+        link.Tell(new OrdersTaken(Term, Node.Incarnation, 2), executor.Ref);
+        link.Tell(new SendOrders(session, [Arm(2, 0)]));
+        await ExpectBatchesAsync(1);
+        await AdvanceAsync(1);
+        await AssertNoMessageAsync(executor);
+    }
+
+    [Theory]
+    [InlineData("order", 3)]
+    [InlineData("timeout", 2)]
+    [InlineData("drain", 2)]
+    public async Task Acknowledgements_for_a_linked_executor_wait_for(string trigger, int orders)
+    {
+        await ConnectAsLinkedExecutorAsync();
+        for (var i = 0; i < 2; i++)
+        {
+            link.Tell(new SendOrders(session, [new Order.Acknowledge(Entry(i).Id)]));
+            await AdvanceAsync(0.4);
+        }
+
+        await AssertNoMessageAsync(executor);
+        if (trigger == "order")
+            link.Tell(new SendOrders(session, [Arm(1, 0)]));
+        else if (trigger == "drain")
+            link.Tell(new DrainNotice(Term, Node.Incarnation), executor.Ref);
+        else
+            await AdvanceAsync(0.2);
+
+        Assert.Equal([(1, orders)], await ExpectBatchesAsync(1));
+    }
+
     // A message that is too large for remoting would be resent forever and block all later ones.
     [Fact]
     public async Task Splits_large_orders_across_batches_by_size()
@@ -341,9 +422,19 @@ public sealed class ExecutorLinkSpec : TestKit
     private async Task ConnectAsLinkedExecutorAsync()
     {
         await ConnectAsync();
+        RouteViaGateway();
+    }
+
+    private void RouteViaGateway() =>
         link.Tell(
             new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), executor.Ref)
         );
+
+    private async Task AdvanceAsync(double seconds)
+    {
+        await DrainMailboxAsync();
+        clock.Advance(TimeSpan.FromMilliseconds(Math.Round(seconds * 1000)));
+        await DrainMailboxAsync();
     }
 
     private void SendDisarmOrders(int orders) =>
