@@ -55,12 +55,20 @@ internal static class History
         ];
     }
 
-    public static async Task<Runs> GetRunStatisticsAsync(NodeUnderTest node, Window window)
+    public static async Task<Runs> GetRunStatisticsAsync(NodeUnderTest node, Window window) =>
+        (await GetTimelineAsync(node, window, window.DurationSeconds))[0];
+
+    /// <summary>Returns the statistics of each step of the window, oldest first.</summary>
+    public static async Task<List<Runs>> GetTimelineAsync(NodeUnderTest node, Window window, int stepSeconds)
     {
         var chart = await node.Http.GetFromJsonAsync<JsonElement>(
-            $"api/timeline?from={FormatTime(window.StartUnixSeconds)}&to={FormatTime(window.EndUnixSeconds)}&step={window.DurationSeconds}s"
+            $"api/timeline?from={FormatTime(window.StartUnixSeconds)}&to={FormatTime(window.EndUnixSeconds)}&step={stepSeconds}s"
         );
-        var step = chart.GetProperty("items")[0];
+        return [.. chart.GetProperty("items").EnumerateArray().Select(ParseStep)];
+    }
+
+    private static Runs ParseStep(JsonElement step)
+    {
         return new Runs(
             step.GetProperty("outcomes").TryGetProperty("Succeeded", out var ran) ? ran.GetInt64() : 0,
             GetLateness("median"),

@@ -9,6 +9,9 @@ internal sealed class LinkedExecutors(int executorCount, int jobCount, Timing ti
     /// <summary>With three connections per executor, a process stays below 4,096 open files.</summary>
     private const int ExecutorsPerProcess = 1250;
 
+    /// <summary>A second is on time if all its due times ran, with a p99 lateness below the jobs' interval.</summary>
+    private const int OnTimeMillis = 1000;
+
     public override string Title => $"links: {executorCount:#,0} simulated executors, {jobCount:#,0} fires a second";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
@@ -44,7 +47,7 @@ internal sealed class LinkedExecutors(int executorCount, int jobCount, Timing ti
                 ProcessStats.ReadResidentMiB(schedulers.FirstNode.RunningProcessId),
                 "MiB"
             );
-            await MeasureFailoverAsync(schedulers, crowds, report);
+            await MeasureFailoverAsync(node, schedulers, crowds, report);
         }
         finally
         {
@@ -74,14 +77,19 @@ internal sealed class LinkedExecutors(int executorCount, int jobCount, Timing ti
         }
     }
 
-    private async Task MeasureFailoverAsync(Schedulers schedulers, List<SimulatedExecutors> crowds, Report report)
+    private async Task MeasureFailoverAsync(
+        NodeUnderTest node,
+        Schedulers schedulers,
+        List<SimulatedExecutors> crowds,
+        Report report
+    )
     {
         foreach (var crowd in crowds)
             await crowd.ResetHellosAsync();
         // Lengthen the window, so that it also covers due times that were not yet armed when the failover began.
         var window = new Timing(
             TimeSpan.Zero,
-            timing.MeasurementSeconds + (int)timing.WarmUpTime.TotalSeconds
+            timing.MeasurementSeconds + (2 * (int)timing.WarmUpTime.TotalSeconds)
         ).CreateNextWindow();
         await window.WaitForStartAsync();
         var since = Stopwatch.StartNew();
@@ -91,6 +99,11 @@ internal sealed class LinkedExecutors(int executorCount, int jobCount, Timing ti
         report.AddFigure("from kill -9 until the next scheduler has reached all", since.Elapsed.TotalSeconds, "s");
         await window.WaitForEndAsync();
         await schedulers.ReportRunsAsync(report, "takeover", jobCount, window);
+        var seconds = await History.GetTimelineAsync(node, window, stepSeconds: 1);
+        var lateFor =
+            1 + seconds.FindLastIndex(s => s.SucceededCount < jobCount || s.LatenessP99Millis >= OnTimeMillis);
+        var recovery = lateFor < seconds.Count ? lateFor : double.PositiveInfinity;
+        report.AddFigure("takeover: from kill -9 until on time again", recovery, "s", below: 16);
         report.AddFigure(
             "takeover: executors that are up",
             await schedulers.CountExecutorsUpAsync(),

@@ -39,8 +39,7 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-            // Minimize the process's CPU use, because real executors would run on other machines. Collect garbage
-            // rarely, because each collection scans one thread per executor.
+            // Minimize the process's CPU use, because real executors would run on other machines.
             Environment =
             {
                 ["DOTNET_GCgen0size"] = "10000000",
@@ -84,6 +83,7 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
         var common = DcronSettings.FromConfig(config.Hocon) with { StartLedgerPath = null };
         var greeted = new ConcurrentDictionary<int, bool>();
         var missing = count;
+        var executorClock = new ThreadlessClock();
         foreach (var number in Enumerable.Range(first, count))
         {
             var settings = common with { NodeName = $"worker-{number:00000}" };
@@ -93,10 +93,20 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
                 settings,
                 config.Tags.Add("pool", $"p{number % PoolCount}").Add("rack", $"r{number / 40}")
             );
-            var runners = new RunnerSet(new NoopRunner());
+            // Reading /proc once a second for every executor would take a third of a core.
+            var runners = new RunnerSet(new NoopRunner()) { MeasureOpenFiles = _ => null };
             var executor = system.ActorOf(
                 Props.Create(() =>
-                    new ExecutorActor(settings, self.Process, peers, runners, clock, new BootClock(), null, null)
+                    new ExecutorActor(
+                        settings,
+                        self.Process,
+                        peers,
+                        runners,
+                        executorClock,
+                        new BootClock(),
+                        null,
+                        null
+                    )
                 )
             );
             var uplink = new UplinkDependencies(
@@ -125,4 +135,8 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
                 Console.WriteLine();
         }
     }
+
+    /// <summary>With the system clock, each executor would have its own timer thread. Thousands of those starve the
+    /// scheduler nodes of CPU.</summary>
+    private sealed class ThreadlessClock : TimeProvider;
 }
