@@ -34,9 +34,13 @@ public sealed class StoredMemberListSpec
     }
 
     [Fact]
-    public void Stores_the_interval_of_a_heartbeat()
+    public void Stores_the_interval_and_the_lease_trace_of_a_heartbeat()
     {
-        var beat = StoredMemberList.DeserializeHeartbeat(HeartbeatJson) with { Interval = TimeSpan.FromSeconds(0.5) };
+        var beat = StoredMemberList.DeserializeHeartbeat(HeartbeatJson) with
+        {
+            Interval = TimeSpan.FromSeconds(0.5),
+            LeaseTrace = new LeaseTrace(2, TimeSpan.Zero),
+        };
 
         Assert.Equal(beat, StoredMemberList.DeserializeHeartbeat(StoredMemberList.SerializeHeartbeat(beat)));
     }

@@ -64,7 +64,7 @@ internal sealed class AttemptStarter(
         // second.
         for (
             var left = MaxStartsPerRound;
-            left > 0 && CanStartAttempts && TryTakeDueBatch(Math.Min(left, ledger.Capacity.SlotLimit));
+            left > 0 && TryTakeDueBatch(Math.Min(left, ledger.Capacity.SlotLimit));
             left -= dueBatch.Count
         )
         {
@@ -207,7 +207,11 @@ internal sealed class AttemptStarter(
     private bool TryTakeDueBatch(int max)
     {
         dueBatch.Clear();
+        // Read the time before checking the lease, so that a freeze in between cannot start attempts that became due
+        // after the lease had expired.
         var now = clock.Now();
+        if (!CanStartAttempts)
+            return false;
         while (dueBatch.Count < max && ledger.StartNextDue(now) is { } start)
         {
             dueBatch.Add(start);

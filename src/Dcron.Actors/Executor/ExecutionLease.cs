@@ -6,7 +6,7 @@ namespace Dcron.Actors.Executor;
 /// Without a table, the side that would survive a split must confirm: a majority, or half including the lowest address.
 /// The lease counts from the request, on a clock that includes suspend, so a response that was buffered while this
 /// process was frozen grants nothing.</summary>
-internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
+internal sealed class ExecutionLease(TimeSpan length, IBootClock clock, TimeProvider wallClock)
 {
     private readonly long length = (long)length.TotalMilliseconds;
     private readonly Dictionary<Address, Confirmation> confirmationsByNode = [];
@@ -14,6 +14,8 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     private IReadOnlyList<Address> schedulersIncludingJoining = [];
     private long? validFrom;
     private long? firstRequestAt;
+    private long lastClockJumpAt = long.MinValue;
+    private (DateTimeOffset Time, long Timestamp) lastClockReading = (wallClock.GetUtcNow(), wallClock.GetTimestamp());
 
     /// <summary>Updates the set of scheduler nodes and returns the timestamp for the next request.</summary>
     /// <param name="schedulers">All scheduler-role members as this node sees them, reachable or not, the lowest address
@@ -26,6 +28,7 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         foreach (var gone in confirmationsByNode.Keys.Except(schedulersIncludingJoining).ToList())
             confirmationsByNode.Remove(gone);
         validFrom = ComputeValidFrom();
+        DetectClockJump();
         var now = clock.ElapsedMilliseconds;
         firstRequestAt ??= now;
         return now;
@@ -34,7 +37,14 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     /// <summary>Whether there is no valid lease although the first request is at least one lease period old.</summary>
     public bool IsRenewalOverdue => !IsValid && firstRequestAt is { } at && clock.ElapsedMilliseconds - at >= length;
 
-    public bool IsValid => validFrom is { } at && clock.ElapsedMilliseconds - at < length;
+    public bool IsValid
+    {
+        get
+        {
+            DetectClockJump();
+            return validFrom is { } at && at >= lastClockJumpAt && clock.ElapsedMilliseconds - at < length;
+        }
+    }
 
     /// <param name="stamp">The timestamp of the answered request.</param>
     public void RecordConfirmation(Address by, long stamp, MembershipVerdict verdict = default)
@@ -50,6 +60,17 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
         var tableReadAt = verdict.HasMembershipTable && !verdict.IsExecutorMember ? null : readAt;
         confirmationsByNode[by] = new(stamp, verdict.HasMembershipTable, verdict.IsExecutorMember, tableReadAt);
         validFrom = ComputeValidFrom();
+    }
+
+    // Some hypervisors stop the boot clock while a machine is paused, and then set its wall clock forward. The attempts
+    // that become due by that jump may have moved, so they need a lease that began after it.
+    private void DetectClockJump()
+    {
+        var (time, timestamp) = lastClockReading;
+        lastClockReading = (wallClock.GetUtcNow(), wallClock.GetTimestamp());
+        var jump = lastClockReading.Time - time - wallClock.GetElapsedTime(timestamp, lastClockReading.Timestamp);
+        if (jump > Instants.MaxClockSkew)
+            lastClockJumpAt = clock.ElapsedMilliseconds;
     }
 
     private long? ComputeValidFrom() =>

@@ -77,7 +77,7 @@ internal sealed class ExecutorActor : UntypedActor
         orphans = new OrphanMonitor(settings.OrphanedCommandPolicy, clock, ended =>
             actor.Tell(ended, ActorRefs.NoSender)
         );
-        var lease = new ExecutionLease(settings.LeaseDuration, bootClock);
+        var lease = new ExecutionLease(settings.LeaseDuration, bootClock, clock);
         timer = WakeTimer.CreateHighPrecision(clock, Self);
         this.crontabs = new ExecutorCrontabs(crontabs, ledger, connection, peers, settings);
         capacityMonitor = new CapacityMonitor(ledger, runners, settings, log);

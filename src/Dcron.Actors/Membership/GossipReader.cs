@@ -75,5 +75,8 @@ internal sealed class GossipReader
                 MemberStatus.Leaving or MemberStatus.Exiting => GossipMemberStatus.Leaving,
                 _ => GossipMemberStatus.Down,
             }
-        );
+        )
+        {
+            LeaseDuration = NodeRoles.DecodeLeaseDuration(member.Roles),
+        };
 }

@@ -114,7 +114,7 @@ internal sealed class MembershipActor : UntypedActor
                 OnSchedulerPortClosed(m);
                 break;
             case CompleteLeaseConfirmation m:
-                var verdict = coordinator.GetLeaseVerdict(m.Confirmation.Recipient, TimeSinceBoot);
+                var verdict = coordinator.AnswerLeaseRequest(m.Confirmation.Recipient, TimeSinceBoot, m.ClockOffset);
                 Sender.Tell(m.Confirmation with { MembershipStatus = verdict });
                 break;
             case AskMembership m:
@@ -153,7 +153,7 @@ internal sealed class MembershipActor : UntypedActor
         isPolling = true;
         shouldPollAgain = false;
         pollStartedAt = TimeSinceBoot;
-        var own = new StoreHeartbeat(self, ++heartbeatCount, coordinator.IsMember, coordinator.HeartbeatInterval);
+        var own = coordinator.CreateHeartbeat(++heartbeatCount, pollStartedAt);
         _ = AskAsync(own, pollStartedAt).PipeTo(Self);
 
         async Task<PollCompleted> AskAsync(StoreHeartbeat beat, TimeSpan asked)
@@ -194,6 +194,8 @@ internal sealed class MembershipActor : UntypedActor
             coordinator.RecordObservation(look);
             RunCoordinatorSteps();
             ConfirmCrashesByHeartbeat();
+            foreach (var expired in coordinator.TakeExpiredLeases(TimeSinceBoot, clock.Now()))
+                CrashDetector.Tell(new NodeDied(expired.Process, expired.StoppedBy));
             AnswerPendingChecks(look);
         }
         else if (!isStoreUnavailable)

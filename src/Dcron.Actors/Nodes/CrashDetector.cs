@@ -76,6 +76,9 @@ internal sealed class CrashDetector : UntypedActor
             case MembershipMode m:
                 isMembershipTableAuthoritative = m.IsTableAuthoritative;
                 break;
+            // A crash is confirmed before the lease expires, and gives the more exact stop time.
+            case NodeDied m when votes.ConfirmedDeaths.Any(known => known.Node == m.Node):
+                break;
             case NodeDied m:
                 DeclareDead(m);
                 break;
@@ -196,8 +199,8 @@ internal sealed class CrashDetector : UntypedActor
 internal sealed record AskDead;
 
 /// <summary>
-/// A process has certainly died or has reported its stop, so it starts nothing more, even with a valid lease. Also
-/// published on the event stream.
+/// A process starts nothing more: it has certainly died, has reported its stop, or was downed and its last lease has
+/// expired. Also published on the event stream.
 /// </summary>
 /// <param name="StoppedNoLaterThan">The process started nothing after this time, by its own clock. Null if unknown.</param>
 internal sealed record NodeDied(Incarnation Node, DateTimeOffset? StoppedNoLaterThan);

@@ -130,7 +130,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         if (membership is null)
             Sender.Tell(pulse);
         else
-            membership.Forward(new CompleteLeaseConfirmation(pulse));
+            membership.Forward(new CompleteLeaseConfirmation(pulse, offset));
     }
 
     private static bool MayHoldLease(Member member) =>

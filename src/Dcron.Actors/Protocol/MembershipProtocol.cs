@@ -16,7 +16,8 @@ internal sealed record MembershipVerified(MemberList? MembershipTable);
 
 /// <summary>Node directory to membership actor: a lease confirmation for a member executor, to be completed from the
 /// membership table.</summary>
-internal sealed record CompleteLeaseConfirmation(Pulse Confirmation);
+/// <param name="ClockOffset">How far the executor's clock is ahead of this node's.</param>
+internal sealed record CompleteLeaseConfirmation(Pulse Confirmation, TimeSpan ClockOffset = default);
 
 /// <summary>Node directory to membership actor: an operator asked to down these nodes.</summary>
 internal sealed record RemovalRequested(IReadOnlyCollection<Incarnation> Nodes, string Reason);

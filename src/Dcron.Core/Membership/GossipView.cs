@@ -47,7 +47,11 @@ public sealed record GossipMember(
     bool IsScheduler,
     bool UsesMembershipTable,
     GossipMemberStatus Status
-);
+)
+{
+    /// <summary>The duration of its execution lease, or null if it advertises none.</summary>
+    public TimeSpan? LeaseDuration { get; init; }
+}
 
 public enum GossipMemberStatus
 {

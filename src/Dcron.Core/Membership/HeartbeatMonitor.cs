@@ -32,6 +32,9 @@ internal sealed class HeartbeatMonitor(Incarnation self)
     {
         var completedAt = observation.StartedAt + observation.Duration;
         var isUninterrupted = IsUninterrupted(observation);
+        var hasGap = observation.StartedAt - lastReadCompletedAt > MembershipCoordinator.MaxObservationAge;
+        // Heartbeats are not flushed to disk, so a store that was unavailable may have lost the last ones.
+        var mayHaveLostHeartbeats = hasGap || FindNextOwnHeartbeat(observation) is null;
         var before = new Dictionary<Incarnation, TrackedHeartbeat>(heartbeatsByProcess);
         heartbeatsByProcess.Clear();
         foreach (var beat in observation.Heartbeats)
@@ -44,11 +47,12 @@ internal sealed class HeartbeatMonitor(Incarnation self)
                 hasMoved ? observation.StartedAt : previousMove,
                 isKnown && !hasMoved && isUninterrupted
                     ? known.OverdueAt
-                    : completedAt + beat.Interval + MaxHeartbeatDelay
+                    : completedAt + beat.Interval + MaxHeartbeatDelay,
+                isKnown && !hasMoved && !mayHaveLostHeartbeats ? known.WrittenBy : completedAt
             );
         }
 
-        if (observation.StartedAt - lastReadCompletedAt > MembershipCoordinator.MaxObservationAge)
+        if (hasGap)
             ReadsResumedAt = observation.StartedAt;
         lastReadCompletedAt = completedAt;
         observationTimes.Add(observation.StartedAt);
@@ -79,17 +83,31 @@ internal sealed class HeartbeatMonitor(Incarnation self)
     public TimeSpan? FindNextOverdueTime(TimeSpan after) =>
         heartbeatsByProcess.Values.Select(s => s.OverdueAt).Where(at => at > after).Min();
 
-    // Each poll increments this node's count, so a step of one shows that no poll has failed and that the store applies
-    // writes. A node that must not be downed early does not down others early either.
+    /// <summary>The trace in a process's latest heartbeat, and a time by which that heartbeat was written.</summary>
+    public (LeaseTrace Trace, TimeSpan WrittenBy)? FindLeaseTrace(Incarnation process) =>
+        heartbeatsByProcess.TryGetValue(process, out var known) && known.Beat.LeaseTrace is { } trace
+            ? (trace, known.WrittenBy)
+            : null;
+
+    // A node that must not be downed early does not down others early either.
     private bool IsUninterrupted(MembershipObservation observation) =>
         observation.Duration < InterruptionThreshold
         && observation.StartedAt - lastReadCompletedAt < InterruptionThreshold
-        && heartbeatsByProcess.TryGetValue(self, out var own)
-        && observation.Heartbeats.Any(b =>
-            b.Node.Process == self && b.Count == own.Beat.Count + 1 && b.Interval is not null
-        );
+        && FindNextOwnHeartbeat(observation) is { Interval: not null };
+
+    // Each poll increments this node's count, so a step of one shows that no poll has failed and that the store applies
+    // writes.
+    private StoreHeartbeat? FindNextOwnHeartbeat(MembershipObservation observation) =>
+        heartbeatsByProcess.TryGetValue(self, out var own)
+            ? observation.Heartbeats.FirstOrDefault(b => b.Node.Process == self && b.Count == own.Beat.Count + 1)
+            : null;
 
     /// <param name="OverdueAt">Counted from the end of the first read that showed this heartbeat, because it may have
     /// been written that late. An interruption restarts the count. Null if the heartbeat has no interval.</param>
-    private readonly record struct TrackedHeartbeat(StoreHeartbeat Beat, TimeSpan? MovedAt, TimeSpan? OverdueAt);
+    private readonly record struct TrackedHeartbeat(
+        StoreHeartbeat Beat,
+        TimeSpan? MovedAt,
+        TimeSpan? OverdueAt,
+        TimeSpan WrittenBy
+    );
 }

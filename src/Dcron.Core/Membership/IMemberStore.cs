@@ -7,7 +7,8 @@ public interface IMemberStore : IAsyncDisposable
     /// <summary>A description of the store, for messages.</summary>
     string Description { get; }
 
-    /// <summary>Writes this node's heartbeat, and reads the membership table and all heartbeats, in one call.</summary>
+    /// <summary>Writes this node's heartbeat, and reads the membership table and all heartbeats. These steps are atomic
+    /// or take effect in that order, which <see cref="LeaseTracker"/> relies on.</summary>
     /// <param name="own">This node's heartbeat, or null to only read.</param>
     Task<StoredMembers> HeartbeatAndReadAsync(StoreHeartbeat? own, CancellationToken cancel);
 

@@ -48,6 +48,7 @@ public sealed class MembershipCoordinator(
         stableAfter == TimeSpan.FromSeconds(5) && acceptableHeartbeatPause <= TimeSpan.FromSeconds(3);
 
     private readonly HeartbeatMonitor heartbeats = new(self.Process);
+    private readonly LeaseTracker leases = new();
     private readonly DowningPolicy downingPolicy = new();
     private readonly GossipSplitDetector splitDetector = new(self);
     private readonly RevocationCheck revocationCheck = new();
@@ -79,8 +80,7 @@ public sealed class MembershipCoordinator(
     /// majority rule applies instead.</summary>
     public bool IsTableAuthoritative => Table is not null && gossip.AllUseMembershipTable;
 
-    /// <summary>The <see cref="StoreHeartbeat.Interval"/> of this node's heartbeats.</summary>
-    public TimeSpan? HeartbeatInterval =>
+    private TimeSpan? HeartbeatInterval =>
         allowsEarlyDowning && Table is { Members.Length: > 1 } ? EarlyDowningPollInterval : null;
 
     private TimeSpan IdlePollInterval => HeartbeatInterval ?? PollInterval;
@@ -98,6 +98,12 @@ public sealed class MembershipCoordinator(
         return heartbeats.FindNextOverdueTime(lastStartedAt) is { } overdueAt && overdueAt < next ? overdueAt : next;
     }
 
+    public StoreHeartbeat CreateHeartbeat(long count, TimeSpan now) =>
+        new(self, count, IsMember, HeartbeatInterval)
+        {
+            LeaseTrace = Table is { } table && IsTableAuthoritative ? leases.CreateTrace(table, now) : null,
+        };
+
     public void RecordGossip(GossipView seen, TimeSpan now)
     {
         gossip = seen;
@@ -107,6 +113,7 @@ public sealed class MembershipCoordinator(
         if (IsMember && !isLeaving)
             hasLegacySchedulers = !seen.AllUseMembershipTable;
         downingPolicy.RecordGossip(seen, now);
+        leases.RecordGossip(seen, now);
     }
 
     public void RecordObservation(MembershipObservation seen)
@@ -142,7 +149,13 @@ public sealed class MembershipCoordinator(
 
         Table = seen.Table;
         wasInTable |= Table?.Contains(self.Process) == true;
+        var isTrusted = IsTableAuthoritative && storeRollbackReason is null;
+        leases.RecordRead(isTrusted ? Table : null, heartbeats, seen.StartedAt + seen.Duration);
     }
+
+    /// <inheritdoc cref="LeaseTracker.TakeExpiredLeases"/>
+    public ImmutableArray<ExpiredLease> TakeExpiredLeases(TimeSpan now, DateTimeOffset at) =>
+        leases.TakeExpiredLeases(now, at);
 
     /// <summary>Records the result of <see cref="MembershipStep.ReadRevocations"/>: null if it failed.</summary>
     public void RecordRevocations(RevokedNodes? read, TimeSpan now) => revocationCheck.RecordRead(read, now);
@@ -207,7 +220,16 @@ public sealed class MembershipCoordinator(
     }
 
     /// <summary>This node's answer to an executor's request for an execution lease.</summary>
-    public MembershipVerdict GetLeaseVerdict(Incarnation executor, TimeSpan now)
+    /// <param name="clockLead">How far the executor's wall clock is ahead of this node's.</param>
+    public MembershipVerdict AnswerLeaseRequest(Incarnation executor, TimeSpan now, TimeSpan clockLead = default)
+    {
+        var verdict = GetLeaseVerdict(executor, now);
+        if (verdict.IsExecutorMember || !verdict.HasMembershipTable)
+            leases.RecordConfirmation(executor, clockLead, now);
+        return verdict;
+    }
+
+    private MembershipVerdict GetLeaseVerdict(Incarnation executor, TimeSpan now)
     {
         if (Table is not { } list || !IsTableAuthoritative)
             return MembershipVerdict.NoMembershipTable;

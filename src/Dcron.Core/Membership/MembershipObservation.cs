@@ -21,4 +21,14 @@ public sealed record MembershipObservation(
 /// <param name="IsInCluster">Whether the node is in a cluster, rather than searching for one.</param>
 /// <param name="Interval">The longest time until the node's next heartbeat, which lets other nodes down it early if
 /// none follows. Null if the node must not be downed early, as with releases before 0.4.0.</param>
-public sealed record StoreHeartbeat(ListedNode Node, long Count, bool IsInCluster, TimeSpan? Interval = null);
+public sealed record StoreHeartbeat(ListedNode Node, long Count, bool IsInCluster, TimeSpan? Interval = null)
+{
+    /// <summary>Null if no table decides membership, and with releases before 0.4.0.</summary>
+    public LeaseTrace? LeaseTrace { get; init; }
+}
+
+/// <summary>A scheduler node's statement that it has stopped confirming the leases of downed nodes.</summary>
+/// <param name="TableNumber">The version of the table that it has read.</param>
+/// <param name="ConfirmationAge">For at least this long, it has confirmed no node that this table lists as
+/// downed.</param>
+public sealed record LeaseTrace(long TableNumber, TimeSpan ConfirmationAge);

@@ -48,6 +48,14 @@ public static class NodeRoles
     public static ImmutableSortedDictionary<string, string> DecodeSettings(IEnumerable<string> encoded) =>
         ParsePairs(encoded, SettingPrefix);
 
+    /// <summary>The duration of the node's execution lease, or null if it advertises none.</summary>
+    public static TimeSpan? DecodeLeaseDuration(IEnumerable<string> encoded)
+    {
+        const string prefix = SettingPrefix + "dcron.executor.warrant=";
+        var text = encoded.FirstOrDefault(r => r.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
+        return DurationText.TryParse(text, out var duration) ? duration : null;
+    }
+
     /// <summary>Advertised by a scheduler node that maintains the membership table in the store.</summary>
     public static readonly KeyValuePair<string, string> MembershipTableCapability = new("membership", "list");
 

@@ -3,6 +3,10 @@ namespace Dcron.Core.Primitives;
 /// <summary>Parses RFC 3339 timestamps with any offset, and formats them in UTC.</summary>
 public static partial class Instants
 {
+    /// <summary>How far a lost node's clock may have been ahead. An attempt on it counts as not started only if its
+    /// start time is more than this after the node stopped.</summary>
+    public static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(1);
+
     /// <summary>Formats the instant in whole seconds, such as <c>2026-11-24T07:00:00Z</c>.</summary>
     public static string Format(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);

@@ -9,10 +9,6 @@ namespace Dcron.Core.Rules;
 /// <summary>The rules for attempt results from executors, and for executors that leave the cluster.</summary>
 public static class AttemptResultRules
 {
-    /// <summary>If it is unknown when a lost node stopped, an attempt on it counts as not started only if its start
-    /// time is more than this far in the future.</summary>
-    public static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(1);
-
     /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
     public static void FinishAttempt(Decision decision, AttemptId id, AttemptResult result)
     {
@@ -75,7 +71,7 @@ public static class AttemptResultRules
     /// started attempts until now.</param>
     public static void HandleNodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, InDoubtPolicy doubt)
     {
-        var doubtfulThrough = stoppedBy ?? decision.Now + MaxClockSkew;
+        var doubtfulThrough = stoppedBy ?? decision.Now + Instants.MaxClockSkew;
         foreach (var open in decision.State?.Open ?? [])
         {
             foreach (var attempt in open.Attempts)

@@ -37,7 +37,14 @@ internal sealed record StoredMemberList(
 
     public static string SerializeHeartbeat(StoreHeartbeat beat) =>
         JsonSerializer.Serialize(
-            new StoredBeat(StoredNode.From(beat.Node), beat.Count, beat.IsInCluster, beat.Interval),
+            new StoredBeat(
+                StoredNode.From(beat.Node),
+                beat.Count,
+                beat.IsInCluster,
+                beat.Interval,
+                beat.LeaseTrace?.TableNumber,
+                beat.LeaseTrace?.ConfirmationAge
+            ),
             JsonOptions
         );
 
@@ -45,7 +52,10 @@ internal sealed record StoredMemberList(
     {
         var stored = JsonSerializer.Deserialize<StoredBeat>(text, JsonOptions)
             ?? throw new JsonException("A scheduler node's heartbeat is null.");
-        return new StoreHeartbeat(stored.Node.ToListedNode(), stored.Count, stored.Belongs, stored.Interval);
+        return new StoreHeartbeat(stored.Node.ToListedNode(), stored.Count, stored.Belongs, stored.Interval)
+        {
+            LeaseTrace = stored is { Table: { } table, ConfirmationAge: { } age } ? new LeaseTrace(table, age) : null,
+        };
     }
 }
 
@@ -85,4 +95,11 @@ internal sealed record StoredChange(
         };
 }
 
-internal sealed record StoredBeat(StoredNode Node, long Count, bool Belongs, TimeSpan? Interval);
+internal sealed record StoredBeat(
+    StoredNode Node,
+    long Count,
+    bool Belongs,
+    TimeSpan? Interval,
+    long? Table,
+    TimeSpan? ConfirmationAge
+);

@@ -76,19 +76,13 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
     private async Task<StoredMembers> WriteHeartbeatAndReadMembersAsync(StoreHeartbeat? own, CancellationToken cancel)
     {
         await using var connection = await dataSource.OpenConnectionAsync(cancel);
+        // The heartbeat has its own transaction, so that other nodes can see it before this node reads the table.
+        var taken = own is null ? 0 : await WriteHeartbeatAsync(connection, own, cancel);
         await using var batch = new NpgsqlBatch(connection);
-        if (own is not null)
-        {
-            var heartbeat = StoredMemberList.SerializeHeartbeat(own);
-            batch.BatchCommands.Add(CreateBatchCommand(DisableSynchronousCommitSql));
-            batch.BatchCommands.Add(CreateBatchCommand(UpsertHeartbeatSql, own.Node.Name, heartbeat));
-        }
-
         batch.BatchCommands.Add(CreateBatchCommand("SELECT list FROM dcron_cluster"));
         batch.BatchCommands.Add(CreateBatchCommand("SELECT beat FROM dcron_beats"));
         batch.BatchCommands.Add(CreateBatchCommand(HasOnlyDcronTablesSql));
         await using var rows = await batch.ExecuteReaderAsync(cancel);
-        var taken = own is null ? 0 : await ReadHeartbeatCountAsync(rows, cancel);
         var lists = await ReadStringsAsync(rows, cancel);
         var beats = await ReadStringsAsync(rows, cancel);
         await rows.ReadAsync(cancel);
@@ -97,8 +91,17 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         return new StoredMembers(table, [.. beats.Select(StoredMemberList.DeserializeHeartbeat)], isNew, taken);
     }
 
-    private static async Task<long> ReadHeartbeatCountAsync(NpgsqlDataReader rows, CancellationToken cancel)
+    private static async Task<long> WriteHeartbeatAsync(
+        NpgsqlConnection connection,
+        StoreHeartbeat own,
+        CancellationToken cancel
+    )
     {
+        var heartbeat = StoredMemberList.SerializeHeartbeat(own);
+        await using var batch = new NpgsqlBatch(connection);
+        batch.BatchCommands.Add(CreateBatchCommand(DisableSynchronousCommitSql));
+        batch.BatchCommands.Add(CreateBatchCommand(UpsertHeartbeatSql, own.Node.Name, heartbeat));
+        await using var rows = await batch.ExecuteReaderAsync(cancel);
         // Skip the result of set_config.
         await rows.NextResultAsync(cancel);
         await rows.ReadAsync(cancel);

@@ -13,9 +13,10 @@ public sealed class ExecutionLeaseSpec
         D = CreateAddress("d");
 
     private readonly ManualClock clock = new() { ElapsedMilliseconds = 100_000 };
+    private readonly SteppedClock wallClock = new(DateTimeOffset.UnixEpoch);
     private readonly ExecutionLease lease;
 
-    public ExecutionLeaseSpec() => lease = new ExecutionLease(TimeSpan.FromSeconds(3), clock);
+    public ExecutionLeaseSpec() => lease = new ExecutionLease(TimeSpan.FromSeconds(3), clock, wallClock);
 
     public static TheoryData<string, string, bool> Cases =>
         new()
@@ -79,6 +80,23 @@ public sealed class ExecutionLeaseSpec
 
         lease.RecordConfirmation(A, lease.BeginRequest([A, B, C]));
         Assert.False(lease.IsValid);
+    }
+
+    [Fact]
+    public void Needs_a_new_read_of_the_table_after_the_wall_clock_jumps_forward()
+    {
+        var verdict = new MembershipVerdict(true, true, TimeSpan.FromMilliseconds(200));
+        lease.RecordConfirmation(A, lease.BeginRequest([A, B]), verdict);
+        Assert.True(lease.IsValid);
+
+        wallClock.Step(TimeSpan.FromSeconds(25));
+        Assert.False(lease.IsValid);
+        clock.ElapsedMilliseconds += 100;
+        lease.RecordConfirmation(A, lease.BeginRequest([A, B]), verdict);
+        Assert.False(lease.IsValid);
+        clock.ElapsedMilliseconds += 100;
+        lease.RecordConfirmation(A, lease.BeginRequest([A, B]), verdict);
+        Assert.True(lease.IsValid);
     }
 
     [Fact]

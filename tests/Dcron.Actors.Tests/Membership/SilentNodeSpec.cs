@@ -85,6 +85,52 @@ public sealed class SilentNodeSpec
         }
     }
 
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(3, 0)]
+    [InlineData(3, 3)] // a member without the scheduler role, in every second world
+    public void Proves_that_the_lease_of_a_frozen_node_ended_within_four_seconds(int schedulers, int host)
+    {
+        foreach (var world in CreateWorlds(schedulers, FailureTimeouts.Default))
+        {
+            var frozen = world.FindNodeOn(host) ?? world.Scheduler!;
+            var frozenAt = world.Now;
+            world.Freeze(frozen.Host, LongFault);
+
+            world.AdvanceUntil(() => world.Singleton.FindProvenLeaseEnd(frozen) is not null);
+
+            Assert.InRange((world.Singleton.FindProvenLeaseEnd(frozen)!.Value - frozenAt).TotalSeconds, 2, 4);
+        }
+    }
+
+    [Fact]
+    public void Proves_the_lease_end_of_a_node_that_confirmed_its_own_lease_until_it_was_downed()
+    {
+        foreach (var world in CreateWorlds(3, FailureTimeouts.Default))
+        {
+            var isolated = world.FindNodeOn(2)!;
+            var isolatedAt = world.Now;
+            world.Partition([isolated.Host], isOneWay: false, withStore: true, LongFault);
+
+            world.AdvanceUntil(() => world.Singleton.FindProvenLeaseEnd(isolated) is not null);
+
+            Assert.True(isolated.LastLeaseAt > isolatedAt + 2 * SimulatedWorld.Lease);
+        }
+    }
+
+    [Fact]
+    public void Proves_no_lease_end_while_a_survivor_runs_an_older_release()
+    {
+        var world = CreateWorlds(3, FailureTimeouts.Default).First();
+        var frozen = world.Scheduler!;
+        world.LiveNodes.First(node => node != frozen).WritesLeaseTraces = false;
+        world.Freeze(frozen.Host, LongFault);
+
+        world.AdvanceUntil(() => world.Singleton.IsWorkReassigned(frozen));
+
+        Assert.Null(world.Singleton.FindProvenLeaseEnd(frozen));
+    }
+
     private static void AssertNoNodeIsDowned(SimulatedWorld world)
     {
         world.Advance(TimeSpan.FromSeconds(11));

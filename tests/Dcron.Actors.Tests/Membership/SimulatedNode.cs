@@ -7,6 +7,7 @@ using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Membership;
 
@@ -14,7 +15,7 @@ namespace Dcron.Actors.Tests.Membership;
 /// model of the scheduler.</summary>
 internal sealed class SimulatedNode(SimulatedWorld world, string name, int host, bool schedules, Incarnation process)
 {
-    private readonly ExecutionLease lease = new(SimulatedWorld.Lease, world);
+    private readonly ExecutionLease lease = new(SimulatedWorld.Lease, world, new FakeTimeProvider());
     private readonly Dictionary<Incarnation, TimeSpan> lastHeardAt = [];
     private readonly Dictionary<Incarnation, TimeSpan> firstSeenAt = [];
     private readonly ReachabilityTracker reachability = new();
@@ -62,6 +63,12 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     /// <summary>True if the node ever held a lease, so it may have been given work.</summary>
     public bool HadLease { get; private set; }
 
+    /// <summary>The last tick at which the lease was valid, even if the node was frozen.</summary>
+    public TimeSpan LastLeaseAt { get; set; }
+
+    /// <summary>False for a node of release 0.3.0.</summary>
+    public bool WritesLeaseTraces { get; set; } = true;
+
     public void Start()
     {
         if (schedules)
@@ -108,6 +115,8 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
             Coordinator!.RecordGossip(BuildGossipView(), world.Now);
             if (world.Now >= nextStorePoll && !isPolling)
                 PollStore();
+            foreach (var expired in Coordinator.TakeExpiredLeases(world.Now, world.UtcNow))
+                world.Singleton.RecordExpiredLease(expired);
             world.ExecuteSteps(this, Coordinator.DecideNextSteps(world.Now, world.UtcNow));
         }
         else if (!IsMember)
@@ -125,7 +134,9 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     {
         nextStorePoll = TimeSpan.MaxValue;
         var asked = world.Now;
-        var own = new StoreHeartbeat(Self, ++heartbeatCount, IsMember, Coordinator!.HeartbeatInterval);
+        var own = Coordinator!.CreateHeartbeat(++heartbeatCount, asked);
+        if (!WritesLeaseTraces)
+            own = own with { LeaseTrace = null };
         isPolling = true;
         world.AskStore(
             this,
@@ -168,7 +179,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
             {
                 if (other.View.TryGetValue(process, out var standing) && standing == SimulatedStatus.Up)
                 {
-                    var verdict = other.Coordinator!.GetLeaseVerdict(process, world.Now);
+                    var verdict = other.Coordinator!.AnswerLeaseRequest(process, world.Now);
                     return () =>
                     {
                         lease.RecordConfirmation(GetAddress(scheduler), stamp, verdict);
@@ -211,7 +222,10 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
                     SimulatedStatus.Up => GossipMemberStatus.Up,
                     _ => GossipMemberStatus.Down,
                 }
-            )),
+            )
+            {
+                LeaseDuration = SimulatedWorld.Lease,
+            }),
         ];
         var voters = view.Where(m => m.Value != SimulatedStatus.Down)
             .Select(m => new Voter(GetUniqueAddress(m.Key), world.IsSchedulerNode(m.Key), m.Value == SimulatedStatus.Up)

@@ -1,5 +1,6 @@
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Membership;
 
@@ -9,6 +10,7 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
     private static readonly TimeSpan MaxTimeWithoutScheduler = TimeSpan.FromSeconds(15);
 
     private readonly HashSet<(string Name, Incarnation Process)> reassignedNodes = [];
+    private readonly Dictionary<Incarnation, TimeSpan> provenLeaseEnds = [];
     private long latestTerm;
     private TimeSpan lastScheduledAt;
 
@@ -19,6 +21,19 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
 
     /// <summary>Whether the node's armed attempts have been moved to other nodes.</summary>
     public bool IsWorkReassigned(SimulatedNode node) => reassignedNodes.Contains((node.Self.Name, node.Self.Process));
+
+    /// <summary>The earliest time by which any node has proven that the node's last lease ended.</summary>
+    public TimeSpan? FindProvenLeaseEnd(SimulatedNode node) =>
+        provenLeaseEnds.TryGetValue(node.Self.Process, out var end) ? end : null;
+
+    // The simulated clocks agree, so the bound must hold without its margin for clock skew. Attempts move at once, so
+    // the lease must also have ended by now.
+    public void RecordExpiredLease(ExpiredLease expired)
+    {
+        var stated = expired.StoppedBy - Instants.MaxClockSkew - DateTimeOffset.UnixEpoch;
+        TimeSpan[] ends = [stated, world.Now, provenLeaseEnds.GetValueOrDefault(expired.Process, stated)];
+        provenLeaseEnds[expired.Process] = ends.Min();
+    }
 
     public void RunSchedulers()
     {
@@ -40,6 +55,12 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
 
     public void CheckInvariants()
     {
+        foreach (var node in world.LiveNodes.Where(p => p.HasLease))
+            node.LastLeaseAt = world.Now;
+        foreach (var (process, end) in provenLeaseEnds)
+            if (world.GetNode(process).LastLeaseAt >= end)
+                world.Require(false, $"{world.FormatName(process)} held a lease after its proven end");
+
         foreach (var (name, process) in reassignedNodes)
         {
             var node = world.GetNode(process);

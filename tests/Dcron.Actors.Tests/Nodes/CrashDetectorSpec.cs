@@ -41,6 +41,8 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
             () => Assert.Equal([Cluster.Get(Sys).SelfAddress], Cluster.Get(Sys).State.Members.Select(m => m.Address)),
             Patience
         );
+        // The later expiry of its lease is neither published nor recorded.
+        watch.Tell(died with { StoppedNoLaterThan = Noon.AddHours(1) });
         watch.Tell(new AskDead(), TestActor);
         Assert.Equal(died, await ExpectMsgAsync<NodeDied>(Patience));
     }

@@ -72,7 +72,8 @@ internal sealed class MembershipStory
     /// <summary>Advances the clock without polling the store.</summary>
     public void SimulateStoreOutage(double seconds) => now += TimeSpan.FromSeconds(seconds);
 
-    public MembershipVerdict GetLeaseVerdict(ListedNode executor) => Coordinator.GetLeaseVerdict(executor.Process, now);
+    public MembershipVerdict GetLeaseVerdict(ListedNode executor) =>
+        Coordinator.AnswerLeaseRequest(executor.Process, now);
 
     /// <summary>Advances the clock until the coordinator takes a step. Null if it takes none in that time.</summary>
     public (double Seconds, MembershipStep Step)? RunUntilStep(double seconds)
