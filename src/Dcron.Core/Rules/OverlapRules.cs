@@ -16,6 +16,9 @@ public static class OverlapRules
     /// node.</summary>
     public const int MaxUnplacedExecutions = 1000;
 
+    /// <summary>The time that is left for arming an attempt after a move to another node was given up.</summary>
+    private static readonly TimeSpan ArmingMargin = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Whether the executor enforces the job's overlap policy. It cannot if retries change nodes.</summary>
     /// <remarks>The failure guard also rules it out: an executor would start the next execution right after the failure
     /// that pauses the job.</remarks>
@@ -42,6 +45,24 @@ public static class OverlapRules
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty)
             return false;
         return FindNodeHoldingAllAttempts(job, context) is null || IsBacklogFull(job);
+    }
+
+    /// <summary>Until when a due time stays unplanned, so that the job's open executions can finish and it can move to
+    /// a node that became available after they were planned. Null if the job does not move.</summary>
+    /// <remarks>A job that is due more often than it is armed ahead always has open executions, and would stay on one
+    /// node forever. Only its first due time after a node's arrival can qualify, so that node gets its share.</remarks>
+    internal static DateTimeOffset? GetMoveDeadline(JobState job, PlanningContext context, DateTimeOffset due)
+    {
+        if (job.Open.IsEmpty || FindNodeHoldingAllAttempts(job, context) is not { } holder)
+            return null;
+        var chosen = Placement.ChooseNodes(job, context, ExecutionId.Scheduled(job.Name, due))[0];
+        if (chosen.AvailableSince is not { } since || chosen.Incarnation == holder.Incarnation)
+            return null;
+        foreach (var open in job.Open)
+        foreach (var attempt in open.Attempts)
+            if (attempt.PlannedAt >= since)
+                return null;
+        return due - ArmingMargin;
     }
 
     /// <summary>Why the overlap policy skips the current due time, or null if it does not.</summary>

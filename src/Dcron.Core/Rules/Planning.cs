@@ -83,6 +83,8 @@ public static class Planning
             || context.Slots.HasConcurrencyLimit(job.Definition)
             || job.Definition.WhyExcluded(due) is not null;
         var wake = isDecidedWhenDue ? due : due - context.ArmAhead;
+        if (wake <= context.Now && OverlapRules.GetMoveDeadline(job, context, due) is { } moveDeadline)
+            wake = moveDeadline;
         // An overdue due time that is still unplanned is waiting for a node.
         return wake > context.Now ? Instants.Earliest(waits, wake) : again;
     }
@@ -109,6 +111,8 @@ public static class Planning
         if (due > decision.Now && decision.Context.ShouldWaitForNodes(job.Definition.EffectiveTarget, due))
             return false;
         if (due > decision.Now && OverlapRules.MustPlanAtDueTime(job, decision.Context))
+            return false;
+        if (OverlapRules.GetMoveDeadline(job, decision.Context, due) > decision.Now)
             return false;
         if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown)
             return SkipDueTime(decision, due, cooldown, unintended: false);

@@ -21,6 +21,7 @@ public sealed class SteadyJob
     ];
     private readonly DateTimeOffset firstDueTime;
     private DateTimeOffset lastPlannedDueTime;
+    private DateTimeOffset lastPlannedAt;
     private DateTimeOffset lastSuccessAt;
     private RecentOutcomes recentOutcomes;
     private JobRate executionRate;
@@ -33,6 +34,7 @@ public sealed class SteadyJob
         InitialState = job with { Open = [] };
         cachedState = job;
         lastPlannedDueTime = job.Cursor;
+        lastPlannedAt = job.Open[^1].Attempts[0].PlannedAt!.Value;
         recentOutcomes = job.Recent;
         executionRate = job.Rate;
         NextDue = job.NextDue;
@@ -121,6 +123,7 @@ public sealed class SteadyJob
         var minute = executionRate.GetWindowAt(context.Now);
         NextDue = definition.NextDue(due);
         lastPlannedDueTime = due;
+        lastPlannedAt = context.Now;
         executionRate = minute with { Count = minute.Count + 1 };
         cachedState = null;
         armedExecutions.Enqueue(
@@ -199,8 +202,12 @@ public sealed class SteadyJob
     private NodeInfo? ChooseNode(ExecutionId id, PlanningContext context)
     {
         var definition = InitialState.Definition;
+        var chosen = Targeting.ChooseNodes(definition.EffectiveTarget, context.Nodes, id) is [var node] ? node : null;
         if (definition.Overlap == OverlapPolicy.Allow || armedExecutions.Count == 0)
-            return Targeting.ChooseNodes(definition.EffectiveTarget, context.Nodes, id) is [var chosen] ? chosen : null;
+            return chosen;
+        // The job may have to move: see OverlapRules.GetMoveDeadline.
+        if (chosen?.AvailableSince > lastPlannedAt)
+            return null;
         return armedExecutions.Count < OverlapRules.MaxQueuedExecutions
             ? OverlapRules.GetNodeIfEligible(definition, context, armedExecutions.Peek().ExecutorProcess)
             : null;

@@ -28,6 +28,24 @@ public sealed class OverlapSpec
     }
 
     [Fact]
+    public void Gives_up_moving_to_a_new_node_in_time_to_arm_the_due_time()
+    {
+        var job = EveryTenSeconds with
+        {
+            Overlap = OverlapPolicy.Skip,
+            Target = Target.AnyOneNode with { Place = PlacementPolicy.RoundRobin },
+        };
+        var story = Story.Create(job);
+        story.Nodes.Add(Story.Node("b", 2) with { AvailableSince = Story.Noon.AddSeconds(1) });
+
+        Assert.Equal([10.0], story.At(19).Plan().OpenDueTimes);
+        Assert.Equal(Story.Noon.AddSeconds(19.5), story.WakeAt);
+
+        Assert.Equal([10.0, 20, 30], story.At(19.5).Plan().OpenDueTimes);
+        Assert.All(story.Planned, planned => Assert.Equal("a", planned.Attempts[0].Node));
+    }
+
+    [Fact]
     public void Chooses_a_node_again_when_no_execution_is_open()
     {
         var story = Story.OnThreeNodes(Story.Definition("@every 60s") with { Overlap = OverlapPolicy.Skip });

@@ -74,7 +74,7 @@ internal sealed class KnownNodes
     }
 
     /// <summary>Updates the drained nodes, and returns the processes whose drain state changed.</summary>
-    public IReadOnlyList<Incarnation> ApplyDrains(Drains drains)
+    public IReadOnlyList<Incarnation> ApplyDrains(Drains drains, DateTimeOffset now)
     {
         var before = drainedNodeNames;
         drainedNodeNames = [.. drains.Nodes.Select(drain => drain.Node)];
@@ -83,7 +83,12 @@ internal sealed class KnownNodes
             .Where(node => drainedNodeNames.Contains(node.Name) != before.Contains(node.Name))
             .ToList();
         foreach (var node in changed)
+        {
+            if (before.Contains(node.Name))
+                entriesByProcess[node.Incarnation].Node = node with { AvailableSince = now };
             RefreshEligibility(node.Name);
+        }
+
         return [.. changed.Select(node => node.Incarnation)];
     }
 

@@ -30,7 +30,8 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
             .SelectMany(jobsByNode.GetJobsOnProcess)
             .DistinctBy(job => job.Name)
             .ToList();
-        partition.Nodes.MarkReady(ready.Node, ready.Link, ready.Session, ready.Predecessors);
+        var node = ready.PreviousTerm == 0 ? ready.Node with { AvailableSince = round.Now } : ready.Node;
+        partition.Nodes.MarkReady(node, ready.Link, ready.Session, ready.Predecessors);
         partition.StoppedNodes.MarkReady(ready.Node);
         RecordNodeAvailability(ready.Node.Incarnation);
         partition.Adoption.UpdateReturnGraces(ready, jobsOnNode);
@@ -176,7 +177,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
 
     public void HandleDrains(Drains drains)
     {
-        var changed = partition.Nodes.ApplyDrains(drains);
+        var changed = partition.Nodes.ApplyDrains(drains, round.Now);
         round.RefreshPlanningContext();
         foreach (var on in changed)
         {
