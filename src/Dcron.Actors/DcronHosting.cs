@@ -205,7 +205,7 @@ public static class DcronHosting
             contact.RefreshSeeds(),
             createId,
             mayPause,
-            stableAfter
+            settings.UsesDefaultStableAfter
         )
         {
             ChecksRevocations = contact.Trust is not null,

@@ -60,6 +60,9 @@ public sealed record DcronSettings
     /// membership actor.</summary>
     public bool UsesMembershipTable { get; init; }
 
+    /// <summary>Whether the user has left Akka's <c>stable-after</c> unset, which allows early downing.</summary>
+    public bool UsesDefaultStableAfter { get; init; }
+
     public bool AcceptsLinkedExecutors { get; init; }
 
     /// <summary>Records a store rollback until a scheduler has applied it. Null without a data directory.</summary>

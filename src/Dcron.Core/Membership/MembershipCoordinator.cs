@@ -11,14 +11,14 @@ namespace Dcron.Core.Membership;
 /// <param name="newId">Generates IDs for changes and for a new cluster.</param>
 /// <param name="acceptableHeartbeatPause">The longest tolerated pause of a live node. The seeds are probed for at least this
 /// long.</param>
-/// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
+/// <param name="usesDefaultStableAfter">Whether the user has left <c>stable-after</c> unset.</param>
 public sealed class MembershipCoordinator(
     ListedNode self,
     string clusterName,
     ImmutableArray<string> seeds,
     Func<string> newId,
     TimeSpan acceptableHeartbeatPause = default,
-    TimeSpan stableAfter = default
+    bool usesDefaultStableAfter = false
 )
 {
     /// <summary>A store read older than this is too stale to act on.</summary>
@@ -43,9 +43,9 @@ public sealed class MembershipCoordinator(
     // Early downing waits for up to two intervals: one for the missing heartbeat, and one to read the last one.
     private static readonly TimeSpan EarlyDowningPollInterval = TimeSpan.FromMilliseconds(500);
 
-    // These are the defaults of hocon/dcron.conf. A user who changed them has chosen how long a node may be silent.
+    // A user who sets stable-after, or raises the pause of hocon/dcron.conf, has chosen how long a node may be silent.
     private readonly bool allowsEarlyDowning =
-        stableAfter == TimeSpan.FromSeconds(5) && acceptableHeartbeatPause <= TimeSpan.FromSeconds(3);
+        usesDefaultStableAfter && acceptableHeartbeatPause <= TimeSpan.FromSeconds(3);
 
     private readonly HeartbeatMonitor heartbeats = new(self.Process);
     private readonly LeaseTracker leases = new();

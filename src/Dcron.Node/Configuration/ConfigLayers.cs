@@ -7,6 +7,14 @@ internal static class ConfigLayers
 {
     public const string DataDirKey = "dcron.data-dir";
 
+    // This default is in no file, because setting the key disables early downing, even if the value is the same.
+    private static readonly Setting DefaultStableAfter = new(
+        "akka.cluster.split-brain-resolver.stable-after",
+        "5s",
+        null,
+        "default"
+    );
+
     private static readonly Lazy<Settings> DefaultSettings = new(() =>
         new Settings(LoadReferenceDefaults().Concat(LoadAkkaDefaults()))
     );
@@ -34,8 +42,13 @@ internal static class ConfigLayers
 
     public static IEnumerable<Setting> GetNonDefaultSettings(Settings settings) =>
         settings.All.Where(setting =>
-            !setting.IsEmptySection && DefaultSettings.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon()
+            setting.Path == DefaultStableAfter.Path
+                ? !UsesDefaultStableAfter(settings)
+                : !setting.IsEmptySection && DefaultSettings.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon()
         );
+
+    public static bool UsesDefaultStableAfter(Settings settings) =>
+        settings.Find(DefaultStableAfter.Path) == DefaultStableAfter;
 
     /// <summary>The absolute path of the data directory, from the last setting that names it or else the
     /// default.</summary>
@@ -58,5 +71,5 @@ internal static class ConfigLayers
     /// <summary>Dcron's Akka settings: an embedded copy of hocon/dcron.conf, so that a configuration that does not
     /// include it is still safe.</summary>
     public static IReadOnlyList<Setting> LoadAkkaDefaults() =>
-        HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf");
+        [.. HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf"), DefaultStableAfter];
 }

@@ -67,6 +67,7 @@ internal sealed record NodeConfig
         {
             HasNotifier = Webhooks.IsAnyConfigured && HasRole(NodeRoles.Scheduler),
             UsesMembershipTable = UsesMembershipTable,
+            UsesDefaultStableAfter = ConfigLayers.UsesDefaultStableAfter(RawSettings),
             ShimCommandLine = ShimCommandLine,
             FirstStartCrontabLoaded = FirstStartCrontabPath is null ? Task.CompletedTask : FirstStartCrontabLoaded.Task,
             IsOnlyScheduler = HasRole(NodeRoles.Scheduler) && JournalSqlStore is { IsSqlite: true },

@@ -10,16 +10,17 @@ public sealed class SilentNodeSpec
     private static readonly TimeSpan ShortFreeze = TimeSpan.FromSeconds(5);
 
     [Theory]
-    [InlineData(2, 3, 5, 5.4, 7)]
-    [InlineData(3, 3, 5, 5.4, 7)]
-    [InlineData(5, 3, 5, 5.4, 7)]
-    [InlineData(3, 3, 6, 9.4, 11)] // a configured stable-after disables early downing
-    [InlineData(3, 4, 5, 9.5, 11)] // and so does a longer acceptable-heartbeat-pause
+    [InlineData(2, 3, null, 5.4, 7)]
+    [InlineData(3, 3, null, 5.4, 7)]
+    [InlineData(5, 3, null, 5.4, 7)]
+    [InlineData(3, 3, 5, 8.4, 10)] // a configured stable-after disables early downing, even if it equals the default
+    [InlineData(3, 3, 6, 9.4, 11)]
+    [InlineData(3, 4, null, 9.5, 11)] // a longer acceptable-heartbeat-pause disables it too
     [InlineData(3, 1, 1, 2.9, 4)] // the option for a faster failover
     public void Downs_a_frozen_or_lost_machine_in_bounded_time(
         int schedulers,
         int pause,
-        int stableAfter,
+        int? stableAfter,
         double earliest,
         double latest
     )

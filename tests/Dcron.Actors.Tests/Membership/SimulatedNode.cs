@@ -78,7 +78,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
                 world.Seeds,
                 () => $"{process}-{++lastChangeId}",
                 world.Timeouts.AcceptableHeartbeatPause,
-                world.Timeouts.StableAfter
+                world.Timeouts.ConfiguredStableAfter is null
             )
             {
                 ChecksRevocations = world.Revocations.ChecksRevocations(host),

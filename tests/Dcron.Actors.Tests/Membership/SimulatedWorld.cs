@@ -391,13 +391,15 @@ internal sealed class SimulatedWorld : IBootClock
 }
 
 /// <summary>The Akka settings that decide how long a node may be silent.</summary>
-internal sealed record FailureTimeouts(TimeSpan AcceptableHeartbeatPause, TimeSpan StableAfter)
+internal sealed record FailureTimeouts(TimeSpan AcceptableHeartbeatPause, TimeSpan? ConfiguredStableAfter)
 {
-    public static readonly FailureTimeouts Default = FromSeconds(3, 5);
+    public static readonly FailureTimeouts Default = FromSeconds(3, null);
 
     /// <summary>The option for a faster failover in docs/operate/high-availability.md.</summary>
     public static readonly FailureTimeouts Short = FromSeconds(1, 1);
 
-    public static FailureTimeouts FromSeconds(int pause, int stableAfter) =>
-        new(TimeSpan.FromSeconds(pause), TimeSpan.FromSeconds(stableAfter));
+    public TimeSpan StableAfter => ConfiguredStableAfter ?? TimeSpan.FromSeconds(5);
+
+    public static FailureTimeouts FromSeconds(int pause, int? stableAfter) =>
+        new(TimeSpan.FromSeconds(pause), stableAfter * SimulatedWorld.Second);
 }

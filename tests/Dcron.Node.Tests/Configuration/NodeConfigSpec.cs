@@ -1,4 +1,5 @@
 using System.Net;
+using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Tests.Configuration;
 
@@ -23,6 +24,21 @@ public sealed class NodeConfigSpec : IDisposable
         );
         Assert.Equal("SQLite.MS", config.JournalSqlStore!.Provider);
         Assert.Empty(config.Warnings);
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("akka.cluster.split-brain-resolver.stable-after = 5s", true)]
+    public void Distinguishes_a_configured_stable_after_from_the_default(string line, bool isConfigured)
+    {
+        const string key = "akka.cluster.split-brain-resolver.stable-after";
+
+        var config = loading.WithFile("node.conf", $"{line}\ninclude \"single.conf\"").Load();
+
+        Assert.Equal(TimeSpan.FromSeconds(5), config.Hocon.GetTimeSpan(key));
+        Assert.Equal(!isConfigured, config.ActorSettings.UsesDefaultStableAfter);
+        // Setup writes these settings to node.conf, and passes them to nodes that join.
+        Assert.Equal(isConfigured, ConfigLayers.GetNonDefaultSettings(config.RawSettings).Any(s => s.Path is key));
     }
 
     [Fact]

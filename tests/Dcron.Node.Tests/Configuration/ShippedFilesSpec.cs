@@ -63,6 +63,11 @@ public sealed class ShippedFilesSpec
         Assert.Empty(NodeConfig.Load([file], options, new Hashtable()).Warnings);
     }
 
+    [Theory]
+    [MemberData(nameof(Files))]
+    public void Shipped_files_do_not_disable_early_downing(string file) =>
+        Assert.DoesNotContain(HoconFile.Load(file), s => s.Path.EndsWith(".stable-after", StringComparison.Ordinal));
+
     [Fact]
     public void Heartbeat_dispatchers_use_dedicated_threads()
     {
