@@ -10,16 +10,17 @@ public sealed class SilentNodeSpec
     private static readonly TimeSpan ShortFreeze = TimeSpan.FromSeconds(5);
 
     [Theory]
-    [InlineData(2, 3, 5, 5.4, 7)]
-    [InlineData(3, 3, 5, 5.4, 7)]
-    [InlineData(5, 3, 5, 5.4, 7)]
-    [InlineData(3, 3, 6, 9.4, 11)] // a configured stable-after disables early downing
-    [InlineData(3, 4, 5, 9.5, 11)] // and so does a longer acceptable-heartbeat-pause
+    [InlineData(2, 3, null, 5.4, 7)]
+    [InlineData(3, 3, null, 5.4, 7)]
+    [InlineData(5, 3, null, 5.4, 7)]
+    [InlineData(3, 3, 5, 8.4, 10)] // a configured stable-after disables early downing, even if it equals the default
+    [InlineData(3, 3, 6, 9.4, 11)]
+    [InlineData(3, 4, null, 9.5, 11)] // a longer acceptable-heartbeat-pause disables it too
     [InlineData(3, 1, 1, 2.9, 4)] // the option for a faster failover
     public void Downs_a_frozen_or_lost_machine_in_bounded_time(
         int schedulers,
         int pause,
-        int stableAfter,
+        int? stableAfter,
         double earliest,
         double latest
     )
@@ -83,6 +84,52 @@ public sealed class SilentNodeSpec
 
             AssertNoNodeIsDowned(world);
         }
+    }
+
+    [Theory]
+    [InlineData(2, 0)]
+    [InlineData(3, 0)]
+    [InlineData(3, 3)] // a member without the scheduler role, in every second world
+    public void Proves_that_the_lease_of_a_frozen_node_ended_within_four_seconds(int schedulers, int host)
+    {
+        foreach (var world in CreateWorlds(schedulers, FailureTimeouts.Default))
+        {
+            var frozen = world.FindNodeOn(host) ?? world.Scheduler!;
+            var frozenAt = world.Now;
+            world.Freeze(frozen.Host, LongFault);
+
+            world.AdvanceUntil(() => world.Singleton.FindProvenLeaseEnd(frozen) is not null);
+
+            Assert.InRange((world.Singleton.FindProvenLeaseEnd(frozen)!.Value - frozenAt).TotalSeconds, 2, 4);
+        }
+    }
+
+    [Fact]
+    public void Proves_the_lease_end_of_a_node_that_confirmed_its_own_lease_until_it_was_downed()
+    {
+        foreach (var world in CreateWorlds(3, FailureTimeouts.Default))
+        {
+            var isolated = world.FindNodeOn(2)!;
+            var isolatedAt = world.Now;
+            world.Partition([isolated.Host], isOneWay: false, withStore: true, LongFault);
+
+            world.AdvanceUntil(() => world.Singleton.FindProvenLeaseEnd(isolated) is not null);
+
+            Assert.True(isolated.LastLeaseAt > isolatedAt + 2 * SimulatedWorld.Lease);
+        }
+    }
+
+    [Fact]
+    public void Proves_no_lease_end_while_a_survivor_runs_an_older_release()
+    {
+        var world = CreateWorlds(3, FailureTimeouts.Default).First();
+        var frozen = world.Scheduler!;
+        world.LiveNodes.First(node => node != frozen).WritesLeaseTraces = false;
+        world.Freeze(frozen.Host, LongFault);
+
+        world.AdvanceUntil(() => world.Singleton.IsWorkReassigned(frozen));
+
+        Assert.Null(world.Singleton.FindProvenLeaseEnd(frozen));
     }
 
     private static void AssertNoNodeIsDowned(SimulatedWorld world)
