@@ -218,7 +218,7 @@ public sealed class Format4Spec : ExecutionStoreSpec
     {
         await using var original = await UnpackAsync("original", "3", "sqlite.zip");
         await using var migrated = await MigrateAsync(await UnpackAsync("migrated", "3", "sqlite.zip"));
-        await using var archived = await UnpackAsync("archived", "4", "history.zip");
+        await using var archived = await UnpackAsync("archived", "history-4.zip");
         var ids = await original.ListExecutionIdsAsync(null, Pack.MinDueTime, Pack.MaxDueTime, Cancel);
         var expected = await ReadAsync(original);
 
