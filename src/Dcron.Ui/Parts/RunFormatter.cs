@@ -35,6 +35,11 @@ internal static class RunFormatter
             _ => "not measured",
         };
 
+    /// <summary>Whether an open execution belongs in a list of runs. The read model learns of a start or a skip a
+    /// moment after the due time. A page that always refreshed in that moment would always show an armed run.</summary>
+    public static bool IsListed(ExecutionView open, DateTimeOffset now) =>
+        open.Id.Due.AddSeconds(1) <= now || open.Attempts.Any(attempt => attempt.State != AttemptState.Armed);
+
     /// <summary>The time from the first start to the last finish, or until now. Null if nothing has started.</summary>
     public static TimeSpan? GetDuration(ExecutionView run, DateTimeOffset now)
     {

@@ -27,4 +27,17 @@ public sealed class RunFormatterSpec
             RunFormatter.GetMostAdvancedState(new ExecutionView(Id, Trigger.Schedule, 1, [.. shown]))
         );
     }
+
+    [Theory]
+    [InlineData(AttemptState.Armed, 999, false)]
+    [InlineData(AttemptState.Armed, 1_000, true)]
+    [InlineData(AttemptState.Running, 0, true)]
+    [InlineData(AttemptState.Queued, 0, true)]
+    public void An_armed_run_is_listed_only_once_it_is_a_second_late(AttemptState state, int lateMs, bool isListed)
+    {
+        var attempt = new AttemptView(new AttemptId(Id, "n1", 1), state, Id.Due, null, null);
+        var run = new ExecutionView(Id, Trigger.Schedule, 1, [attempt]);
+
+        Assert.Equal(isListed, RunFormatter.IsListed(run, Id.Due.AddMilliseconds(lateMs)));
+    }
 }
