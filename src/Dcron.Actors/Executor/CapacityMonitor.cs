@@ -58,6 +58,7 @@ internal sealed class CapacityMonitor(
             settings.MaxRunningAttempts,
             settings.IsMaxRunningConfigured,
             settings.ReservedSlots,
-            files
+            files,
+            settings.RequestRate
         );
 }

@@ -51,6 +51,8 @@ public sealed record DcronSettings
     /// <summary>If null, a share of <see cref="MaxRunningAttempts"/> is reserved.</summary>
     public int? ReservedSlots { get; init; }
 
+    public int RequestRate { get; init; } = ExecutorCapacity.DefaultRequestRate;
+
     /// <summary>The file in which the executor records started attempts. Null without a data directory.</summary>
     public string? StartLedgerPath { get; init; }
     public SlotLimits ConcurrencyLimits { get; init; } = SlotLimits.None;
@@ -94,6 +96,7 @@ public sealed record DcronSettings
                 ?? ExecutorCapacity.DefaultSlotLimit,
             IsMaxRunningConfigured = ReadIntOrNullIfAuto(config, "dcron.executor.max-running") is not null,
             ReservedSlots = ReadIntOrNullIfAuto(config, "dcron.executor.reserved-slots"),
+            RequestRate = config.GetInt("dcron.executor.request-rate"),
             OutputLimitBytes = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
             HistoryMaxAge = config.GetTimeSpan("dcron.history.max-age"),
             HistoryCompressionThreshold = config.GetInt("dcron.history.pack-above"),

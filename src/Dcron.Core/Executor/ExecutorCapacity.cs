@@ -12,6 +12,12 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
 
     public const int DefaultRequestSlotLimit = 2000;
 
+    public const int DefaultRequestRate = 2000;
+
+    /// <summary>The <see cref="RequestRate"/> of a new node. The CPU, not this limit, then sets the pace of a
+    /// burst.</summary>
+    public const int RequestRateOfNewNodes = 20_000;
+
     /// <summary>File descriptors reserved for the node itself: stores, API connections, and assemblies that load
     /// late.</summary>
     public const int ReservedFileDescriptors = 128;
@@ -34,6 +40,11 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
     /// <summary>The maximum number of <see cref="RecentStarts"/>, or null for no limit.</summary>
     public int? MaxRecentStarts { get; init; }
 
+    /// <summary>The starts per second that <see cref="MaxRecentStarts"/> allows if all responses are slow.</summary>
+    public int RequestRate { get; init; } = DefaultRequestRate;
+
+    public TimeSpan RecentStartWindow => TimeSpan.FromSeconds(DefaultSlotLimit) / RequestRate;
+
     /// <summary>The descriptors that the attempts need when every slot is in use.</summary>
     public long RequiredFileDescriptors => CountRequiredFileDescriptors(SlotLimit, RequestPoolCapacity?.SlotLimit ?? 0);
 
@@ -44,7 +55,13 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
     /// one job can use all of it.</param>
     /// <param name="reserved">The number of reserved slots, or null for a fifth of the limit.</param>
     /// <param name="files">Null if the open file limit is unknown or too high to matter.</param>
-    public static ExecutorCapacity Create(int maxRunning, bool isConfigured, int? reserved, OpenFiles? files = null)
+    public static ExecutorCapacity Create(
+        int maxRunning,
+        bool isConfigured,
+        int? reserved,
+        OpenFiles? files = null,
+        int requestRate = DefaultRequestRate
+    )
     {
         var spare = files is { } f ? f.Limit - f.OpenCount - ReservedFileDescriptors : long.MaxValue;
         if (isConfigured)
@@ -54,7 +71,10 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
         var commands = CreatePool(maxRunning, (spare - (spare / 3)) / FileDescriptorsPerCommand);
         var spareForRequests = spare - commands.RequiredFileDescriptors;
         var requests = CreatePool(DefaultRequestSlotLimit, spareForRequests / FileDescriptorsPerRequest);
-        return commands with { RequestPoolCapacity = requests with { MaxRecentStarts = DefaultSlotLimit } };
+        return commands with
+        {
+            RequestPoolCapacity = requests with { MaxRecentStarts = DefaultSlotLimit, RequestRate = requestRate },
+        };
 
         ExecutorCapacity CreatePool(int wanted, long affordable)
         {

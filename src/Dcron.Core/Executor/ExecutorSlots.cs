@@ -37,6 +37,7 @@ internal sealed class ExecutorSlots
             if (field == value)
                 return;
             field = value;
+            recentStarts.WindowLength = value.RecentStartWindow;
             foreach (var host in waitingHosts.ToList())
                 UpdateHostQueuePriority(host);
         }

@@ -4,11 +4,10 @@ namespace Dcron.Core.Executor;
 /// slow requests use many slots. Fast requests would gain nothing, and each would open its own connection.</summary>
 internal sealed class RecentStarts
 {
-    /// <summary>Shorter than most responses. Otherwise the limit, not the CPU, sets the pace of a burst.</summary>
-    public static readonly TimeSpan WindowLength = TimeSpan.FromMilliseconds(10);
-
     // Oldest first. It may still contain attempts that have ended.
     private readonly Queue<LedgerItem> items = new();
+
+    public TimeSpan WindowLength { get; set; }
 
     public int Count { get; private set; }
 

@@ -27,10 +27,16 @@ internal sealed class NodeDraft
     private const string SetupOrigin = "setup";
     private const string AllowInsecureKey = "dcron.security.allow-insecure";
     private const string OrphanPolicyKey = "dcron.executor.orphans";
+    private const string RequestRateKey = "dcron.executor.request-rate";
 
     // Setup gives a new node non-default values for these keys unless they are set. So a value from a file is kept even
     // if it equals the default.
-    private static readonly string[] KeysOverriddenForNewNodes = [OrphanPolicyKey, InheritedVariables.SettingKey];
+    private static readonly string[] KeysOverriddenForNewNodes =
+    [
+        OrphanPolicyKey,
+        RequestRateKey,
+        InheritedVariables.SettingKey,
+    ];
 
     private readonly SetupArguments setupArguments;
     private readonly Settings settings = new();
@@ -171,6 +177,8 @@ internal sealed class NodeDraft
         var aside = $".before-{setupArguments.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
         if (!HasSetting(InheritedVariables.SettingKey) && !HasNodeRunBefore())
             Set(InheritedVariables.SettingKey, InheritedVariables.MinimalPatterns);
+        if (!HasSetting(RequestRateKey) && config.HasRole(NodeRoles.Executor) && !HasNodeRunBefore())
+            Set(RequestRateKey, $"{Core.Executor.ExecutorCapacity.RequestRateOfNewNodes}");
         var needsFlavor = !HasSetting(CrontabKeys.FlavorKey) && !HasNodeRunBefore();
         if (needsFlavor && SystemCron.Detect().Flavor is var cron && cron != CronFlavor.Debian)
             Set(CrontabKeys.FlavorKey, cron.Name);

@@ -15,9 +15,12 @@ public sealed class RequestSlotsSpec
 
     private readonly SlotsStory story = new(Default);
 
-    [Fact]
-    public void Ramps_up_a_burst_of_slow_requests_while_command_slots_are_full()
+    [Theory]
+    [InlineData(ExecutorCapacity.DefaultRequestRate, 100)]
+    [InlineData(ExecutorCapacity.RequestRateOfNewNodes, 10)]
+    public void Ramps_up_a_burst_of_slow_requests_while_command_slots_are_full(int rate, int millisPerStep)
     {
+        story.Ledger.Capacity = ExecutorCapacity.Create(200, isConfigured: false, reserved: null, requestRate: rate);
         StartBurst(story, "command", 300, url: null);
         var began = story.Now;
 
@@ -29,7 +32,7 @@ public sealed class RequestSlotsSpec
             .Started.Where(start => start.Attempt.Work is HttpWork)
             .CountBy(start => (start.StartedAt - began).TotalMilliseconds);
         Assert.Equal(
-            [(0, 200), (10, 200), (20, 200), (30, 200), (40, 200)],
+            Enumerable.Range(0, 5).Select(step => (step * millisPerStep, 200)),
             steps.Select(step => ((int)step.Key, step.Value))
         );
         Assert.Equal(

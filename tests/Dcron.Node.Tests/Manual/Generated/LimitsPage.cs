@@ -57,7 +57,6 @@ internal static partial class LimitsPage
             ["SlotsPerHttpJob"] = slotsPerHost - requests.GetSlotsJobMustLeaveFree(requests.SlotLimit),
             ["SlotsPerHost"] = slotsPerHost,
             ["BurstConnections"] = requests.MaxRecentStarts!.Value,
-            ["SlowRequestsPerSecond"] = requests.MaxRecentStarts.Value / RecentStarts.WindowLength.TotalSeconds,
             ["OpenFilesOfNode"] = OpenFilesOfNode,
             ["OpenFileRows"] = string.Join('\n', ((int[])[1024, 4096, 8192]).Select(RenderOpenFileRow)),
             ["QueuedSpans"] = ToNumber(otelDefaults["OTEL_BSP_MAX_QUEUE_SIZE"]!),
