@@ -52,6 +52,29 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         await AssertNoMessageAsync(projection);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Waits_longer_after_a_large_batch_unless_a_reader_is_waiting(bool isReaderWaiting)
+    {
+        var partition = await StartAsync();
+        for (var i = 0; i < 40; i++)
+            await PutAsync(partition, Job($"j{i}", "1-15 0 12 * * *"));
+        var projection = await SubscribeAndSyncAsync(partition);
+        ConnectNode1(partition);
+        Assert.Equal(600, (await ExpectChangesAsync(projection)).Jobs.Sum(job => job.OpenExecutions.Length));
+
+        await PutAsync(partition, Job("a", "@manually"));
+        await AdvanceToAsync(partition, Noon + (599 * JobFeed.IntervalPerOpenExecution));
+        await AssertNoMessageAsync(projection);
+        if (isReaderWaiting)
+            partition.Tell(new ProjectionSubscribed(projection.Ref, 8, NeedsFullReload: false, 1));
+        else
+            await AdvanceToAsync(partition, Noon + (600 * JobFeed.IntervalPerOpenExecution));
+
+        Assert.Equal("a", Assert.Single((await ExpectChangesAsync(projection)).Jobs).Definition.Name.Value);
+    }
+
     [Fact]
     public async Task Publishes_starts_results_and_deletions()
     {

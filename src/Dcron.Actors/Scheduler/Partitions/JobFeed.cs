@@ -19,6 +19,11 @@ internal sealed class JobFeed(int partitionIndex)
     public static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(500);
     public static readonly TimeSpan SubscriptionTimeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>Large batches are sent less often. A lagging scheduler has more open executions, and would otherwise
+    /// fall further behind by sending their views. A reader that waits for a change still gets it at once.</summary>
+    public static readonly TimeSpan IntervalPerOpenExecution = TimeSpan.FromMilliseconds(2),
+        MaxBatchInterval = TimeSpan.FromSeconds(5);
+
     public const int MaxJobsPerMessage = 250;
 
     /// <summary>With more fast-path jobs than this, their runs are sent only on request, because building a view costs
@@ -28,12 +33,14 @@ internal sealed class JobFeed(int partitionIndex)
     private readonly Dictionary<IActorRef, Listener> listeners = [];
     private readonly HashSet<JobId> changedJobs = [];
     private DateTimeOffset lastBatchSentAt = DateTimeOffset.MinValue;
+    private TimeSpan currentInterval = BatchInterval;
+    private int openExecutionsInBatch;
     private bool sendImmediately;
     private bool isRefreshRequested;
     private int deferredJobCount;
 
     /// <summary>Null if nothing has changed.</summary>
-    public DateTimeOffset? NextBatchAt => changedJobs.Count == 0 ? null : lastBatchSentAt + BatchInterval;
+    public DateTimeOffset? NextBatchAt => changedJobs.Count == 0 ? null : lastBatchSentAt + currentInterval;
 
     public void MarkChanged(JobId job)
     {
@@ -100,11 +107,11 @@ internal sealed class JobFeed(int partitionIndex)
 
         var changes =
             changedJobs.Count > 0
-            && (sendImmediately || now.HasReachedDeadline(lastBatchSentAt + BatchInterval, BatchInterval))
+            && (sendImmediately || now.HasReachedDeadline(lastBatchSentAt + currentInterval, currentInterval))
                 ? TakeChangedJobs(partition, now)
                 : Part.None;
         if (changes != Part.None)
-            lastBatchSentAt = now;
+            PlanNextBatch(changes, now);
         sendImmediately = changes != Part.None && changedJobs.Count > 0;
         foreach (var listener in listeners.Values)
         {
@@ -139,6 +146,16 @@ internal sealed class JobFeed(int partitionIndex)
                 update = ResponseSizeLimiter.FitToMessageSize(update, partition.Log);
             listener.Projection.Tell(update, self);
         }
+    }
+
+    private void PlanNextBatch(Part sent, DateTimeOffset now)
+    {
+        lastBatchSentAt = now;
+        openExecutionsInBatch += sent.Jobs.Sum(job => job.OpenExecutions.Length);
+        var ticks = openExecutionsInBatch * IntervalPerOpenExecution.Ticks;
+        currentInterval = TimeSpan.FromTicks(Math.Clamp(ticks, BatchInterval.Ticks, MaxBatchInterval.Ticks));
+        if (changedJobs.Count == 0)
+            openExecutionsInBatch = 0;
     }
 
     private void UpdateDeferredJobs(IReadOnlyCollection<JobId> steady)
