@@ -27,6 +27,7 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
     private readonly Dictionary<JobId, ImmutableArray<RunFailure>> pendingFailuresByJob = [];
     private readonly Queue<JobId> changedJobs = [];
     private readonly Queue<JobId> jobsToRecheck = [];
+    private readonly FiringJobRotation firingJobs = new();
 
     // Jobs whose node is still uploading its results. The upload may finish without an event, so these jobs are polled
     // until it does.
@@ -64,11 +65,10 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
             floor = clock.Now() - ClockResets.FutureTimeTolerance;
         await ScanPartitionsAsync(floor, cancel);
         if (jobsToRecheck.Count == 0)
-        {
-            var firing = watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Parse(w.Key));
-            foreach (var job in firing.Union(slaJobs.JobIds).Union(jobsAwaitingResultUpload))
+            foreach (
+                var job in firingJobs.SelectNext(watches.Values).Union(slaJobs.JobIds).Union(jobsAwaitingResultUpload)
+            )
                 jobsToRecheck.Enqueue(job);
-        }
 
         var now = clock.Now();
         var jobs = changedJobs

@@ -122,6 +122,8 @@ internal sealed class ExecutorLink : UntypedActor
                 break;
             case PartitionUp when isLinkedExecutor && !isHandshakeComplete:
                 break; // the partition will get the ledger that is already requested
+            case PartitionUp { IsFirstStart: true } when isLinkedExecutor:
+                break; // it has the ledger, and thousands of repeated handshakes would overload a new scheduler
             case PartitionUp:
                 StartHandshake();
                 break;

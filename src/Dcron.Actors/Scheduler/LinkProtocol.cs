@@ -71,6 +71,9 @@ internal sealed record ClusterStarted;
 /// <summary>Partition to scheduler: it has recovered, fenced its journal, and needs the executors' state.</summary>
 internal sealed record PartitionUp(int Index)
 {
+    /// <summary>True if the partition has not restarted in this term, and so has missed no message.</summary>
+    public bool IsFirstStart { get; init; }
+
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> ParentsByJob { get; init; } =
         ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 }

@@ -181,6 +181,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             Rollback = state.RecentTerms[^1].Rollback,
             StartsPaused = rollbackRecovery.InitialPause is not null,
             ReturnGraceLog = returnGraceLog,
+            StartCount = new(),
             ShouldReportFailures = () => featureRouter.AnyFeatureAccepts(new JobsToEvaluate([])),
         };
         var current = settings with { ConcurrencyLimits = slotAllocator.Limits };

@@ -366,6 +366,19 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
+    public async Task A_linked_executor_repeats_its_handshake_only_for_a_partition_that_restarted()
+    {
+        await ConnectAsLinkedExecutorAsync();
+
+        link.Tell(new PartitionUp(1) { IsFirstStart = true });
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(executor);
+
+        link.Tell(new PartitionUp(1));
+        await ExpectHelloAsync();
+    }
+
+    [Fact]
     public async Task Tells_partitions_once_that_a_node_is_leaving_and_repeats_it_after_each_ledger_report()
     {
         await ConnectAsync();

@@ -27,12 +27,27 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
             Journal.FailNext();
 
         var asker = SendCommand(partition, new JobCommand.Put(Job("b")));
-        await ExpectPartitionUpAsync();
+        Assert.False((await ExpectPartitionUpAsync()).IsFirstStart);
 
         Assert.Null(await FindAsync(partition, "b"));
         Assert.NotNull(await FindAsync(partition, "a"));
         await AssertNoMessageAsync(asker);
         await PutAsync(partition, Job("b"));
+    }
+
+    [Fact]
+    public async Task Uses_a_ledger_that_arrived_before_its_first_start_completed()
+    {
+        Journal.Hold();
+        var partition = Sys.ActorOf(PartitionProps(1));
+        ConnectNode1(partition);
+        await Journal.WaitForHeldWriteAsync();
+        Journal.ReleaseWrites();
+
+        Assert.True((await ExpectPartitionUpAsync()).IsFirstStart);
+        await PutAsync(partition, Job("a"));
+        await AdvanceToAsync(partition, Due.AddSeconds(-15));
+        Assert.Equal(AttemptIdFor("a"), (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id);
     }
 
     [Fact]

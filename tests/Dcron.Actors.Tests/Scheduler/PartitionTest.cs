@@ -122,7 +122,8 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     }
 
     /// <summary>Waits until the partition reports that it is up, and skips any earlier messages.</summary>
-    private protected async Task ExpectPartitionUpAsync() => await Owner.FishForMessageAsync(m => m is PartitionUp);
+    private protected async Task<PartitionUp> ExpectPartitionUpAsync() =>
+        (PartitionUp)await Owner.FishForMessageAsync(m => m is PartitionUp);
 
     private protected void ConnectNode1(IActorRef partition, params LedgerEntry[] ledger) =>
         partition.Tell(new NodeReady(N1, Link1.Ref, [.. ledger], 0, Session, []));

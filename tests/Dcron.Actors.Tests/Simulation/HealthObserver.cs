@@ -57,7 +57,10 @@ internal sealed class HealthObserver(DateTimeOffset since)
 
         var news = journal.Skip(eventsSeen).ToList();
         eventsSeen += news.Count;
-        var setbacks = (JobsToEvaluate.FromEvents(news)?.Jobs ?? []).ToLookup(one => one.Job, one => one.Setback);
+        var setbacks = (JobsToEvaluate.FromEvents(news, partition.Alerts)?.Jobs ?? []).ToLookup(
+            one => one.Job,
+            one => one.Setback
+        );
         foreach (var job in partition.Jobs.AllJobs.Where(job => !job.Deleted))
         {
             var facts = AlertFactsReader.CreateFacts(job, partition, now) with

@@ -9,6 +9,9 @@ internal sealed record FiringAlerts(
 {
     public static readonly FiringAlerts None = new(ImmutableDictionary<string, Watch>.Empty, []);
 
+    public bool IsFiring(JobId job) =>
+        !AlertStatesByKey.IsEmpty && AlertStatesByKey.GetValueOrDefault(job.Value) is { Open.IsEmpty: false };
+
     public ImmutableArray<JobAlert> GetAlertsForJob(JobState job) =>
         AlertStatesByKey.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch
             ? ToJobAlerts(watch, job.CreatedAt)

@@ -26,6 +26,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     private readonly int index;
     private readonly long term;
+    private readonly bool isFirstStart;
     private readonly IActorRef scheduler;
     private readonly ICanTell history;
     private readonly IActorRef pubSubMediator;
@@ -60,6 +61,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         TimeProvider clock
     )
     {
+        isFirstStart = Interlocked.Increment(ref options.StartCount.Value) == 1;
         this.index = index;
         this.term = term;
         this.scheduler = scheduler;
@@ -149,7 +151,13 @@ internal sealed class PartitionActor : UntypedPersistentActor
             partition.BeginTerm(clock.Now());
             if (partition.SlotState.HasLimitsOrUsage)
                 scheduler.Tell(BuildSlotReport());
-            scheduler.Tell(new PartitionUp(index) { ParentsByJob = partition.Dependencies.ParentsByJob });
+            scheduler.Tell(
+                new PartitionUp(index)
+                {
+                    ParentsByJob = partition.Dependencies.ParentsByJob,
+                    IsFirstStart = isFirstStart,
+                }
+            );
             RequestRound();
         });
 
@@ -371,7 +379,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         if (partition.Settings.HasNotifier)
             SendExecutionNotifications(updates, now);
         var reportsFailures = partition.Options.ShouldReportFailures?.Invoke() == true;
-        if (reportsFailures && JobsToEvaluate.FromEvents(round.Events) is { } news)
+        if (reportsFailures && JobsToEvaluate.FromEvents(round.Events, partition.Alerts) is { } news)
             scheduler.Tell(news);
         if (round.HasSentRevocation)
             resendRevocationsAt ??= now + RevocationResendInterval;

@@ -22,4 +22,7 @@ internal sealed record PartitionOptions(
 )
 {
     public ReturnGraceLog ReturnGraceLog { get; init; } = new();
+
+    /// <summary>Counts the starts of one partition's actor in one term.</summary>
+    public System.Runtime.CompilerServices.StrongBox<int> StartCount { get; init; } = new();
 }
