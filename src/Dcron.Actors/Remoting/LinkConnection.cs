@@ -15,6 +15,9 @@ internal sealed class LinkConnection : IDisposable
     /// <summary>Large enough to read most frames in one call, and small enough for thousands of connections.</summary>
     private const int ReadBufferBytes = 512;
 
+    /// <summary>Small frames that are waiting share a write, which costs far more than copying them.</summary>
+    private const int MaxCombinedFrameBytes = 4096;
+
     private static readonly byte[] HeartbeatFrame = new byte[HeaderBytes];
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
@@ -145,10 +148,17 @@ internal sealed class LinkConnection : IDisposable
     {
         try
         {
-            await foreach (var frame in sendQueue.Reader.ReadAllAsync())
+            await foreach (var first in sendQueue.Reader.ReadAllAsync())
             {
-                await Peer.Stream.WriteAsync(frame);
-                Interlocked.Add(ref queuedBytes, -frame.Length);
+                var frames = first;
+                while (
+                    sendQueue.Reader.TryPeek(out var next)
+                    && frames.Length + next.Length <= MaxCombinedFrameBytes
+                    && sendQueue.Reader.TryRead(out _)
+                )
+                    frames = [.. frames, .. next];
+                await Peer.Stream.WriteAsync(frames);
+                Interlocked.Add(ref queuedBytes, -frames.Length);
             }
 
             Peer.ShutdownSend();

@@ -10,7 +10,7 @@ public sealed record WorkSample(DateTimeOffset SampledAt)
     public ImmutableArray<WorkItem> Items { get; init; } = [];
 
     /// <summary>The nodes on which the partition can place work.</summary>
-    public ImmutableHashSet<string> NodesAcceptingWork { get; init; } = [];
+    public HashSet<string> NodesAcceptingWork { get; init; } = [];
 
     /// <summary>The nodes and slot pools in which a waiting attempt recently started.</summary>
     public ImmutableHashSet<(string Node, SlotPool Pool)> ProgressingQueues { get; init; } = [];

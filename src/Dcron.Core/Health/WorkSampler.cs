@@ -87,7 +87,7 @@ public sealed class WorkSampler(StallThresholds stallThresholds)
             if (ToWorkItem(job, open, attempt, context) is { } item)
                 items.Add(item with { Pool = SlotPools.ForWork(job.Definition.Work) });
 
-        var accepting = context.Nodes.Select(node => node.Name).ToImmutableHashSet();
+        var accepting = context.Nodes.Select(node => node.Name).ToHashSet();
         RemoveStaleEntries(context, accepting);
         return new WorkSample(context.Now)
         {
@@ -174,7 +174,7 @@ public sealed class WorkSampler(StallThresholds stallThresholds)
     }
 
     // A failed start stops counting when its node is restarted or drained, or its job is paused or deleted.
-    private void RemoveStaleEntries(SampleContext context, ImmutableHashSet<string> accepting)
+    private void RemoveStaleEntries(SampleContext context, HashSet<string> accepting)
     {
         foreach (var (queue, moved) in lastProgressByQueue)
             if ((context.Now - moved.At).Duration() > stallThresholds.LateThreshold)

@@ -19,7 +19,7 @@ public readonly record struct JobId : IComparable<JobId>
 
     public static bool TryParse([NotNullWhen(true)] string? text, out JobId id)
     {
-        var valid = text is { Length: > 0 and <= MaxLength } && text.All(IsAllowedCharacter);
+        var valid = text is { Length: > 0 and <= MaxLength } && HasOnlyAllowedCharacters(text);
         id = valid ? new JobId(text!) : default;
         return valid;
     }
@@ -51,6 +51,15 @@ public readonly record struct JobId : IComparable<JobId>
     public static bool operator <=(JobId left, JobId right) => left.CompareTo(right) <= 0;
 
     public static bool operator >=(JobId left, JobId right) => left.CompareTo(right) >= 0;
+
+    // Avoids LINQ, because this runs for each name in each message.
+    private static bool HasOnlyAllowedCharacters(string text)
+    {
+        foreach (var c in text)
+            if (!IsAllowedCharacter(c))
+                return false;
+        return true;
+    }
 
     private static bool IsAccent(char c) => char.GetUnicodeCategory(c) == UnicodeCategory.NonSpacingMark;
 

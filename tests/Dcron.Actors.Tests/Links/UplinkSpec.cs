@@ -38,6 +38,19 @@ public sealed class UplinkSpec : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Delivers_a_backlog_of_frames_completely_and_in_order()
+    {
+        var self = Start();
+        var gateway = await AcceptConnectionAsync(0, LinkOffer.Open);
+        var sent = Enumerable.Range(0, 2000).Select(number => new Pulse(1, self, number)).ToList();
+
+        sent.ForEach(message => gateway.Send(message));
+
+        foreach (var message in sent)
+            Assert.Equal(message, await received.Reader.ReadAsync(timeout.Token));
+    }
+
+    [Fact]
     public async Task Accepts_orders_only_from_the_latest_session_and_shuts_down_if_admitted_as_a_new_node()
     {
         var self = Start();
