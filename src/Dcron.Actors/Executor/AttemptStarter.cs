@@ -38,6 +38,7 @@ internal sealed class AttemptStarter(
 
     private DateTimeOffset clockCheckedAt = createdAt;
     private DateTimeOffset? clockGapStartedAt;
+    private bool isPassRequested;
 
     /// <summary>Neither this process nor an earlier one has started an attempt with a later start time, even if the
     /// clock was set back since.</summary>
@@ -54,6 +55,7 @@ internal sealed class AttemptStarter(
 
     public void StartDueAttempts()
     {
+        isPassRequested = false;
         runningWork.StopTimedOutAttempts();
         SkipMissedAttempts();
         // A finished attempt must not count as running in its job's next overlap decision.
@@ -230,13 +232,20 @@ internal sealed class AttemptStarter(
             reports.AddResult(attempt, new AttemptResult(Outcome.Failed, null, Reason, null, at));
     }
 
-    public void OnWorkEnded(WorkEnded ended)
+    public void OnWorkEnded(WorkEnded ended, IActorRef executor)
     {
         runningWork.RemoveAttempt(ended.Attempt.Id);
         crontabs.ForgetRunningLine(ended.Attempt.Id);
         RecordResult(ended, ledger.GetStartTime(ended.Attempt.Id));
-        // A slot has become free.
-        StartDueAttempts();
+        // A slot has become free. In a burst, the results that are already in the mailbox share one pass, and so one
+        // write to the start ledger.
+        if (runningWork.Count < ExecutorCapacity.DefaultSlotLimit)
+            StartDueAttempts();
+        else if (!isPassRequested)
+        {
+            isPassRequested = true;
+            executor.Tell(Wake.Instance);
+        }
     }
 
     private void RecordResult(WorkEnded ended, DateTimeOffset startedAt)

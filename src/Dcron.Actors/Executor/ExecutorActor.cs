@@ -177,7 +177,7 @@ internal sealed class ExecutorActor : UntypedActor
                 OnOrders(m);
                 break;
             case WorkEnded m:
-                starter.OnWorkEnded(m);
+                starter.OnWorkEnded(m, Self);
                 drain.AdvanceDrain();
                 break;
             case OrphanEnded m:

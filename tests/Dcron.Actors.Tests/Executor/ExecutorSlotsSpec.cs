@@ -88,6 +88,30 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
+    public async Task Reuses_each_free_slot_while_hundreds_of_attempts_run()
+    {
+        const int slots = 250;
+        Settings = Settings with { MaxRunningAttempts = slots };
+        MeasureOpenFiles = _ => null;
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
+        await SendOrdersAsync(
+            executor,
+            [.. Enumerable.Range(0, slots + 3).Select(i => new Order.Arm(Attempt($"job-{i}", Noon)))]
+        );
+        for (var i = 1; i < slots; i++)
+            await Runner.WaitForStartAsync();
+
+        // Each of these starts needs the slot of the one before it.
+        for (var i = 0; i < 3; i++)
+            (await Runner.WaitForStartAsync()).Complete(RunEnd.Succeeded(0));
+        await Runner.WaitForStartAsync();
+
+        var all = await executor.Ask<NodeAttempts>(new AskAttempts(0), Patience);
+        Assert.Equal((slots, 0), (all.Running, all.Queued));
+    }
+
+    [Fact]
     public async Task A_history_backlog_is_sent_while_reports_are_paced()
     {
         var executor = await StartConnectedAsync();
