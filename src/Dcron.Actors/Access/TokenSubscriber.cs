@@ -9,8 +9,6 @@ public sealed class TokenSubscriber : UntypedActor
 {
     public const string Name = "tokens";
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-
     // Polling slows down while polls go unanswered, because they queue up while there is no scheduler, and the next
     // scheduler answers each one with all tokens.
     private static readonly TimeSpan UnansweredPollInterval = TimeSpan.FromSeconds(5);
@@ -44,7 +42,8 @@ public sealed class TokenSubscriber : UntypedActor
                 scheduler.Tell(tokenReplica.CreateSyncRequest());
                 break;
             case TokensUpdate told:
-                SchedulePoll(PollInterval);
+                if (isPollingEnabled)
+                    timer.WakeAtNextTick();
                 if (tokenReplica.TryApply(told) && told.All is not null)
                     scheduler.Tell(tokenReplica.CreateSyncRequest());
                 break;

@@ -12,7 +12,9 @@ internal sealed class ProjectionActor : UntypedActor
 
     private static readonly TimeSpan MinPublishInterval = TimeSpan.FromMilliseconds(250),
         MaxPublishInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan SubscriptionRenewalInterval = TimeSpan.FromSeconds(2);
+
+    // Just under two housekeeping ticks, at which an idle node checks it.
+    private static readonly TimeSpan SubscriptionRenewalInterval = TimeSpan.FromSeconds(1.9);
     private static readonly TimeSpan FastSubscriptionRenewalInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(5);
 
@@ -145,7 +147,10 @@ internal sealed class ProjectionActor : UntypedActor
         // Publish at once if a reader is waiting for its own change.
         if (mark > publishedChangeNumber || (hasChanges && now.HasReachedDeadline(publishAt, MaxPublishInterval)))
             PublishReadModel(now, stale, mark);
-        timer.WakeAt(hasChanges && publishAt < renewSubscriptionAt ? publishAt : renewSubscriptionAt);
+        if (!hasChanges && stale is null && IsFullyLoaded)
+            timer.WakeAtNextTick();
+        else
+            timer.WakeAt(hasChanges && publishAt < renewSubscriptionAt ? publishAt : renewSubscriptionAt);
     }
 
     private bool IsFullyLoaded => partitionFeeds.Length > 0 && partitionFeeds.All(f => f.HasEverLoadedAllJobs);
