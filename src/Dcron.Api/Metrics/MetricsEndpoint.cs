@@ -16,6 +16,7 @@ public static class MetricsEndpoint
     private static readonly string[] HighCardinalityPrefixes =
     [
         "dkron.job.",
+        "dcron.job.",
         "dcron.node.",
         "dcron.slots.",
         "dcron.alerts.tries",
@@ -78,13 +79,14 @@ public static class MetricsEndpoint
         return app;
     }
 
+    internal static bool HasHighCardinality(string metric) =>
+        HighCardinalityPrefixes.Any(prefix => metric.StartsWith(prefix, StringComparison.Ordinal));
+
     private static int? GetSeriesLimit(Instrument instrument)
     {
         if (instrument.Meter.Name == JobMeters.MeterName)
             return JobMeters.MaxJobs;
-        return HighCardinalityPrefixes.Any(prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal))
-            ? null
-            : DefaultSeriesLimit;
+        return HasHighCardinality(instrument.Name) ? null : DefaultSeriesLimit;
     }
 
     private static RequestDelegate WrapScrapeWithMeterRefresh(JobMeters meters, RequestDelegate scrape) =>

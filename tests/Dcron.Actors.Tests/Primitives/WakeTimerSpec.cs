@@ -37,6 +37,21 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
+    public async Task A_sleeping_precise_timer_wakes_for_an_earlier_time()
+    {
+        using var precise = HighPrecisionTimer.Create(TimeProvider.System, "test", () =>
+            actor.Ref.Tell(Wake.Instance, Akka.Actor.ActorRefs.NoSender)
+        );
+        for (var i = 0; i < 20; i++)
+        {
+            precise.Change(TimeSpan.FromDays(1), Timeout.InfiniteTimeSpan);
+            await AssertNoMessageAsync();
+            precise.Change(TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+            await actor.ExpectMsgAsync<Wake>();
+        }
+    }
+
+    [Fact]
     public async Task Does_not_fire_before_its_time()
     {
         timer.WakeAt(Noon.AddSeconds(10).AddTicks(1));

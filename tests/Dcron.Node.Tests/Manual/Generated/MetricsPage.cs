@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Dcron.Api.Metrics;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
@@ -53,6 +54,12 @@ internal static partial class MetricsPage
     private static string RenderRow(Match call)
     {
         Assert.True(call.Groups["description"].Success, $"Cannot read the name, unit and description of {call.Value}.");
+        string[] unboundedLabels = ["by job_name", "by node", "by limit", "by channel"];
+        if (unboundedLabels.Any(label => call.Groups["description"].Value.Contains(label, StringComparison.Ordinal)))
+            Assert.True(
+                MetricsEndpoint.HasHighCardinality(call.Groups["name"].Value),
+                $"{call.Groups["name"]} needs a higher series limit: add it to MetricsEndpoint."
+            );
         var type = call.Groups["kind"].Value switch
         {
             "Counter" => "counter",
