@@ -119,7 +119,7 @@ internal sealed class SqlHistoryEviction(
             // another node's row lock, so a row's output_cut grows only once.
             var which = $"""
                 {hasOutput} AND ({key}) IN (
-                  SELECT {key} FROM dcron_attempts WHERE {ofJob} AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)
+                  SELECT {key} FROM dcron_attempts WHERE {ofJob} AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most + 0)
                 """;
             var changed = await sql.QueryAsync(
                 $"{database.ReplaceOutputSql(which)} RETURNING due",
