@@ -113,7 +113,7 @@ public sealed class FormatGate(
             .Select(format =>
                 GetBlockingNodes(format) is { Count: > 0 } holders
                     ? $"; format {format:D} is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}"
-                    : $"; format {format:D} begins when it is needed, unless dcron.cluster.keep-way-back is set"
+                    : $"; format {format:D} begins when it is needed, unless dcron.cluster.keep-way-back prevents it"
             );
         return $"Storage format {stored:D}: {rollback}{string.Concat(newer)}";
     }
