@@ -2,7 +2,7 @@ namespace Dcron.Node;
 
 /// <summary>Keeps the memory of a small, idle node low. The collector's settings are fixed when the process starts and
 /// favor throughput, so such a node would keep the garbage of its start and add more for minutes between collections.
-/// A busy or large node is left to the collector.</summary>
+/// The managed heap of a busy or large node is left to the collector.</summary>
 internal sealed class IdleMemoryTrimmer : IDisposable
 {
     private const long MaxIdleAllocationBytes = 8 << 20;
@@ -48,6 +48,9 @@ internal sealed class IdleMemoryTrimmer : IDisposable
             hasCollectedFully = true;
         }
 
+        // The JIT compiler, SQLite and compression leave freed memory in the native heap, also on a busy node.
+        if (OperatingSystem.IsLinux())
+            LibC.TrimNativeHeap();
         lastAllocatedBytes = allocatedBytes;
         ScheduleCheck();
     }
@@ -69,8 +72,5 @@ internal sealed class IdleMemoryTrimmer : IDisposable
     {
         var (generation, mode) = isFull ? (2, GCCollectionMode.Aggressive) : (1, GCCollectionMode.Forced);
         GC.Collect(generation, mode, blocking: true, compacting: true);
-        // The start leaves about 10 MiB of freed memory in the native heap.
-        if (OperatingSystem.IsLinux())
-            LibC.TrimNativeHeap();
     }
 }

@@ -31,10 +31,17 @@ internal sealed record JobRow(
     {
         var keepsText = before?.searchText is not null && JobVersion.FromView(before.Job) == JobVersion.FromView(job);
         var nextTicks = job.NextDueTimes.IsEmpty ? 0 : job.NextDueTimes[0].UtcTicks;
-        var lastTicks = job.LastOutcomes.IsEmpty ? 0 : job.LastOutcomes[0].At.UtcTicks;
-        Outcome? lastOutcome = job.LastOutcomes.IsEmpty ? null : job.LastOutcomes[0].Outcome;
+        var last = job.LastOutcomes.IsEmpty ? null : job.LastOutcomes[0];
         var stateIndex = (byte)JobView.StateNames.IndexOf(job.State);
-        return new(job.Definition.Name, job, nextTicks, lastTicks, lastOutcome, stateIndex, job.IsRunning)
+        return new(
+            job.Definition.Name,
+            job,
+            nextTicks,
+            last?.At.UtcTicks ?? 0,
+            last?.Outcome,
+            stateIndex,
+            job.IsRunning
+        )
         {
             searchText = keepsText ? before!.searchText : null,
         };

@@ -135,7 +135,7 @@ internal static partial class WireMapper
             Deleted = state.Deleted,
             CursorAt = ToMillis(state.Cursor),
             Open = { state.Open.ToProtoItems(e => ToProto(e, job)) },
-            Last = { state.Last.ToProtoItems(o => o.ToProto(job)) },
+            Last = { state.Last.Select(o => o.ToProto(job)) },
             Tally = state.Counters.ToProto(),
             RecentRuns = { state.RecentRuns.ToProtoItems(r => ToProto(r, job)) },
             LastNode = state.LastNode,
@@ -162,7 +162,7 @@ internal static partial class WireMapper
     {
         var definition = state.Definition.ToCore();
         var job = definition.Name;
-        var last = state.Last.ToCoreItems(o => o.ToCore(job));
+        LastOutcomeList last = [.. state.Last.Select(o => o.ToCore(job))];
         var recent = new RecentOutcomes(state.Ended);
         return new JobState
         {
@@ -219,7 +219,7 @@ internal static partial class WireMapper
         new()
         {
             Tally = record.Counters.ToProto(),
-            Last = { record.LastOutcomes.ToProtoItems(o => o.ToProto(job)) },
+            Last = { record.LastOutcomes.Select(o => o.ToProto(job)) },
             Ended = record.RecentOutcomes.Packed,
             ConsecutiveFailures = EncodeConsecutiveFailures(
                 record.ConsecutiveFailures,
@@ -230,7 +230,7 @@ internal static partial class WireMapper
 
     public static TrackRecord ToCore(this Proto.TrackRecord record, JobId job)
     {
-        var last = record.Last.ToCoreItems(o => o.ToCore(job));
+        LastOutcomeList last = [.. record.Last.Select(o => o.ToCore(job))];
         var recent = new RecentOutcomes(record.Ended);
         return new(record.Tally.ToCore(), last, recent)
         {
@@ -240,14 +240,14 @@ internal static partial class WireMapper
 
     // 0 means that the count is derived from the stored outcomes, as in data of older releases. -1 means that
     // mark-succeeded or resume reset the count without adding an outcome.
-    private static int EncodeConsecutiveFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent)
+    private static int EncodeConsecutiveFailures(int failures, LastOutcomeList last, RecentOutcomes recent)
     {
         if (failures == FailureStreak.CountFromOutcomes(last, recent))
             return 0;
         return failures > 0 ? failures : -1;
     }
 
-    private static int DecodeConsecutiveFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
+    private static int DecodeConsecutiveFailures(int stored, LastOutcomeList last, RecentOutcomes recent) =>
         stored == 0 ? FailureStreak.CountFromOutcomes(last, recent) : Math.Max(stored, 0);
 
     // Empty counters are omitted, because most jobs of a large cluster may never have run.

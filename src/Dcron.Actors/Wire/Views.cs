@@ -27,7 +27,7 @@ internal static partial class WireMapper
             CursorAt = ToMillis(view.ScheduleCursor),
             Next = { view.NextDueTimes.ToProtoItems(ToDueSeconds) },
             Open = { view.OpenExecutions.ToProtoItems(e => e.ToProto(job)) },
-            Last = { view.LastOutcomes.ToProtoItems(o => o.ToProto(job)) },
+            Last = { view.LastOutcomes.Select(o => o.ToProto(job)) },
             Tally = view.Counters.ToProto(),
             NextExcluded =
             {
@@ -60,7 +60,7 @@ internal static partial class WireMapper
     {
         var definition = view.Definition.ToCore();
         var job = definition.Name;
-        var last = view.Last.ToCoreItems(o => o.ToCore(job));
+        LastOutcomeList last = [.. view.Last.Select(o => o.ToCore(job))];
         var recent = new RecentOutcomes(view.Recent);
         return new JobView(
             definition,

@@ -10,7 +10,7 @@ public sealed record JobAlertFacts(
     JobDefinition Definition,
     DateTimeOffset CreatedAt,
     DateTimeOffset UpdatedAt,
-    ImmutableArray<LastOutcome> LastOutcomes
+    LastOutcomeList LastOutcomes
 )
 {
     private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(30);
@@ -94,7 +94,7 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool HasExec
 
     /// <summary>Finds the latest result that shows whether the job works. Kills and intended skips do not, so they are
     /// ignored.</summary>
-    public static LastOutcome? FindLatestSuccessOrFailure(ImmutableArray<LastOutcome> last) =>
+    public static LastOutcome? FindLatestSuccessOrFailure(LastOutcomeList last) =>
         last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || FromOutcome(end) is not null);
 
     public static RunFailure? FromEvent(JobEvent e) =>

@@ -132,7 +132,7 @@ public static class SlaRules
             return null;
         // If the list of retained results is full and all of them are for later due times, the success may have been
         // dropped from it, so the job is not reported as overdue.
-        if (job.LastOutcomes.Length == JobState.MaxLastOutcomes && job.LastOutcomes[^1].Execution.Due > due)
+        if (job.LastOutcomes.Count == JobState.MaxLastOutcomes && job.LastOutcomes[^1].Execution.Due > due)
             return null;
         var state = job.LastOutcomes.FirstOrDefault(end => end.Execution.Due >= due) is { } ended
             ? Cause.FromUpstreamOutcome(job.Name, ended.Outcome).Text

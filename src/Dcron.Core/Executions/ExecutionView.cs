@@ -43,8 +43,29 @@ public sealed record AttemptView(
     AttemptResult? Result
 )
 {
+    private readonly CompactInstant plannedStartAt = new(PlannedStartAt),
+        startedAt = new(StartedAt),
+        plannedAt,
+        nodeRestartDeadline;
+
+    public DateTimeOffset? PlannedStartAt
+    {
+        get => plannedStartAt.Value;
+        init => plannedStartAt = new(value);
+    }
+
+    public DateTimeOffset? StartedAt
+    {
+        get => startedAt.Value;
+        init => startedAt = new(value);
+    }
+
     /// <summary>When the scheduler chose the attempt's node, or null if unknown.</summary>
-    public DateTimeOffset? PlannedAt { get; init; }
+    public DateTimeOffset? PlannedAt
+    {
+        get => plannedAt.Value;
+        init => plannedAt = new(value);
+    }
 
     /// <summary>Why the attempt ended or has not started. May be empty.</summary>
     public string Reason
@@ -55,7 +76,11 @@ public sealed record AttemptView(
 
     /// <summary>Set while the node is restarting and the command may still be running. The attempt is lost unless the
     /// node returns by this time.</summary>
-    public DateTimeOffset? NodeRestartDeadline { get; init; }
+    public DateTimeOffset? NodeRestartDeadline
+    {
+        get => nodeRestartDeadline.Value;
+        init => nodeRestartDeadline = new(value);
+    }
 
     /// <summary>Null if the output is not known yet or is omitted, as in lists.</summary>
     public string? Output { get; init; }

@@ -128,9 +128,10 @@ public static class OutcomeCheck
         var isOvertaken =
             attempt.Phase != AttemptPhase.Unplaced
             && (job.StartedThrough > placed || IsLaterRunRunning(job, open, attempt, context));
-        var before = job.Last.RemoveAll(end =>
-            end.Execution.Due > open.Due && string.IsNullOrEmpty(end.Execution.Suffix)
-        );
+        LastOutcomeList before =
+        [
+            .. job.Last.Where(end => end.Execution.Due <= open.Due || !string.IsNullOrEmpty(end.Execution.Suffix)),
+        ];
         var ready = isOvertaken
             ? placed
             : PendingPlacement.GetUnblockedTime(job.Definition, before, asked: null, placed) ?? placed;

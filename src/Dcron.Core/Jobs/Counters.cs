@@ -8,6 +8,21 @@ namespace Dcron.Core.Jobs;
 /// <param name="Failed">Failed, timed out or lost.</param>
 public sealed record Counters(long Succeeded, long Failed, DateTimeOffset? LastSuccess, DateTimeOffset? LastFailure)
 {
+    private readonly CompactInstant lastSuccess = new(LastSuccess),
+        lastFailure = new(LastFailure);
+
+    public DateTimeOffset? LastSuccess
+    {
+        get => lastSuccess.Value;
+        init => lastSuccess = new(value);
+    }
+
+    public DateTimeOffset? LastFailure
+    {
+        get => lastFailure.Value;
+        init => lastFailure = new(value);
+    }
+
     public static readonly Counters None = new(0, 0, null, null);
 
     public Durations Durations { get; init; }

@@ -60,11 +60,7 @@ public sealed record DeletedJob(
 }
 
 /// <summary>A job's run statistics, copied from its <see cref="JobState"/>.</summary>
-public sealed record TrackRecord(
-    Counters Counters,
-    ImmutableArray<LastOutcome> LastOutcomes,
-    RecentOutcomes RecentOutcomes
-)
+public sealed record TrackRecord(Counters Counters, LastOutcomeList LastOutcomes, RecentOutcomes RecentOutcomes)
 {
     public int ConsecutiveFailures { get; init; } = FailureStreak.CountFromOutcomes(LastOutcomes, RecentOutcomes);
 }

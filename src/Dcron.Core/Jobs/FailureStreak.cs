@@ -15,12 +15,12 @@ public static class FailureStreak
         };
 
     /// <summary>Derives the count from the stored outcomes, for data from releases that did not store it.</summary>
-    public static int CountFromOutcomes(ImmutableArray<LastOutcome> last, RecentOutcomes recent)
+    public static int CountFromOutcomes(LastOutcomeList last, RecentOutcomes recent)
     {
         var failures = 0;
         // The first release kept only the last outcomes.
-        if (recent.Count < last.Length)
-            for (var i = last.Length - 1; i >= 0; i--)
+        if (recent.Count < last.Count)
+            for (var i = last.Count - 1; i >= 0; i--)
                 failures = ApplyOutcome(failures, last[i].Outcome);
         else
             for (var i = recent.Count - 1; i >= 0; i--)

@@ -9,6 +9,8 @@ namespace Dcron.Core.Jobs;
 /// next state from an event.</summary>
 public sealed record JobState
 {
+    private readonly CompactInstant lastRunEnd;
+
     /// <summary>How many last outcomes are kept for display.</summary>
     public const int MaxLastOutcomes = 5;
 
@@ -43,7 +45,7 @@ public sealed record JobState
     public ImmutableArray<OpenExecution> Open { get; init; } = [];
 
     /// <summary>The latest outcomes with their details, newest first.</summary>
-    public ImmutableArray<LastOutcome> Last { get; init; } = [];
+    public LastOutcomeList Last { get; init; } = [];
 
     /// <summary>A longer list of outcomes than <see cref="Last"/>, without details.</summary>
     public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
@@ -75,7 +77,11 @@ public sealed record JobState
 
     /// <summary>When the latest attempt ended, if any. Kept only for jobs with a cooldown, so that the stored state of
     /// other jobs is unchanged.</summary>
-    public DateTimeOffset? LastRunEnd { get; init; }
+    public DateTimeOffset? LastRunEnd
+    {
+        get => lastRunEnd.Value;
+        init => lastRunEnd = new(value);
+    }
 
     /// <summary>Due times before this are skipped. It is rounded up to a whole second, like due times. Null without a
     /// cooldown or a previous run.</summary>
@@ -350,6 +356,9 @@ public sealed record JobState
         if (open is { IsScheduled: true } && (open.Due > Cursor || open.Due > e.At))
             endedAhead = endedAhead.Add(open.Due);
         var remaining = open is null ? Open : Open.RemoveAt(GetOpenExecutionIndex(open.Id));
+        // RemoveAt would leave each idle job with an empty array of its own.
+        if (remaining.IsEmpty)
+            remaining = [];
         var next = BelongsToDeletedJob(e.Execution)
             ? this with
             {
@@ -406,21 +415,10 @@ public sealed record JobState
         {
             Open = open,
             EndedAhead = endedAhead,
-            Last = PrependLastOutcome(last),
+            Last = Last.WithLatest(last),
             Recent = Recent.Prepend(last.Outcome),
             ConsecutiveFailures = FailureStreak.ApplyOutcome(ConsecutiveFailures, last.Outcome),
         };
-
-    // Copies the earlier outcomes, so that everything from one run becomes garbage at the next. A single surviving
-    // object per run would fragment generation 2, which the background collector does not compact.
-    private ImmutableArray<LastOutcome> PrependLastOutcome(LastOutcome latest)
-    {
-        var outcomes = ImmutableArray.CreateBuilder<LastOutcome>(Math.Min(Last.Length + 1, MaxLastOutcomes));
-        outcomes.Add(latest);
-        foreach (var earlier in Last.AsSpan(0, outcomes.Capacity - 1))
-            outcomes.Add(earlier with { });
-        return outcomes.MoveToImmutable();
-    }
 
     // The end time is capped at the time when the result was reported, so that a node whose clock is far ahead cannot
     // prolong the cooldown and block the job.
@@ -538,5 +536,3 @@ public sealed record JobState
     internal static DateTimeOffset TruncateToSecond(DateTimeOffset at) =>
         new(at.UtcTicks - at.UtcTicks % TimeSpan.TicksPerSecond, TimeSpan.Zero);
 }
-
-public sealed record LastOutcome(ExecutionId Execution, Outcome Outcome, string Reason, DateTimeOffset At);

@@ -18,9 +18,11 @@ public sealed record JobView(
     DateTimeOffset ScheduleCursor,
     ImmutableArray<DateTimeOffset> NextDueTimes,
     ImmutableArray<ExecutionView> OpenExecutions,
-    ImmutableArray<LastOutcome> LastOutcomes
+    LastOutcomeList LastOutcomes
 )
 {
+    private readonly CompactInstant cooldownUntil;
+
     /// <summary>All values of <see cref="State"/>, most urgent first.</summary>
     public static readonly ImmutableArray<string> StateNames = ["quarantined", "running", "active", "paused", "idle"];
 
@@ -42,7 +44,11 @@ public sealed record JobView(
     public ImmutableArray<ExcludedDue> NextExcludedDueTimes { get; init; } = [];
 
     /// <summary>As in <see cref="JobState.CooldownUntil"/>. The time may already be in the past.</summary>
-    public DateTimeOffset? CooldownUntil { get; init; }
+    public DateTimeOffset? CooldownUntil
+    {
+        get => cooldownUntil.Value;
+        init => cooldownUntil = new(value);
+    }
 
     /// <summary>The dependent jobs, sorted by name.</summary>
     public ImmutableArray<JobId> Dependents { get; init; } = [];

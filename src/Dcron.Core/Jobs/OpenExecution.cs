@@ -108,8 +108,14 @@ public sealed record OpenAttempt(
     AttemptResult? Result
 )
 {
+    private readonly CompactInstant plannedAt;
+
     /// <summary>When the scheduler chose the attempt's node, or null if unknown.</summary>
-    public DateTimeOffset? PlannedAt { get; init; }
+    public DateTimeOffset? PlannedAt
+    {
+        get => plannedAt.Value;
+        init => plannedAt = new(value);
+    }
 
     public bool IsFinished => Phase is AttemptPhase.Disarmed or AttemptPhase.Ended;
 

@@ -18,7 +18,7 @@ public static class OverlapStreak
 
     /// <param name="last">The job's latest outcomes, newest first.</param>
     /// <returns>Null if the latest outcomes are not a streak.</returns>
-    public static string? Describe(ImmutableArray<LastOutcome> last)
+    public static string? Describe(LastOutcomeList last)
     {
         if (last.TakeWhile(end => IsOverlapResult(end.Outcome, end.Reason)).Count() < MinLength)
             return null;

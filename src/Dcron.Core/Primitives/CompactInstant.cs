@@ -1,8 +1,8 @@
 namespace Dcron.Core.Primitives;
 
-/// <summary>A nullable instant in 8 bytes instead of 24, for per-execution objects. An executor may hold a million
-/// attempts.</summary>
-internal readonly record struct CompactInstant
+/// <summary>A nullable instant in 8 bytes instead of 24, for objects that exist once per job or
+/// execution.</summary>
+public readonly record struct CompactInstant
 {
     // UTC ticks plus one, so that the default value means null.
     private readonly long ticks;

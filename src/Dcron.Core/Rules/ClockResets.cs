@@ -38,7 +38,7 @@ public static class ClockResets
             UpdatedAt = Instants.Earlier(job.UpdatedAt, now),
             EndedAhead = [],
             Open = [.. job.Open.Select(o => o.IsScheduled && o.Due > second ? o with { Withdrawn = true } : o)],
-            Last = job.Last.RemoveAll(end => IsTooFarAhead(end.At, now)),
+            Last = [.. job.Last.Where(end => !IsTooFarAhead(end.At, now))],
             LastRunEnd = job.LastRunEnd > now ? now : job.LastRunEnd,
             Rate = JobRate.None,
         };

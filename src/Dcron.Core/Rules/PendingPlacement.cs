@@ -150,13 +150,15 @@ public static class PendingPlacement
     /// <param name="asked">When the attempt last requested a slot, or null if it never did.</param>
     public static DateTimeOffset? GetUnblockedTime(
         JobDefinition job,
-        ImmutableArray<LastOutcome> last,
+        LastOutcomeList last,
         DateTimeOffset? asked,
         DateTimeOffset startAt
     )
     {
         var neverWaits = job is { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 };
-        DateTimeOffset? ended = neverWaits ? null : last.FirstOrDefault(l => l.Outcome != Outcome.Skipped)?.At;
+        DateTimeOffset? ended = null;
+        for (var i = 0; !neverWaits && ended is null && i < last.Count; i++)
+            ended = last[i] is { Outcome: not Outcome.Skipped } run ? run.At : null;
         var turn = Instants.Latest(asked, ended);
         return turn > startAt ? turn : null;
     }

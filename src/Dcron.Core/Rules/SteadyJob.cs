@@ -241,17 +241,17 @@ public sealed class SteadyJob
         };
     }
 
-    private ImmutableArray<LastOutcome> BuildLastOutcomes()
+    private LastOutcomeList BuildLastOutcomes()
     {
-        var count = (int)Math.Min(recentSuccesses.Length, successCount + InitialState.Last.Length);
-        var outcomes = ImmutableArray.CreateBuilder<LastOutcome>(count);
-        for (var number = successCount - 1; number >= 0 && outcomes.Count < recentSuccesses.Length; number--)
+        var outcomes = InitialState.Last;
+        for (var number = Math.Max(0, successCount - recentSuccesses.Length); number < successCount; number++)
         {
             var (due, at) = recentSuccesses[number % recentSuccesses.Length];
-            outcomes.Add(new LastOutcome(ExecutionId.Scheduled(InitialState.Name, due), Outcome.Succeeded, "", at));
+            outcomes = outcomes.WithLatest(
+                new(ExecutionId.Scheduled(InitialState.Name, due), Outcome.Succeeded, "", at)
+            );
         }
 
-        outcomes.AddRange(InitialState.Last, outcomes.Capacity - outcomes.Count);
-        return outcomes.MoveToImmutable();
+        return outcomes;
     }
 }

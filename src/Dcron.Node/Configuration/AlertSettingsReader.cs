@@ -47,7 +47,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         JobLabel.TryParse(text, out _)
     );
     private static readonly ValueConstraint ExpectedTimeZone = new("an IANA time zone", "Europe/Berlin", text =>
-        TimeZones.Ids.Contains(text) || text == "UTC"
+        text == "UTC" || TimeZones.Ids.Contains(text)
     );
     private static readonly ValueConstraint ExpectedEmailAddresses = new(
         "email addresses",

@@ -161,7 +161,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(ou
             formatMarker.Upgrade.SetException(new IOException("the disk is full"));
 
         Assert.Equal(isUpgraded, await reply is JobReply.Accepted);
-        Assert.Equal(isUpgraded ? 1 : 0, (await FindAsync(scheduler, "a"))!.LastOutcomes.Length);
+        Assert.Equal(isUpgraded ? 1 : 0, (await FindAsync(scheduler, "a"))!.LastOutcomes.Count);
     }
 
     private async Task<Task<JobReply>> SendMarkSucceededAsync(IActorRef scheduler)

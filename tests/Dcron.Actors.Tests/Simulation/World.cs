@@ -157,7 +157,7 @@ internal sealed class World
     {
         if (Partition.Jobs.Find(job)?.Last is { IsEmpty: false } last)
             SendCommand(
-                new JobCommand.Run(job, $"m{++manualRunCount}") { InPlaceOf = last[selector % last.Length].Execution }
+                new JobCommand.Run(job, $"m{++manualRunCount}") { InPlaceOf = last[selector % last.Count].Execution }
             );
     }
 

@@ -288,7 +288,7 @@ public sealed class AlertLifecycleSpec
             );
         foreach (var (dueAt, outcome) in new[] { (2, Outcome.Failed), (1, Outcome.Succeeded), (3, Outcome.Succeeded) })
         {
-            story.Job = story.Job! with { LastOutcomes = story.Job.LastOutcomes.Insert(0, Manual(dueAt, outcome)) };
+            story.Job = story.Job! with { LastOutcomes = [Manual(dueAt, outcome), .. story.Job.LastOutcomes] };
             story.Play(".");
         }
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
@@ -55,7 +54,7 @@ public sealed class LatenessSpec
     )
     {
         var job = Story.Definition("@every 60s") with { Overlap = overlap };
-        ImmutableArray<LastOutcome> last = [new(Execution, Outcome.Succeeded, "", Noon.AddSeconds(lastEnded))];
+        LastOutcomeList last = [new(Execution, Outcome.Succeeded, "", Noon.AddSeconds(lastEnded))];
 
         Assert.Equal(At(turn), PendingPlacement.GetUnblockedTime(job, last, At(askedForSlot), Noon));
     }

@@ -31,7 +31,7 @@ public sealed class RecentOutcomesSpec
             story.Finish(story.FirstAttempt(60 * minute), minute is 2 ? Outcome.Failed : Outcome.Succeeded);
         }
 
-        Assert.Equal(JobState.MaxLastOutcomes, story.Job.Last.Length);
+        Assert.Equal(JobState.MaxLastOutcomes, story.Job.Last.Count);
         Assert.Equal(
             "Succeeded Succeeded Succeeded Succeeded Succeeded Failed Succeeded",
             string.Join(' ', story.Job.Recent)

@@ -86,7 +86,7 @@ public sealed class ChainPropertiesSpec
                 chain.Run(job.Name.Value);
                 break;
             case 4 or 5 when job.Last is { IsEmpty: false } last:
-                chain.Rerun(GetOriginalExecution(chain, last[selector % last.Length].Execution));
+                chain.Rerun(GetOriginalExecution(chain, last[selector % last.Count].Execution));
                 break;
             case 6:
                 chain.CheckAwaitedResults();

@@ -38,7 +38,7 @@ public sealed class ReusedNameSpec
 
         story.At(7).Finish(story.Job.Open[1].Attempts[0].Id, Outcome.Failed);
 
-        Assert.Equal((1, 1L), (story.Job.Last.Length, story.Job.Counters.Failed));
+        Assert.Equal((1, 1L), (story.Job.Last.Count, story.Job.Counters.Failed));
         Assert.NotNull(RunFailure.FromEvent(Assert.Single(story.EndedExecutions)));
     }
 

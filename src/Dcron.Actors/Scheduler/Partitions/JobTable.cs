@@ -20,7 +20,8 @@ internal sealed class JobTable
     public IEnumerable<JobState> AllJobs => jobs.Values.Select(GetCurrentState);
 
     /// <summary>Jobs that are not on the fast path, including all that are paused, deleted or revoking.</summary>
-    public IEnumerable<JobState> SlowPathJobs => jobs.Values.Where(job => !fastPathJobs.ContainsKey(job.Name));
+    public IEnumerable<JobState> SlowPathJobs =>
+        fastPathJobs.Count == 0 ? jobs.Values : jobs.Values.Where(job => !fastPathJobs.ContainsKey(job.Name));
 
     public IReadOnlyCollection<JobId> FastPathJobIds => fastPathJobs.Keys;
 

@@ -5,7 +5,6 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Builds the client views of jobs and open executions.</summary>
 internal static class JobViews
 {
-    private const int MaxNextDueTimes = 5;
     private const int MaxWaitingJoins = 10;
 
     // Larger overrides are omitted from job views, because a thousand open runs with large overrides would not fit in a
@@ -18,9 +17,7 @@ internal static class JobViews
         // Start from the clock rather than the cursor: to a user, an armed due time is still upcoming.
         var after = job.CooldownUntil is { } until && until > now ? until.AddTicks(-1) : now;
         var (next, excluded) =
-            job.Pause is null && fault is null
-                ? DueTimes.GetUpcoming(job.Definition, after, MaxNextDueTimes)
-                : ([], []);
+            job.Pause is null && fault is null ? partition.UpcomingDueTimes.Get(job.Definition, after) : ([], []);
         return new JobView(
             job.Definition,
             job.Revision,

@@ -9,10 +9,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
     // Caches each job's next due time. Most jobs are rarely due, and evaluating every schedule in every pass would keep
     // an idle node busy.
-    private readonly Dictionary<
-        JobId,
-        (DateTimeOffset Cursor, DateTimeOffset UpdatedAt, DateTimeOffset? Due)
-    > firstDueTimeCache = [];
+    private readonly Dictionary<JobId, (long CursorTicks, long UpdatedTicks, CompactInstant Due)> firstDueTimeCache =
+    [];
     private Dictionary<JobId, DateTimeOffset> problemFirstSeenAt = [];
     private Dictionary<JobId, JobProblem> confirmedProblems = [];
     private bool wasFullScan;
@@ -74,12 +72,12 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     {
         if (
             firstDueTimeCache.TryGetValue(job.Name, out var known)
-            && (known.Cursor, known.UpdatedAt) == (job.Cursor, job.UpdatedAt)
-            && !(known.Due <= Now)
+            && (known.CursorTicks, known.UpdatedTicks) == (job.Cursor.UtcTicks, job.UpdatedAt.UtcTicks)
+            && !(known.Due.Value <= Now)
         )
-            return known.Due;
+            return known.Due.Value;
         var due = job.Definition.IsLocal ? job.Definition.NextDue(job.Cursor) : job.NextDue;
-        firstDueTimeCache[job.Name] = (job.Cursor, job.UpdatedAt, due);
+        firstDueTimeCache[job.Name] = (job.Cursor.UtcTicks, job.UpdatedAt.UtcTicks, new(due));
         return due;
     }
 

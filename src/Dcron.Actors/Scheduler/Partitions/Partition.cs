@@ -43,6 +43,8 @@ internal sealed class Partition(
 
     public DueQueue DueQueue { get; } = new();
 
+    public UpcomingDueTimes UpcomingDueTimes { get; } = new();
+
     /// <summary>Start times of the attempts reported as running. Not durable, because ledgers restore it.</summary>
     public Dictionary<AttemptId, DateTimeOffset> AttemptStartTimes { get; } = [];
 
