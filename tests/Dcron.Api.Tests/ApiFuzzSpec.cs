@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using CsCheck;
 using Dcron.Api.Tests.Description;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Dcron.Api.Tests;
 
@@ -129,35 +130,24 @@ public sealed class ApiFuzzSpec : ApiSpec
                     if (Client.Commands.Count > 100)
                         ApiWorld.Reset(Client);
                     var content =
-                        request.Body is null || request.Method == "GET"
+                        request.Body is null || request.Method == "GET" || request.IsRejectedByKestrel
                             ? null
                             : ApiHost.Json(Encoding.UTF8.GetBytes(request.Body), request.Type);
-                    try
-                    {
-                        var answer = await Host.SendAsync(
-                            HttpMethod.Parse(request.Method),
-                            request.Target,
-                            content,
-                            message =>
-                            {
-                                foreach (var (name, value) in request.Headers)
-                                    if (!message.Headers.TryAddWithoutValidation(name, value))
-                                        content?.Headers.TryAddWithoutValidation(name, value);
-                            }
-                        );
-                        Assert.True(
-                            answer.Status is < 500 or 503,
-                            $"{request} was answered by {answer.Status}: {answer.Text}"
-                        );
-                    }
-                    catch (HttpRequestException e)
-                        when (e.InnerException is IOException
-                            && request.Target.Contains("%00", StringComparison.Ordinal)
-                        )
-                    {
-                        // Kestrel itself rejects a URL that contains %00, and closes the connection while a long body
-                        // is still being sent.
-                    }
+                    var answer = await Host.SendAsync(
+                        HttpMethod.Parse(request.Method),
+                        request.Target,
+                        content,
+                        message =>
+                        {
+                            foreach (var (name, value) in request.Headers)
+                                if (!message.Headers.TryAddWithoutValidation(name, value))
+                                    content?.Headers.TryAddWithoutValidation(name, value);
+                        }
+                    );
+                    Assert.True(
+                        answer.Status is < 500 or 503,
+                        $"{request} was answered by {answer.Status}: {answer.Text}"
+                    );
                 },
                 iter: count,
                 // The fake cluster is not thread-safe.
@@ -238,6 +228,14 @@ public sealed class ApiFuzzSpec : ApiSpec
         (string Name, string Value)[] Headers
     )
     {
+        private static readonly int MaxRequestLineSize = new KestrelServerLimits().MaxRequestLineSize;
+
+        /// <summary>Kestrel answers such a request line at once and closes the connection. A client that is still
+        /// sending a body would get a broken pipe instead of the answer.</summary>
+        public bool IsRejectedByKestrel =>
+            $"{Method} {Target} HTTP/1.1\r\n".Length > MaxRequestLineSize
+            || Target.Split('?')[0].Contains("%00", StringComparison.Ordinal);
+
         public override string ToString() =>
             $"{Method} {Truncate(Target)} [{string.Join(", ", Headers)}] {Type} {Truncate(Body ?? "")}";
 
