@@ -1,7 +1,7 @@
 namespace Dcron.Actors.AkkaInternals;
 
-/// <summary>A local proxy for an actor across a link. It passes each message to a callback on the sender's thread, and
-/// never leaves its node.</summary>
+/// <summary>A local proxy for an actor across a link. It passes each message to a callback on the sender's thread.
+/// Another node sees only its path.</summary>
 internal sealed class ForwardingRef(ActorSystem system, ActorPath path, Action<object, IActorRef> onMessage)
     : MinimalActorRef
 {

@@ -10,6 +10,7 @@ internal sealed class ExecutorConnections(
     IActorRef self,
     DcronSettings settings,
     RegistryReplica replica,
+    MessageRelay relay,
     TrustRelay trustRelay,
     RefusalLog refusalLog,
     Action scheduleReport,
@@ -55,27 +56,33 @@ internal sealed class ExecutorConnections(
     {
         var line = new LinkConnection(peer);
         connections[line] = null;
-        _ = Task.Run(() => ListenAsync(line, self));
+        _ = Task.Run(() => ListenAsync(line));
         SendGatewayView(line);
         // The certificate may have been revoked since the handshake.
         if (peer.Tls is { IsPeerTrusted: false })
             CloseConnection(line);
     }
 
-    private static async Task ListenAsync(LinkConnection line, IActorRef gateway)
+    // Runs outside the gateway actor, so it must not use the dictionaries above.
+    private async Task ListenAsync(LinkConnection line)
     {
         try
         {
             while (true)
             {
                 var (message, streamId) = await line.ReadAsync(NodeRoles.Executor);
-                gateway.Tell(new MessageReceived(line, message, streamId), ActorRefs.NoSender);
+                if (
+                    relay.FindSession(line) is not { } caller
+                    || !IsValid(caller.LinkRequest.Node, message)
+                    || !relay.TryRelayFromExecutor(caller, message, streamId)
+                )
+                    self.Tell(new MessageReceived(line, message, streamId), ActorRefs.NoSender);
             }
         }
         catch (Exception e)
         {
             line.Dispose();
-            gateway.Tell(new ConnectionLost(line, (e as InvalidDataException)?.Message), ActorRefs.NoSender);
+            self.Tell(new ConnectionLost(line, (e as InvalidDataException)?.Message), ActorRefs.NoSender);
         }
     }
 
@@ -96,22 +103,25 @@ internal sealed class ExecutorConnections(
             HandleLinkRequest(line, call);
         if (caller is not { IsAdmitted: true, LinkRequest.Node: var node })
             return null;
-        if (!PeerAuthorization.RefersOnlyToSender(message, node.Name, node.Process, NodeNameLookup))
-        {
-            var type = message.GetType().Name;
-            refusalLog.Warn($"Rejected a message from node {node.Name} ({type}): it impersonates another node");
-            return null;
-        }
-
-        var reloaded = (message as PulseRequest)?.Profile ?? (message as LedgerReport)?.Profile;
-        if (reloaded is not null && LinkAdmissionRules.WhyInvalidTags(reloaded.Tags) is { } why)
-        {
+        if (IsValid(node, message))
+            return caller;
+        if (WhyInvalidTags(message) is { } why)
             RefuseLink(line, new LinkRefused(why, IsFinal: false));
-            return null;
-        }
-
-        return caller;
+        else
+            refusalLog.Warn(
+                $"Rejected a message from node {node.Name} ({message.GetType().Name}): it impersonates another node"
+            );
+        return null;
     }
+
+    private bool IsValid(LinkedNode sender, object message) =>
+        PeerAuthorization.RefersOnlyToSender(message, sender.Name, sender.Process, NodeNameLookup)
+        && WhyInvalidTags(message) is null;
+
+    private static string? WhyInvalidTags(object message) =>
+        ((message as PulseRequest)?.Profile ?? (message as LedgerReport)?.Profile) is { } reloaded
+            ? LinkAdmissionRules.WhyInvalidTags(reloaded.Tags)
+            : null;
 
     public void OnExecutorShutdown(LinkConnection line, ExecutorSession caller, LinkShutdown shutdown)
     {
@@ -179,7 +189,7 @@ internal sealed class ExecutorConnections(
         if (mayAdmit && replica.Registry.Nodes.TryGetValue(node.Process, out var listed))
         {
             caller.IsAdmitted = true;
-            line.Send(new LinkAdmitted(listed.Ticket));
+            relay.Admit(line, caller, new LinkAdmitted(listed.Ticket));
         }
     }
 
@@ -203,6 +213,7 @@ internal sealed class ExecutorConnections(
 
     private void CloseConnection(LinkConnection line)
     {
+        relay.Remove(line);
         _ = line.CloseAsync(clock);
         if (!connections.Remove(line, out var caller) || caller is null)
             return;
@@ -259,23 +270,6 @@ internal sealed class ExecutorConnections(
         && caller.Connection?.HeartbeatOverdueSeconds <= timeouts.UnavailableAfterSeconds
             ? caller
             : null;
-
-    public void ForwardToExecutor(Incarnation to, long ofTerm, object order, IActorRef sender)
-    {
-        if (ofTerm != replica.Term || !sessions.TryGetValue(to, out var caller) || !caller.IsAdmitted)
-            return;
-        caller.Scheduler = sender;
-        try
-        {
-            caller.Connection?.Send(order, LinkStreamId.Scheduler);
-        }
-        catch (Exception e)
-        {
-            // One bad message must not crash the gateway and close all other connections.
-            var node = caller.LinkRequest.Node.Name;
-            refusalLog.Warn($"{order.GetType().Name} for node {node} cannot be serialized: {e.Message}");
-        }
-    }
 
     // Sends executors the current scheduler nodes from gossip, whose confirmations their leases need.
     public void RefreshGatewayView()

@@ -25,6 +25,7 @@ internal sealed class GatewayActor : UntypedActor
     private readonly TimeProvider clock;
     private readonly Incarnation ownIncarnation;
     private readonly RegistryReplica replica = new();
+    private readonly MessageRelay relay;
     private readonly TrustRelay trustRelay;
     private readonly LeaseResponder leaseResponder;
     private readonly ExecutorConnections connections;
@@ -44,13 +45,16 @@ internal sealed class GatewayActor : UntypedActor
         ownIncarnation = new Incarnation(cluster.SelfUniqueAddress.Uid);
         trustRelay = new TrustRelay(dependencies.Trust, dependencies.Scheduler);
         leaseResponder = new LeaseResponder(ownIncarnation, replica, dependencies.Membership, log, clock, boot);
+        var refusalLog = new RefusalLog(log, clock);
+        relay = new MessageRelay(Context.System, actor, dependencies.History, replica, refusalLog);
         connections = new ExecutorConnections(
             Context.System,
             actor,
             settings,
             replica,
+            relay,
             trustRelay,
-            new RefusalLog(log, clock),
+            refusalLog,
             ScheduleReport,
             clock,
             boot
@@ -71,6 +75,7 @@ internal sealed class GatewayActor : UntypedActor
 
     protected override void PostStop()
     {
+        relay.Stop();
         cluster.Unsubscribe(Self);
         dependencies.Trust?.Changed -= trustChangedHandler;
         tickTimer.Dispose();
@@ -101,15 +106,6 @@ internal sealed class GatewayActor : UntypedActor
                 break;
 
             // Messages from the scheduler and from clients.
-            case OrderBatch m:
-                connections.ForwardToExecutor(m.Recipient, m.Term, m, Sender);
-                break;
-            case CrontabOrders m:
-                connections.ForwardToExecutor(m.To, m.Term, m, Sender);
-                break;
-            case Hello m:
-                connections.ForwardToExecutor(m.To, m.Term, m, Sender);
-                break;
             case RegistryUpdate m:
                 HandleRegistryUpdate(m);
                 break;
@@ -137,7 +133,8 @@ internal sealed class GatewayActor : UntypedActor
                 trustRelay.OnTrustChanged(connections.OpenConnections, Self);
                 break;
             default:
-                Unhandled(message);
+                if (!relay.TryRelayToExecutor(message, Sender))
+                    Unhandled(message);
                 break;
         }
     }
@@ -149,12 +146,6 @@ internal sealed class GatewayActor : UntypedActor
             return;
         switch (streamId, message)
         {
-            case (LinkStreamId.Scheduler, ExecutorMessage):
-                caller.Scheduler.Tell(message);
-                break;
-            case (LinkStreamId.History, _):
-                dependencies.History.Tell(message, caller.HistoryReplyTo);
-                break;
             case (LinkStreamId.Gateway, PulseRequest m):
                 leaseResponder.HandleLeaseRequest(caller, m);
                 break;
@@ -218,7 +209,10 @@ internal sealed class GatewayActor : UntypedActor
         var absent = unresponsive.Select(connections.GetAbsenceReport);
         var version = replica.HasMissedChanges ? 0 : replica.Registry.Version;
         var downed = downedExecutors.Values;
-        registryActor.Tell(new ConnectionsReport(ownIncarnation, version, [.. calls], [.. absent], [.. downed]));
+        registryActor.Tell(
+            new ConnectionsReport(ownIncarnation, version, [.. calls], [.. absent], [.. downed]),
+            relay.GatewayRef
+        );
     }
 
     private void ForwardQuery(AskLinked asked)

@@ -1,6 +1,7 @@
 namespace Dcron.Actors.Links.Gateway;
 
-/// <summary>A gateway's copy of the executor registry, with the term of the scheduler that sent it.</summary>
+/// <summary>A gateway's copy of the executor registry, with the term of the scheduler that sent it. Only the
+/// gateway changes it, but any thread may read it.</summary>
 internal sealed class RegistryReplica
 {
     public ExecutorRegistry Registry { get; private set; } = ExecutorRegistry.Empty;
