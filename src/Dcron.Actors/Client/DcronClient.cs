@@ -33,6 +33,9 @@ public sealed class DcronClient(
     private static readonly TimeSpan HistoryRecordTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan HistoryPollInterval = TimeSpan.FromMilliseconds(50);
 
+    // A slow summary is worth waiting for, because reading its jobs one by one takes far longer.
+    private static readonly TimeSpan ExtraSummaryTime = TimeSpan.FromSeconds(15);
+
     // This timeout is short, so that lists stay available during a failover.
     private static readonly TimeSpan SchedulerLookupTimeout = TimeSpan.FromSeconds(1);
 
@@ -305,7 +308,7 @@ public sealed class DcronClient(
             {
                 ImmutableArray<JobSummary> jobs = [];
                 var ask = new ReadSummary(after, through, null);
-                while (await history.Ask<object>(ask, timeout, cancel) is SummaryRead read)
+                while (await history.Ask<object>(ask, timeout + ExtraSummaryTime, cancel) is SummaryRead read)
                 {
                     jobs = jobs.AddRange(read.Jobs);
                     if (read.NextCursor is null)

@@ -159,15 +159,17 @@ public sealed class DcronClientSpec : TestKit
     }
 
     [Fact]
-    public async Task Reads_all_summary_pages_from_a_history_that_supports_summaries()
+    public async Task Reads_all_summary_pages_from_a_history_that_supports_summaries_despite_the_client_timeout()
     {
-        var reading = CreateClient().SummarizeExecutionsAsync(Noon, Noon.AddHours(1), CancellationToken.None);
+        var reading = CreateClient(TimeSpan.FromMilliseconds(1))
+            .SummarizeExecutionsAsync(Noon, Noon.AddHours(1), CancellationToken.None);
         var health = new HistoryHealth(null, null, 0, 0);
         await history1.ExpectMsgAsync<AskHistoryHealth>();
         history1.Reply(health);
         await history2.ExpectMsgAsync<AskHistoryHealth>();
         history2.Reply(health with { Summarizes = true });
         await history2.ExpectMsgAsync(new ReadSummary(Noon, Noon.AddHours(1), null));
+        await scheduler.ExpectNoMsgAsync(TimeSpan.FromMilliseconds(50));
         history2.Reply(new SummaryRead([JobSummary.Empty(Name)], Name));
         await history2.ExpectMsgAsync(new ReadSummary(Noon, Noon.AddHours(1), Name));
         history2.Reply(new SummaryRead([JobSummary.Empty(JobId.Parse("b"))], null));
