@@ -50,7 +50,10 @@ internal sealed class BackupRestorer(
             finalPause = ToSetPause(pauseOfAll);
         else if (wish.KeepJobsPaused)
             finalPause = new SetPause(null, $"restored from the backup of {createdAt}", By: "", Until: null);
-        var missedRuns = wish.CatchUpMissedRuns ? "follow each job's misfire policy." : "are recorded as skipped.";
+        var (are, follow) = wish.DryRun ? ("would be", "would follow") : ("are", "follow");
+        var missedRuns = wish.CatchUpMissedRuns
+            ? $"{follow} each job's misfire policy."
+            : $"{are} recorded as skipped.";
         List<string> notes = [$"Runs due since {createdAt} {missedRuns}"];
         if (isResuming)
             notes.Add("This continues an incomplete restore.");
@@ -59,11 +62,11 @@ internal sealed class BackupRestorer(
                 $"In progress at the time of the backup, and not restarted or retried: {NameList.Summarize(underWay)}."
             );
         if (tokens.Count > 0)
-            notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
+            notes.Add($"Tokens revoked since the backup {are} valid again: check 'dcron token list'.");
         if (channels.Count > 0)
             notes.AddRange(await CheckChannelsAsync(channels, cancel));
         if (finalPause is not null)
-            notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
+            notes.Add($"All jobs {are} paused; run 'dcron cluster resume' to resume them.");
         if (!wish.DryRun)
             notes.AddRange(await ApplyBackupAsync(backup, wish, pauseReason, finalPause, cancel));
         return new Restored(contents, notes);

@@ -134,7 +134,10 @@ public sealed class BackupSpec : IDisposable
         var refused = await on.DcronAsync("backup", "restore", files.PathOf("cut"));
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("The backup is truncated", refused.Errors);
-        Assert.StartsWith("would restore", await on.DcronOutputAsync("backup", "restore", backup, "--dry-run"));
+        var dryRun = await on.DcronAsync("backup", "restore", backup, "--dry-run");
+        Assert.Equal(0, dryRun.ExitCode);
+        Assert.StartsWith("would restore", dryRun.Output);
+        Assert.Contains("would be recorded as skipped", dryRun.Output + dryRun.Errors);
         foreach (var list in (string[])["jobs", "calendars", "pauses", "tokens"])
             Assert.Empty((await on.Api.GetAsync($"/api/{list}"))["items"]!.AsArray());
     }
