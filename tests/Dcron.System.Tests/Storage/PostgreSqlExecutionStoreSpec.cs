@@ -20,14 +20,23 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
             await store.DisposeAsync();
     }
 
-    [Fact]
-    public async Task Prepares_statements_on_a_direct_connection()
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task Prepares_statements_only_on_a_direct_connection(bool isPooled, long expected)
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var database = new PostgreSqlHistory(await postgres.CreateDatabaseAsync());
         await database.WriteAsync(
             async transaction =>
             {
+                // Behind a pooler, the server's process ID differs from the one that the client was given.
+                const string imitatePooler = """
+                    CREATE FUNCTION pg_backend_pid() RETURNS integer LANGUAGE sql AS 'SELECT 0';
+                    SET LOCAL search_path = public, pg_catalog
+                    """;
+                if (isPooled)
+                    await transaction.ExecuteAsync(imitatePooler, cancel);
                 await database.InitializeAsync(transaction, cancel);
                 return true;
             },
@@ -39,7 +48,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
             cancel
         );
 
-        Assert.Equal([1], prepared);
+        Assert.Equal([expected], prepared);
     }
 
     [Fact]
