@@ -94,12 +94,12 @@ internal static class Catalogue
             s => s.GetJobCounts(20, 100_000).Select(jobs => new ManyJobsScenario(jobs, s.GetTiming(10, 0).WarmUpTime))
         ),
         // The idle scenario has a longer warm-up, which keeps JIT compilation out of the measurement. The JIT
-        // recompiles code that runs once per second after 30 calls and again after 60.
+        // recompiles code after 30 calls, which takes ten minutes for a timer with a period of 20 s.
         new(
             "idle",
             "a node with ten crontab lines, of which none is due: wake-ups, CPU, private memory",
             TimedScenarioOptions,
-            s => s.GetJobCounts(10, 10).Select(lines => new Idle(lines, s.GetTiming(120, 60)))
+            s => s.GetJobCounts(10, 10).Select(lines => new Idle(lines, s.GetTiming(660, 60)))
         ),
         new("apply", "100,000 jobs in one request, and once more", "--jobs --store", s =>
             s.Stores.SelectMany(store => s.GetJobCounts(20, 100_000).Select(jobs => new Apply(jobs, store)))

@@ -41,13 +41,16 @@ internal sealed class LinkedExecutors(int executorCount, int jobCount, Timing ti
                 await MeasureRequestAsync(node, path, report);
 
             await schedulers.CreateNoopJobsAsync(jobCount, Math.Min(executorCount, SimulatedExecutors.PoolCount));
-            await schedulers.MeasureAsync(report, "at work", jobCount, timing.CreateNextWindow());
+            var window = timing.CreateNextWindow();
+            await schedulers.MeasureCpuAsync(report, "at work", jobCount, window);
             report.AddFigure(
                 "at work: RSS of the scheduler's node",
                 ProcessStats.ReadResidentMiB(schedulers.FirstNode.RunningProcessId),
                 "MiB"
             );
             await MeasureFailoverAsync(node, schedulers, crowds, report);
+            // Counted last, because polling the timeline would add to the load just before the failover.
+            await schedulers.ReportRunsAsync(report, "at work", jobCount, window);
         }
         finally
         {

@@ -64,13 +64,24 @@ internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
     /// <param name="meanwhile">An action to start at the beginning of the window.</param>
     public async Task MeasureAsync(Report report, string stage, int jobs, Window window, Func<Task>? meanwhile = null)
     {
+        await MeasureCpuAsync(report, stage, jobs, window, meanwhile);
+        await ReportRunsAsync(report, stage, jobs, window);
+    }
+
+    public async Task MeasureCpuAsync(
+        Report report,
+        string stage,
+        int jobs,
+        Window window,
+        Func<Task>? meanwhile = null
+    )
+    {
         await window.WaitForStartAsync();
         var meters = AllNodes.Select(node => new CpuMeter(node.RunningProcessId)).ToList();
         var concurrentAction = meanwhile?.Invoke() ?? Task.CompletedTask;
         await window.WaitForEndAsync();
         var perThousand = meters.ConvertAll(meter => meter.AverageCoresUsed * 1000 / jobs);
         await concurrentAction;
-        await ReportRunsAsync(report, stage, jobs, window);
         report.AddFigure($"{stage}: CPU a thousand fires, the scheduler's node", perThousand[0], "s");
         report.AddFigure($"{stage}: the same, all three", perThousand.Sum(), "s");
     }

@@ -42,6 +42,8 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
             // Minimize the process's CPU use, because real executors would run on other machines.
             Environment =
             {
+                ["DOTNET_EnableWriteXorExecute"] = "0",
+                ["DOTNET_HillClimbing_Disable"] = "1",
                 ["DOTNET_GCgen0size"] = "10000000",
                 ["DOTNET_TieredPGO"] = "0",
                 ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
