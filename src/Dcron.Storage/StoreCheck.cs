@@ -13,6 +13,15 @@ namespace Dcron.Storage;
 /// retries.</summary>
 public static class StoreCheck
 {
+    // Each journal entry changes a page of every index, whatever its size. The plugin adds two indexes that Dcron's
+    // queries do not need, unless their names are taken.
+    private const string NewSqliteJournalSql = """
+        PRAGMA page_size = 1024;
+        CREATE TABLE dcron_unused_indexes (value);
+        CREATE INDEX journal_created_idx ON dcron_unused_indexes (value);
+        CREATE INDEX journal_sequence_number_idx ON dcron_unused_indexes (value);
+        """;
+
     /// <returns>Warnings that do not prevent the start.</returns>
     /// <exception cref="StartException">The data directory or a database is unusable.</exception>
     public static async Task<IReadOnlyCollection<string>> RunAsync(StorageOptions config, CancellationToken cancel)
@@ -169,9 +178,8 @@ public static class StoreCheck
             await connection.OpenAsync(cancel);
             if (!store.IsSqlite)
                 return await CheckEncodingAsync(connection, cancel);
-            // Each journal entry changes five pages, whatever its size. This affects only a new file.
-            if (what == "journal")
-                await QueryScalarAsync(connection, "PRAGMA page_size = 1024", cancel);
+            if (what == "journal" && await QueryScalarAsync(connection, "PRAGMA page_count", cancel) == "0")
+                await QueryScalarAsync(connection, NewSqliteJournalSql, cancel);
             await PrepareSqliteAsync(connection, cancel);
             return null;
         }

@@ -49,6 +49,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         await connection.OpenAsync(TestContext.Current.CancellationToken);
         Assert.Equal("wal", QueryScalar(connection, "PRAGMA journal_mode"));
         Assert.Equal("1024", QueryScalar(connection, "PRAGMA page_size"));
+        Assert.Equal("2", QueryScalar(connection, "SELECT count(*) FROM pragma_index_list('dcron_unused_indexes')"));
         Assert.Equal("2", QueryScalar(connection, "PRAGMA synchronous"));
     }
 
