@@ -17,6 +17,11 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
         init => dueTicks = value.UtcTicks;
     }
 
+    // Most comparisons search one job's executions, so the due time comes first.
+    public bool Equals(ExecutionId other) => dueTicks == other.dueTicks && Suffix == other.Suffix && Job == other.Job;
+
+    public override int GetHashCode() => HashCode.Combine(dueTicks, Suffix, Job);
+
     public static ExecutionId Scheduled(JobId job, DateTimeOffset due) => new(job, due, "");
 
     public static bool TryParse([NotNullWhen(true)] string? text, out ExecutionId id)
