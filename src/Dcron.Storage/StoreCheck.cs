@@ -17,9 +17,9 @@ public static class StoreCheck
     // queries do not need, unless their names are taken.
     private const string NewSqliteJournalSql = """
         PRAGMA page_size = 1024;
-        CREATE TABLE dcron_unused_indexes (value);
-        CREATE INDEX journal_created_idx ON dcron_unused_indexes (value);
-        CREATE INDEX journal_sequence_number_idx ON dcron_unused_indexes (value);
+        CREATE TABLE IF NOT EXISTS dcron_unused_indexes (value);
+        CREATE INDEX IF NOT EXISTS journal_created_idx ON dcron_unused_indexes (value);
+        CREATE INDEX IF NOT EXISTS journal_sequence_number_idx ON dcron_unused_indexes (value);
         """;
 
     /// <returns>Warnings that do not prevent the start.</returns>
