@@ -55,7 +55,7 @@ internal sealed class ExecutorDrain(
         }
 
         pendingDrain = new PendingDrain(stop, asker, awaited, clock.GetTimestamp());
-        log.Info("Waiting for {0} running crontab lines to finish. Lines continue to start meanwhile.", awaited.Count);
+        log.Info("Running crontab lines to wait for: {0}. Lines continue to start meanwhile.", awaited.Count);
     }
 
     private void StartDraining(StopWork stop, IActorRef asker)
@@ -71,7 +71,7 @@ internal sealed class ExecutorDrain(
         if (isDowned)
             log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
         else if (peers.IsLocalPlannerOnly)
-            log.Info("Waiting for {0} running crontab lines to finish.", others);
+            log.Info("Running crontab lines to wait for, besides the attempts of cluster jobs: {0}.", others);
         else
             log.Info(
                 "Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.",

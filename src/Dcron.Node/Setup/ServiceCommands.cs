@@ -88,7 +88,8 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     {
         if (!Directory.Exists("/run/systemd/system"))
             throw UsageError(
-                "This machine does not run systemd. Run 'dcrond init', and start dcrond with your service manager."
+                "This machine does not run systemd. Run 'dcrond init', and start dcrond with your service manager. "
+                    + "To replace cron, also stop cron, and set dcron.crontabs.system and dcron.crontabs.spool."
             );
         if (!Environment.IsPrivilegedProcess)
             throw new StartException(NodeExitCode.Refused, "Only root can change services. Run the command with sudo.");
