@@ -91,6 +91,9 @@ public sealed class EveryPageSpec(UiCluster ui)
         await Assertions.Expect(page.Page.Locator(".run-grid")).ToBeVisibleAsync();
 
         await page.Page.Keyboard.TypeAsync("/channels");
+
+        // Each letter reorders the results, so wait for those of the whole word.
+        await Assertions.Expect(page.FindByRole(AriaRole.Option, "output for “channels”")).ToBeVisibleAsync();
         await page.FindByRole(AriaRole.Option, "Channels").ClickAsync();
         await page.WaitForAddressAsync("alerts/channels");
         await page.NavigateInAppAsync("new?label=team%3Dops", "Create job");
