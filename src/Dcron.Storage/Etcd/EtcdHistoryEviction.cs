@@ -62,21 +62,23 @@ internal sealed class EtcdHistoryEviction(
 
     private async Task<List<JobHistory>> MeasureJobSizesAsync(CancellationToken cancel)
     {
-        var jobs = new Dictionary<string, JobHistory>();
-        await foreach (var kv in indexScan.ReadAllEntriesAsync(cancel))
+        var jobs = new Dictionary<string, JobHistory>().GetAlternateLookup<ReadOnlySpan<char>>();
+        var buffer = new char[JobId.MaxLength];
+        await foreach (var page in indexScan.ReadAllPagesAsync(cancel))
+        foreach (var kv in page)
         {
-            var (isSkip, path) = keys.ParseIndexKey(kv.Key);
-            var (name, due) = EtcdHistoryKeys.ParseJobAndDueTime(isSkip, path);
-            var size = EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Size;
+            var entry = new EtcdIndexEntry(kv, keys.IndexPrefix.Length);
+            var name = buffer.AsSpan(0, Encoding.UTF8.GetChars(entry.Job, buffer));
+            var size = entry.SizeBytes;
             if (!jobs.TryGetValue(name, out var job))
-                jobs[name] = job = new JobHistory(name);
-            var output = !isSkip && size > LargeEntryThresholdBytes ? size - TypicalRecordBytes : 0;
+                jobs[name] = job = new JobHistory(name.ToString());
+            var output = entry.IsAttempt && size > LargeEntryThresholdBytes ? size - TypicalRecordBytes : 0;
             job.Keys.Add(kv.Key);
             var recordBytes = size - output + EstimateKeyOverheadBytes(kv.Key);
-            job.Entries.Add(new HistoryEntry(due / 1000, !isSkip, recordBytes, output));
+            job.Entries.Add(new HistoryEntry(entry.DueUnixSeconds, entry.IsAttempt, recordBytes, output));
         }
 
-        return [.. jobs.Values];
+        return [.. jobs.Dictionary.Values];
     }
 
     // If another node changes a record concurrently, the record keeps its output until the history is next measured.

@@ -17,7 +17,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         await foreach (var page in ReadPagesAsync(from, summary.EndInclusive.ToUnixTimeSeconds(), cancel))
         foreach (var kv in page)
         {
-            if (!Entry.TryRead(kv, keys.IndexPrefix.Length, out var entry))
+            if (new EtcdIndexEntry(kv, keys.IndexPrefix.Length) is not { IsAttempt: true } entry)
                 continue;
             var job = name.AsSpan(0, Encoding.UTF8.GetChars(entry.Job, name));
             if (entry is { Outcome: Outcome.Succeeded, HasExecutionSuffix: false })
@@ -57,7 +57,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                 if (attempts.Count > 0)
                     Count();
                 attempts.Clear();
-                if ((length = Entry.GetExecutionPrefixLength(kv.Key.Span, prefix)) == 0)
+                if ((length = EtcdIndexEntry.GetExecutionPrefixLength(kv.Key.Span, prefix)) == 0)
                     continue;
             }
 
@@ -71,7 +71,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         {
             if (
                 attempts is [var first]
-                && Entry.TryRead(first, prefix, out var only)
+                && new EtcdIndexEntry(first, prefix) is var only
                 && !exceptDue.Contains(only.DueUnixSeconds)
             )
             {
@@ -88,10 +88,10 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     }
 
     /// <summary>Enumerates all index entries, newest first.</summary>
-    public IAsyncEnumerable<KeyValue> ReadAllEntriesAsync(CancellationToken cancel)
+    public IAsyncEnumerable<IReadOnlyList<KeyValue>> ReadAllPagesAsync(CancellationToken cancel)
     {
         var from = DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1;
-        return ReadPagesAsync(from, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel).SelectMany(page => page);
+        return ReadPagesAsync(from, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel);
     }
 
     private IAsyncEnumerable<KeyValue> ScanPrefixAsync(ByteString start, int page, CancellationToken cancel) =>
@@ -144,65 +144,5 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                 },
                 cancel
             );
-    }
-
-    /// <summary>An allocation-free equivalent of <see cref="EtcdHistoryValues.ParseIndexEntry"/>. The key is
-    /// <c>TIME/a/job/due.suffix/node/number</c>.</summary>
-    private readonly ref struct Entry
-    {
-        private const int KindOffset = 13,
-            JobNameOffset = 15,
-            DueTimeFieldLength = 13;
-
-        private readonly ReadOnlySpan<byte> key,
-            value;
-
-        private Entry(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-        {
-            this.key = key;
-            this.value = value;
-            Job = key[JobNameOffset..][..key[JobNameOffset..].IndexOf((byte)'/')];
-        }
-
-        public ReadOnlySpan<byte> Job { get; }
-
-        public long DueUnixSeconds => EtcdHistoryKeys.ParseIndexDueTime(key);
-
-        public bool HasExecutionSuffix => key[JobNameOffset + Job.Length + 1 + DueTimeFieldLength] != '/';
-
-        public Outcome Outcome => (Outcome)ParseValueField(2)!.Value;
-
-        /// <summary>The start delay as charts compute it for an execution with a single attempt.</summary>
-        public long? StartDelayMs =>
-            ParseValueField(3) == (long)Trigger.Backfill
-                ? null
-                : ParseValueField(4) - (ParseValueField(5) ?? DueUnixSeconds * 1000);
-
-        /// <returns>False if the entry is a skip.</returns>
-        public static bool TryRead(KeyValue kv, int prefix, out Entry entry)
-        {
-            var key = kv.Key.Span[prefix..];
-            entry = key[KindOffset] == 'a' ? new Entry(key, kv.Value.Span) : default;
-            return key[KindOffset] == 'a';
-        }
-
-        /// <returns>The length of the key prefix that all attempts of the execution share, or 0 for a skip.</returns>
-        public static int GetExecutionPrefixLength(ReadOnlySpan<byte> key, int prefix)
-        {
-            if (key[prefix + KindOffset] != 'a')
-                return 0;
-            var due = prefix + JobNameOffset + key[(prefix + JobNameOffset)..].IndexOf((byte)'/') + 1;
-            return due + key[due..].IndexOf((byte)'/') + 1;
-        }
-
-        private long? ParseValueField(int number)
-        {
-            foreach (var range in value.Split((byte)' '))
-                if (number-- == 0)
-                    return value[range].IsEmpty
-                        ? null
-                        : long.Parse(value[range], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
-            return null;
-        }
     }
 }

@@ -80,7 +80,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         {
             if (toDelete.Count == most)
                 break;
-            if (EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Ended < before.ToUnixTimeMilliseconds())
+            if (new EtcdIndexEntry(kv, keys.IndexPrefix.Length).EndUnixMs < before.ToUnixTimeMilliseconds())
                 toDelete.Add(ToCandidate(kv.Key));
         }
 

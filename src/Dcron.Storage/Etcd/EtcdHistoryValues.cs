@@ -45,13 +45,6 @@ internal static class EtcdHistoryValues
     public static ByteString FormatIndexEntry(SkipRow row, int size) =>
         ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.At}"));
 
-    /// <summary>Returns an indexed record's size in bytes and its end time in Unix milliseconds.</summary>
-    public static (long Size, long Ended) ParseSizeAndEndTime(ByteString entry)
-    {
-        var parts = entry.ToStringUtf8().Split(' ');
-        return (ParseNumber(parts[0]), ParseNumber(parts[1]));
-    }
-
     /// <summary>Builds a partial attempt from its path and index value.</summary>
     public static AttemptRow ParseIndexEntry(string path, ByteString entry)
     {
