@@ -269,11 +269,13 @@ internal sealed class AlertActor(
         PersistAndContinue(decision.Entry, () => asker.Tell(decision.Answer));
 
     // Saves a snapshot so that the journal entries that still contain the output are deleted, including those of
-    // expired alerts.
+    // expired alerts. A SQL journal only marks the last deleted entry and keeps its contents, so two entries are written:
+    // one to be marked, and one for the snapshot.
     private void DeleteOutput(DeleteAlertOutput asked, IActorRef asker)
     {
         var (entry, answer) = AlertCommandRules.DecideDeleteOutput(state, asked);
-        PersistAndContinue(entry with { Floor = state.EvaluationWatermark }, () =>
+        PersistAndContinue(entry with { Floor = state.EvaluationWatermark }, () => { });
+        PersistAndContinue(new AlertEntry { Floor = state.EvaluationWatermark }, () =>
         {
             SaveStateSnapshot(state.Snapshot);
             asker.Tell(answer);

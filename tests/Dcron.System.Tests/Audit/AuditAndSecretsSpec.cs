@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using Dcron.SystemTests.EndToEnd;
+using Microsoft.Data.Sqlite;
 
 namespace Dcron.SystemTests.Audit;
 
@@ -169,6 +170,34 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
             foreach (var path in paths)
                 places[path] = await (await Process.Http.GetAsync(path)).Content.ReadAsStringAsync();
             return [.. places.Where(place => place.Value.Contains(password)).Select(place => place.Key)];
+        }
+    }
+
+    // Without a notification, the alert is the last journal entry before the deletion.
+    [Fact]
+    public async Task Deleting_output_removes_the_journal_entry_of_the_latest_alert()
+    {
+        var work = new { kind = "shell", command = "echo error: latest-$((4710+1)); exit 1" };
+        await Process.PutJobAsync("leak-latest", new { schedule = "@manually", work });
+        await node.DcronAsync(node.AdminToken, "job", "run", "leak-latest");
+        await Until.SeenAsync("the alert is journaled", CountCopiesAsync, count => count > 0);
+
+        await node.DcronAsync(node.AdminToken, "execution", "delete-output", "--job", "leak-latest", "--yes");
+
+        await Until.SeenAsync("no row has the output", CountCopiesAsync, count => count == 0);
+
+        async Task<long> CountCopiesAsync()
+        {
+            await using var journal = new SqliteConnection(
+                $"Data Source={node.DataDirectory}/journal.db;Mode=ReadOnly;Pooling=False"
+            );
+            await journal.OpenAsync();
+            await using var count = journal.CreateCommand();
+            count.CommandText = """
+                SELECT count(*) FROM (SELECT message FROM journal UNION ALL SELECT snapshot FROM snapshot)
+                WHERE instr(message, CAST('latest-4711' AS BLOB))
+                """;
+            return (long)(await count.ExecuteScalarAsync())!;
         }
     }
 
