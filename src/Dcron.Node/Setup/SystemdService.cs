@@ -72,7 +72,8 @@ internal sealed class SystemdService(SystemdMachine machine)
 
         var result = unit.ReplacesCron ? "Dcron now runs this machine's crontabs" : "The Dcron node is running";
         var success = $"{result}. To see its jobs, run as root: dcron job list";
-        return new ServicePlan(changes, "'dcrond service uninstall' undoes this.", success);
+        const string undo = "'dcrond service uninstall' undoes this, but keeps the node's data and settings.";
+        return new ServicePlan(changes, undo, success);
 
         void AddChange(string description, Action make) => changes.Add(ServiceChange.FromAction(description, make));
 
