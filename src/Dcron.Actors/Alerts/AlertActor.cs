@@ -269,8 +269,8 @@ internal sealed class AlertActor(
         PersistAndContinue(decision.Entry, () => asker.Tell(decision.Answer));
 
     // Saves a snapshot so that the journal entries that still contain the output are deleted, including those of
-    // expired alerts. A SQL journal only marks the last deleted entry and keeps its contents, so two entries are written:
-    // one to be marked, and one for the snapshot.
+    // expired alerts. A SQL journal only marks the last deleted entry and keeps its contents, so two entries are
+    // written: one to be marked, and one for the snapshot.
     private void DeleteOutput(DeleteAlertOutput asked, IActorRef asker)
     {
         var (entry, answer) = AlertCommandRules.DecideDeleteOutput(state, asked);
