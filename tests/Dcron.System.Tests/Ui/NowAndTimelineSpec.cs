@@ -94,7 +94,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
             await dialog
                 .GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = second, Exact = true })
                 .PressAsync("Enter");
-            await Assertions.Expect(dialog).ToHaveCountAsync(0);
+            await page.WaitForDialogToCloseAsync();
         }
     }
 

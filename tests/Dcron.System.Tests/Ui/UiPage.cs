@@ -158,6 +158,10 @@ public sealed class UiPage : IAsyncDisposable
         await Page.GetByLabel(label).Last.PressAsync("Enter");
     }
 
+    /// <summary>Call this before pressing a key outside a dialog. A closing dialog moves the focus, so the key could
+    /// reach the button that opened it.</summary>
+    public Task WaitForDialogToCloseAsync() => Assertions.Expect(Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
+
     /// <summary>Asserts that Tab reaches every clickable element. Exempt are charts, whose data is also shown
     /// elsewhere, and the year view, which uses the arrow keys.</summary>
     public async Task AssertKeyboardReachableAsync() =>

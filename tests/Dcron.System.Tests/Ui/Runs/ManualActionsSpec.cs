@@ -175,6 +175,7 @@ public sealed class ManualActionsSpec(UiCluster ui)
         await page.AssertAllLayoutsAsync("pause");
         await page.FillAndSubmitAsync("Reason", "It is being moved");
         await page.WaitForTextAsync("until 2099-01-01 12:00:00 UTC+01:00");
+        await page.WaitForDialogToCloseAsync();
         await page.TakeScreenshotAsync("pauses");
         await page.FindByRole(AriaRole.Button, "Undo").PressAsync("Enter");
         await Expect(page.Page.GetByText("It is being moved")).ToHaveCountAsync(0);
@@ -182,6 +183,7 @@ public sealed class ManualActionsSpec(UiCluster ui)
         await page.FindByRole(AriaRole.Button, "Pause all jobs").PressAsync("Enter");
         await page.FillAndSubmitAsync("Reason", "Power is cut");
         await page.WaitForTextAsync("All jobs are paused: Power is cut");
+        await page.WaitForDialogToCloseAsync();
         await page.FindByRole(AriaRole.Button, "Resume").PressAsync("Enter");
         await page.WaitForTextAsync("Removed the pause on all jobs");
         Assert.Empty((await Node.GetAsync("/api/pauses")).GetProperty("items").EnumerateArray());
