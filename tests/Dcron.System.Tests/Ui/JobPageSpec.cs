@@ -115,7 +115,7 @@ public sealed class JobPageSpec(UiCluster ui)
         await page.Page.GetByLabel("Your name").FillAsync("Grace Höpper");
         await page.FindByRole(AriaRole.Button, "Save").ClickAsync();
         // Saving reloads the page, which closes the dialog.
-        await Assertions.Expect(page.Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
+        await page.WaitForDialogToCloseAsync();
         await page.WaitUntilInteractiveAsync();
         await page.FindByRole(AriaRole.Button, "Run now").ClickAsync();
         await page
