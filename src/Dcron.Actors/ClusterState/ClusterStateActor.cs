@@ -94,6 +94,15 @@ internal abstract class ClusterStateActor(
     private InvalidOperationException CreateTermEndedException(long present) =>
         new($"Cluster state ({stateName}) belongs to term {present}; this scheduler's term {term} has ended.");
 
+    // Old data can hold what a user has just deleted, such as a password in an alert's output.
+    private void WarnThatOldDataStays(Exception cause, string failedAction) =>
+        Log.Warning(
+            cause,
+            "Cluster state ({0}): could not {1}. Old data stays in the store until the next snapshot. Check the store.",
+            stateName,
+            failedAction
+        );
+
     // Only the latest snapshot is kept: it is small and holds the entire state.
     protected sealed override void OnCommand(object message)
     {
@@ -115,11 +124,15 @@ internal abstract class ClusterStateActor(
                 DeleteSnapshots(new SnapshotSelectionCriteria(m.Metadata.SequenceNr - 1));
                 break;
             case SaveSnapshotFailure m:
-                const string Failed =
-                    "Cluster state ({0}): could not save a snapshot; recovery will replay the journal.";
-                Log.Warning(m.Cause, Failed, stateName);
+                WarnThatOldDataStays(m.Cause, "save a snapshot");
                 break;
-            case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
+            case DeleteMessagesFailure m:
+                WarnThatOldDataStays(m.Cause, "delete old journal entries");
+                break;
+            case DeleteSnapshotsFailure m:
+                WarnThatOldDataStays(m.Cause, "delete old snapshots");
+                break;
+            case DeleteMessagesSuccess or DeleteSnapshotsSuccess:
                 break;
             default:
                 if (!TryHandleMessage(message))

@@ -387,7 +387,13 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             case SaveSnapshotFailure m:
                 log.Warning(m.Cause, "The scheduler's snapshot could not be saved.");
                 break;
-            case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure:
+            case DeleteMessagesFailure m:
+                log.Warning(m.Cause, "The scheduler's old journal entries could not be deleted. Check the store.");
+                break;
+            case DeleteSnapshotsFailure m:
+                log.Warning(m.Cause, "The scheduler's old snapshots could not be deleted. Check the store.");
+                break;
+            case DeleteMessagesSuccess or DeleteSnapshotsSuccess:
                 break;
             default:
                 if (!featureRouter.TryForward(message))

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Event;
+using Akka.Persistence;
 using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.ClusterState;
@@ -77,6 +79,29 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
 
         foreach (var question in new[] { "during recovery", "before the facts", "after them" })
             Assert.Equal(new Answer(question, 1, facts), await ExpectMsgAsync<Answer>(cancellationToken: Cancel));
+    }
+
+    [Fact]
+    public async Task The_scheduler_and_its_features_warn_when_old_data_stays_in_the_store()
+    {
+        await JoinAsync();
+        var scheduler = StartScheduler();
+        var feature = Sys.ActorOf(Props.Create(() => new FactsActor(1, scheduler)));
+        Sys.EventStream.Subscribe(TestActor, typeof(Warning));
+        var cause = new IOException("The disk is full.");
+        (object Message, string Subject)[] failures =
+        [
+            (new DeleteMessagesFailure(cause, 1), "old journal entries"),
+            (new DeleteSnapshotsFailure(SnapshotSelectionCriteria.Latest, cause), "old snapshots"),
+        ];
+
+        foreach (var actor in new[] { feature, scheduler })
+        foreach (var (message, subject) in failures)
+        {
+            actor.Tell(message, TestActor);
+            var warning = await FishForMessageAsync<Warning>(w => w.Cause == cause, cancellationToken: Cancel);
+            Assert.Contains(subject, warning.Message.ToString());
+        }
     }
 
     [Fact]
