@@ -83,6 +83,16 @@ public sealed class RunReportScenarioSpec(UiCluster ui)
         await box.PressAsync("Enter");
         await page.WaitForAddressAsync("jobs/warehouse-load");
 
+        // A click opens the result that the user saw, although the server has replaced the list when it arrives.
+        await Expect(box).ToHaveValueAsync("");
+        await box.FillAsync("ware extract");
+        await Expect(page.Page.Locator("#found-0")).ToContainTextAsync("warehouse-extract");
+        await page.HoldMessagesAsync(whileShown: "#find");
+        await box.FillAsync("ware transform");
+        await page.Page.Locator("#found-0").ClickAsync();
+        await page.ReleaseMessagesAsync();
+        await page.WaitForAddressAsync("jobs/warehouse-extract");
+
         await Expect(box).ToHaveValueAsync("");
         await box.FillAsync("VAT_RATE");
         await box.PressAsync("ArrowUp");

@@ -8,15 +8,7 @@ namespace Dcron.SystemTests.Ui;
 [Collection(UiCollection.Name)]
 public sealed class DialogFocusSpec(UiCluster ui)
 {
-    private const string HoldMessagesOnceADialogAppears = """
-        () => {
-          const [send, held] = [WebSocket.prototype.send, []];
-          WebSocket.prototype.send = function (data) {
-            if (document.querySelector('.mud-dialog')) held.push([this, data.slice(0)]); else send.call(this, data);
-          };
-          window.release = () => { WebSocket.prototype.send = send; for (const [socket, data] of held) socket.send(data); };
-        }
-        """;
+    private const string Dialog = ".mud-dialog";
 
     [Theory]
     [InlineData("Identify yourself")]
@@ -24,7 +16,7 @@ public sealed class DialogFocusSpec(UiCluster ui)
     public async Task The_focus_stays_where_the_user_put_it_and_returns_when_the_dialog_closes(string opener)
     {
         await using var page = await ui.OpenAsync("pauses");
-        await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
+        await page.HoldMessagesAsync(whileShown: Dialog);
         await page.FindByRole(AriaRole.Button, opener).PressAsync("Enter");
         await page.FindByRole(AriaRole.Button, "Cancel").FocusAsync();
 
@@ -42,7 +34,7 @@ public sealed class DialogFocusSpec(UiCluster ui)
     public async Task A_form_accepts_typing_as_soon_as_it_appears(string opener, string field)
     {
         await using var page = await ui.OpenAsync("pauses");
-        await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
+        await page.HoldMessagesAsync(whileShown: Dialog);
         await page.FindByRole(AriaRole.Button, opener).PressAsync("Enter");
         await page.Page.GetByRole(AriaRole.Dialog).WaitForAsync();
 
@@ -58,7 +50,7 @@ public sealed class DialogFocusSpec(UiCluster ui)
     public async Task A_closing_menu_does_not_take_the_focus_from_its_dialog()
     {
         await using var page = await ui.OpenAsync("jobs/clean-up");
-        await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
+        await page.HoldMessagesAsync(whileShown: Dialog);
         await page.FindByRole(AriaRole.Button, "More").ClickAsync();
         await page.Page.GetByRole(AriaRole.Menuitem, new() { Name = "Delete", Exact = true }).ClickAsync();
         await page.FindByRole(AriaRole.Button, "Cancel").FocusAsync();
@@ -72,7 +64,7 @@ public sealed class DialogFocusSpec(UiCluster ui)
     // focus, and the setup takes fewer than six round trips.
     private static async Task ReleaseHeldMessagesAsync(UiPage page)
     {
-        await page.Page.EvaluateAsync("release()");
+        await page.ReleaseMessagesAsync();
         for (var trip = 0; trip < 6; trip++)
             await page.UseThemeAsync(dark: trip % 2 == 0);
     }
