@@ -37,9 +37,10 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        // Tests and their nodes are short-lived, so tiered recompilation pays off only for the hottest methods.
+        // Steps are short-lived, so tiered recompilation pays off only for the hottest methods.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "0x1000";
-        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0x400";
+        // Every first call of a method restarts this delay, so tests and the compiler would rarely get past it.
+        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
         using var process = Process.Start(start)!;
         await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
         {
