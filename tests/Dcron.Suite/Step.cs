@@ -41,6 +41,14 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
         start.Environment["DOTNET_TC_CallCountThreshold"] = "0x1000";
         // Every first call of a method restarts this delay, so tests and the compiler would rarely get past it.
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "0";
+        if (Arguments is ["build", ..])
+        {
+            // The compiler needs throughput, not short pauses or a small heap.
+            start.Environment["DOTNET_gcConcurrent"] = "0";
+            start.Environment["DOTNET_GCDynamicAdaptationMode"] = "0";
+            start.Environment["DOTNET_GCgen0size"] = "0x8000000";
+        }
+
         using var process = Process.Start(start)!;
         await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
         {
