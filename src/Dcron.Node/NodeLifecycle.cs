@@ -37,6 +37,7 @@ internal sealed class NodeLifecycle(
     private Lazy<OutageState> outageState = null!;
     private StandaloneHost? standaloneHost;
     private ProbePort? probePort;
+    private bool isStoppingHostOnRequest;
 
     /// <summary>The services of the latest host.</summary>
     public IServiceProvider? Services { get; private set; }
@@ -134,13 +135,14 @@ internal sealed class NodeLifecycle(
                 if (await RunInClusterAsync(config, crontabs) == NodeExitCode.Ok)
                     return;
             }
-            catch (Exception e) when (!stopToken.IsCancellationRequested)
+            catch (Exception e) when (IsJoinFailure(e))
             {
                 var start = ToStartException(e);
                 failure = start ?? new StartException(NodeExitCode.InternalError, e.Message);
                 log.Error(start is null ? e : null, "This node cannot join its cluster: {Reason:l}", failure.Message);
             }
 
+            stopToken.ThrowIfCancellationRequested();
             // Do not report a revoked node as a failure. The revocation is intended, and the alert would never be
             // resolved.
             if (TrustAgent.GetRevocationMessage(config) is null)
@@ -159,6 +161,10 @@ internal sealed class NodeLifecycle(
             stopToken.ThrowIfCancellationRequested();
         }
     }
+
+    // A join attempt can fail just as a stop is requested. That stop is still clean, unlike one that fails itself.
+    private bool IsJoinFailure(Exception e) =>
+        !isStoppingHostOnRequest && !(e is OperationCanceledException && stopToken.IsCancellationRequested);
 
     private async Task<NodeConfig> RecoverFromFallbackConfigAsync(NodeConfig fallback, StandaloneHost reporting)
     {
@@ -329,6 +335,7 @@ internal sealed class NodeLifecycle(
         using var stopping = stopToken.Register(lifetime.StopApplication);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        isStoppingHostOnRequest = stopToken.IsCancellationRequested;
         var schedulesAndExecutes = config.HasRole(NodeRoles.Scheduler) && config.HasRole(NodeRoles.Executor);
         if (shutdown.ShutdownReason is null && schedulesAndExecutes && await IsStoreFailingAsync(host))
             await ExecutorShutdown.SkipDrainIfIdleAsync(system, crontabs, isRestartRequested(), TimeProvider.System);

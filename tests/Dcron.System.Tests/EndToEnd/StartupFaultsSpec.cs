@@ -154,8 +154,27 @@ public sealed class StartupFaultsSpec : IAsyncDisposable
         // TLS is configured, so the node does not fall back to plain HTTP.
         Assert.Equal((1, 3), ((await DcronAsync("doctor")).ExitCode, (await DcronAsync("status")).ExitCode));
 
+        await CheckStopDuringFailingJoinAsync(loading.Load, "gone.pem is missing");
+        await CheckStopDuringFailingJoinAsync(() => throw new IOException("Stale file handle"), "Stale file handle");
+
         await RestartAsync(() => Configure(""));
         await AssertResolvedAsync("no-scheduler", "gone.pem");
+    }
+
+    private async Task CheckStopDuringFailingJoinAsync(Func<NodeConfig> load, string cause)
+    {
+        await StopAsync();
+        // A node on fallback settings begins each join attempt by reading its configuration.
+        node = new InProcessNode(loading.LoadOrFallBack(), () =>
+        {
+            SpinWait.SpinUntil(() => Volatile.Read(ref node) is not null);
+            _ = node!.StopAsync();
+            return load();
+        });
+
+        Assert.True((await node.WaitForExitAsync()).ExitCode == 0, node.CombinedOutput);
+        Assert.Matches($"cannot join its cluster: .*{cause}", node.CombinedOutput);
+        Assert.DoesNotContain("Trying to join again", node.CombinedOutput, StringComparison.Ordinal);
     }
 
     private async Task CheckCorruptHistoryAsync()
