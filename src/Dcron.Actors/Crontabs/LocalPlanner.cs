@@ -18,7 +18,7 @@ internal sealed class LocalPlanner
     private readonly string savedBootId;
 
     // Lines that the scheduler does not know yet. The scheduler's orders must not clear the pauses that these lines
-    // inherited in a rename.
+    // inherited in a rename, or regained when they were put back.
     private readonly HashSet<JobId> jobsUnknownToScheduler = [];
     private ImmutableArray<DeclaredLine> onceLines;
 
@@ -204,7 +204,8 @@ internal sealed class LocalPlanner
         InactiveLines = scan.InactiveLines;
         var inactiveJobs = InactiveLines.Select(line => line.Job).ToList();
         onceLines = [.. lines[false].Select(ToOnceLine), .. onceLines.IntersectBy(inactiveJobs, line => line.Job.Name)];
-        jobsUnknownToScheduler.UnionWith(inherited.Keys);
+        var added = lines[true].Select(job => job.Name).Where(id => partition.Jobs.Find(id) is not { Deleted: false });
+        jobsUnknownToScheduler.UnionWith(inherited.Keys.Concat(added));
         var scannedJobs = lines[true].Select(job => job.Name).Concat(inactiveJobs);
         var gone = partition.Jobs.AllJobs.Select(job => job.Name).Except(scannedJobs).ToList();
         foreach (var id in lastResultTimeByJob.Keys.Where(id => partition.Jobs.Find(id) is null))

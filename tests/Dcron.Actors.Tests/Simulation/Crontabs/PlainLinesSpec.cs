@@ -124,6 +124,28 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
+    public void A_line_that_is_put_back_keeps_its_pause_despite_the_answer_to_an_earlier_report()
+    {
+        var a = world.AddMachine("a", Tick);
+        world.Run(2);
+        world.Ask(new JobCommand.Pause(Id, ""));
+        world.Run(2);
+
+        a.WriteCrontab();
+        world.Run(0.25);
+        a.WriteCrontab(Tick);
+        world.Run(0.25);
+        a.SetOnline(false);
+        world.Run(20);
+        Assert.Empty(world.Starts);
+
+        a.SetOnline(true);
+        world.Ask(new JobCommand.Resume(Id));
+        world.Run(10);
+        Assert.Equal([30], world.GetStartedSeconds(Id));
+    }
+
+    [Fact]
     public void A_pause_that_the_node_cannot_save_takes_effect_but_is_not_acknowledged()
     {
         world.AddMachine("a", Tick).IsDiskFull = true;
