@@ -192,13 +192,19 @@ public static class OutcomeCheck
         IOutcomeContext context
     )
     {
-        if (OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null)
+        var mayOverlap = job.Definition.Overlap == OverlapPolicy.Allow || open.Forced;
+        // An executor puts a retry ahead of the job's queue, even if a queued run has an earlier due time.
+        var isAheadOfQueue = !mayOverlap && IsArmedRetry(attempt);
+        if (!isAheadOfQueue && OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null)
             return true;
-        if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced)
-            return false;
+        return !mayOverlap && job.Open.Any(other => other.Id != open.Id && IsBlocking(other));
 
-        return job.Open.Any(other => other.Id != open.Id && IsRunning(other, context));
+        bool IsBlocking(OpenExecution other) =>
+            IsRunning(other, context)
+            || (!isAheadOfQueue && other.Attempts.Any(one => one.On == attempt.On && IsArmedRetry(one)));
     }
+
+    private static bool IsArmedRetry(OpenAttempt attempt) => attempt is { Phase: AttemptPhase.Armed, Id.Number: > 1 };
 
     private static JobProblem? CheckMissingRecord(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
     {

@@ -38,6 +38,31 @@ public sealed class OutcomeCheckSpec
         Assert.Equal(expected, problem?.Reason);
     }
 
+    // A dependent job gets its due times out of order if its parent's runs overlap or are rerun.
+    [Theory]
+    [InlineData(614, null)]
+    [InlineData(615, 600)]
+    public void A_run_queued_behind_the_retry_of_a_later_due_time_is_healthy_until_that_retry_is_late(
+        int now,
+        int? lateSince
+    )
+    {
+        var job = Story.Create(Story.Definition("* * * * *") with { Overlap = OverlapPolicy.Queue }).At(50).Plan().Job;
+        var queued = Assert.Single(job.Open);
+        var first = queued.Attempts[0];
+        var later = queued.Id with { Due = queued.Due.AddMinutes(1) };
+        var retry = first with { Id = new(later, first.Id.Node, 2), StartAt = Story.Noon.AddSeconds(600) };
+        job = job with { Open = [queued, queued with { Id = later, Attempts = [retry] }] };
+
+        var problem = OutcomeCheck.FindProblem(
+            job,
+            new Context(Story.Noon.AddSeconds(now), IsQueued: false),
+            late: TimeSpan.FromSeconds(15)
+        );
+
+        Assert.Equal(lateSince, (problem?.Since - Story.Noon)?.TotalSeconds);
+    }
+
     private sealed record Context(DateTimeOffset Now, bool IsQueued) : IOutcomeContext
     {
         public DateTimeOffset PlanningHorizon => Now;
