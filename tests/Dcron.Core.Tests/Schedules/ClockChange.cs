@@ -49,7 +49,10 @@ internal sealed record ClockChange(string ZoneId, DateTime At, TimeSpan Before, 
         Create("UTC", "2025-10-26T01:00:00Z", "00:00", "00:00", "no change"),
     ];
 
-    public TimeZoneInfo Zone => TimeZones.Find(ZoneId)!;
+    // TimeZones.Find would give the rules of Windows there, which lack some of these transitions.
+    private readonly Func<long, long> offsetLookup = TimeZones.GetOffsetLookup(ZoneId)!;
+
+    public TimeSpan GetUtcOffset(DateTime utc) => new(offsetLookup(utc.Ticks));
 
     public override string ToString() => $"{ZoneId} {At:yyyy-MM-dd'T'HH:mm:ss'Z'}";
 

@@ -17,7 +17,6 @@ public sealed class CronPropertiesSpec
     [Fact]
     public void Next_agrees_with_brute_force_across_every_clock_change()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
         Gen.Select(CronSample.Any, Change, Start)
             .Seeded()
             .Sample(
@@ -28,7 +27,7 @@ public sealed class CronPropertiesSpec
                     var expected = DueTimesByBruteForce.Find(
                         sample.Matches,
                         sample.Repeats,
-                        change.Zone,
+                        change.GetUtcOffset,
                         after,
                         until,
                         TimeSpan.FromMinutes(1)

@@ -67,7 +67,7 @@ public sealed class DaylightSavingSpec
             var expected = DueTimesByBruteForce.Find(
                 cron.Matches,
                 cron.Repeats,
-                moment.Zone,
+                moment.GetUtcOffset,
                 from,
                 until,
                 TimeSpan.FromSeconds(15)
@@ -82,8 +82,8 @@ public sealed class DaylightSavingSpec
     {
         _ = change;
         var moment = ClockChange.All[index];
-        Assert.Equal(moment.Before, moment.Zone.GetUtcOffset(moment.At.AddSeconds(-1)));
-        Assert.Equal(moment.After, moment.Zone.GetUtcOffset(moment.At));
+        Assert.Equal(moment.Before, moment.GetUtcOffset(moment.At.AddSeconds(-1)));
+        Assert.Equal(moment.After, moment.GetUtcOffset(moment.At));
     }
 
     public static TheoryData<string, int> Changes()
@@ -112,7 +112,7 @@ public sealed class DaylightSavingSpec
             foreach (var expression in Expressions)
                 text.Append(
                     CultureInfo.InvariantCulture,
-                    $"  {expression, -15} {string.Join("  ", GetDueTimes(expression, change).Select(due => FormatLocalTime(due, change.Zone)).DefaultIfEmpty("-"))}\n"
+                    $"  {expression, -15} {string.Join("  ", GetDueTimes(expression, change).Select(due => FormatLocalTime(due, change)).DefaultIfEmpty("-"))}\n"
                 );
         }
 
@@ -134,9 +134,9 @@ public sealed class DaylightSavingSpec
     private static (DateTime From, DateTime Until) Window(ClockChange change) =>
         (change.At.AddHours(-2).AddSeconds(-1), change.At.AddHours(3));
 
-    private static string FormatLocalTime(DateTimeOffset due, TimeZoneInfo zone)
+    private static string FormatLocalTime(DateTimeOffset due, ClockChange change)
     {
-        var local = due.ToOffset(zone.GetUtcOffset(due.UtcDateTime));
+        var local = due.ToOffset(change.GetUtcOffset(due.UtcDateTime));
         return local.ToString(local.Second == 0 ? "ddd HH:mmzzz" : "ddd HH:mm:sszzz", CultureInfo.InvariantCulture);
     }
 

@@ -10,7 +10,7 @@ internal static class DueTimesByBruteForce
     public static List<DateTime> Find(
         Func<DateTime, bool> matches,
         bool repeats,
-        TimeZoneInfo zone,
+        Func<DateTime, TimeSpan> getUtcOffset,
         DateTime after,
         DateTime until,
         TimeSpan step
@@ -33,6 +33,6 @@ internal static class DueTimesByBruteForce
 
         return due;
 
-        DateTime Wall(DateTime utc) => DateTime.SpecifyKind(utc + zone.GetUtcOffset(utc), DateTimeKind.Unspecified);
+        DateTime Wall(DateTime utc) => DateTime.SpecifyKind(utc + getUtcOffset(utc), DateTimeKind.Unspecified);
     }
 }
