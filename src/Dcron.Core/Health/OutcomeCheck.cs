@@ -127,7 +127,7 @@ public static class OutcomeCheck
         // If a later run has already started, this attempt cannot just be waiting in a queue.
         var isOvertaken =
             attempt.Phase != AttemptPhase.Unplaced
-            && (job.StartedThrough > placed || IsLaterRunRunning(job, open, attempt, context));
+            && (job.StartedThrough > placed || HasLaterRunStarted(job, open, attempt, context));
         LastOutcomeList before =
         [
             .. job.Last.Where(end => end.Execution.Due <= open.Due || !string.IsNullOrEmpty(end.Execution.Suffix)),
@@ -158,7 +158,7 @@ public static class OutcomeCheck
 
     // Complements JobState.StartedThrough, which covers only the due times of the job's own schedule. This check relies
     // on executors receiving orders in the order in which they were planned.
-    private static bool IsLaterRunRunning(
+    private static bool HasLaterRunStarted(
         JobState job,
         OpenExecution open,
         OpenAttempt attempt,
@@ -167,8 +167,10 @@ public static class OutcomeCheck
     {
         foreach (var other in job.Open)
         {
-            var isLaterAndRunning = other.Due > open.Due && !other.Forced && IsRunning(other, context);
-            if (isLaterAndRunning && other.Attempts.Any(IsPlannedLaterOnSameNode))
+            if (other.Due <= open.Due || other.Forced)
+                continue;
+            var hasStarted = IsRunning(other, context) || other.Attempts.Any(IsArmedRetry);
+            if (hasStarted && other.Attempts.Any(IsPlannedLaterOnSameNode))
                 return true;
         }
 

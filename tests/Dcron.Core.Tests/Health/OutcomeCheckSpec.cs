@@ -40,9 +40,11 @@ public sealed class OutcomeCheckSpec
 
     // A dependent job gets its due times out of order if its parent's runs overlap or are rerun.
     [Theory]
-    [InlineData(614, null)]
-    [InlineData(615, 600)]
-    public void A_run_queued_behind_the_retry_of_a_later_due_time_is_healthy_until_that_retry_is_late(
+    [InlineData(40, 614, null)]
+    [InlineData(40, 615, 600)]
+    [InlineData(120, 614, 60)]
+    public void A_run_may_wait_for_the_retry_of_a_later_due_time_unless_it_was_overtaken_or_the_retry_is_late(
+        int otherPlannedAt,
         int now,
         int? lateSince
     )
@@ -51,8 +53,13 @@ public sealed class OutcomeCheckSpec
         var queued = Assert.Single(job.Open);
         var first = queued.Attempts[0];
         var later = queued.Id with { Due = queued.Due.AddMinutes(1) };
+        var planned = Story.Noon.AddSeconds(otherPlannedAt);
+        var failed = new OpenAttempt(new(later, first.Id.Node, 1), first.On, planned, AttemptPhase.Ended, null)
+        {
+            PlannedAt = planned,
+        };
         var retry = first with { Id = new(later, first.Id.Node, 2), StartAt = Story.Noon.AddSeconds(600) };
-        job = job with { Open = [queued, queued with { Id = later, Attempts = [retry] }] };
+        job = job with { Open = [queued, queued with { Id = later, Attempts = [failed, retry] }] };
 
         var problem = OutcomeCheck.FindProblem(
             job,
