@@ -42,7 +42,7 @@ public sealed class DebSpec
         Assert.Equal("", await machine.RunScriptAsync("sort /tmp/ticks | uniq -d"));
     }
 
-    [Fact, Trait("tier", "release")]
+    [Fact]
     public async Task Explains_why_setup_is_skipped_or_fails_and_runs_without_systemd()
     {
         await using var machine = await DebianMachine.WithoutSystemdAsync();
