@@ -110,10 +110,11 @@ public sealed class DaylightSavingSpec
         {
             text.Append(CultureInfo.InvariantCulture, $"\n{change}: {change.Note}\n");
             foreach (var expression in Expressions)
-                text.Append(
-                    CultureInfo.InvariantCulture,
-                    $"  {expression, -15} {string.Join("  ", GetDueTimes(expression, change).Select(due => FormatLocalTime(due, change)).DefaultIfEmpty("-"))}\n"
-                );
+            {
+                var times = GetDueTimes(expression, change).Select(due => FormatLocalTime(due, change));
+                var row = string.Join("  ", times.DefaultIfEmpty("-"));
+                text.Append(CultureInfo.InvariantCulture, $"  {expression, -15} {row}\n");
+            }
         }
 
         return text.ToString();
