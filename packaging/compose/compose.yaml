@@ -3,7 +3,7 @@
 name: dcron
 
 x-node: &node
-  image: &image ${DCRON_IMAGE:-localhost/dcron:0.4.0}
+  image: &image ${DCRON_IMAGE:-localhost/dcron:0.5.0}
   command: [--config, /etc/dcron/cluster.conf]
   configs: [{ source: cluster, target: /etc/dcron/cluster.conf }]
   # A downed node exits and must be restarted to rejoin.

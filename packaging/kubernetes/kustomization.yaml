@@ -9,7 +9,7 @@ images:
   - name: localhost/dcron
     # Set the registry that you pushed the image to, unless it is preloaded on all machines.
     newName: localhost/dcron
-    newTag: 0.4.0
+    newTag: 0.5.0
 
 configMapGenerator:
   - name: dcron
