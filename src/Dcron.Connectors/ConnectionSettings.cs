@@ -5,8 +5,7 @@ using Dcron.Core.Connectors;
 
 namespace Dcron.Connectors;
 
-/// <summary>Settings shared by all connectors. Each attempt opens its own connection, so that no job can use another's
-/// credentials.</summary>
+/// <summary>Settings shared by all connectors.</summary>
 internal static class ConnectionSettings
 {
     public const string ClientName = "dcron";

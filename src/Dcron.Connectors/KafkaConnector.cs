@@ -5,8 +5,13 @@ using Dcron.Core.Connectors;
 namespace Dcron.Connectors;
 
 /// <summary>Produces one record, and waits until all in-sync replicas have it.</summary>
-public sealed class KafkaConnector : IConnector
+public sealed class KafkaConnector(TimeProvider clock) : IConnector
 {
+    private readonly KafkaProducerPool producers = new(clock);
+
+    public KafkaConnector()
+        : this(TimeProvider.System) { }
+
     public string Kind => ConnectorKind.Kafka;
 
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
@@ -21,45 +26,15 @@ public sealed class KafkaConnector : IConnector
         foreach (var (name, value) in work.Headers())
             message.Headers.Add(name, Encoding.UTF8.GetBytes(value));
 
-        // Continue asynchronously, because Dispose waits for the library's callback thread.
-        var delivered = new TaskCompletionSource<TopicPartitionOffset>(
-            TaskCreationOptions.RunContinuationsAsynchronously
+        var position = await producers.UseAsync(
+            CreateConfig(work),
+            producer => producer.ProduceAsync(work.Text("topic")!, message, writeLine, stop),
+            stop
         );
-        string? lastError = null;
-        using var producer = new ProducerBuilder<byte[]?, byte[]>(CreateConfig(work))
-            .SetLogHandler((_, _) => { })
-            .SetErrorHandler(
-                (_, error) =>
-                {
-                    // Another broker may still accept the record, unless the error is fatal or an authentication
-                    // failure.
-                    if (error.IsFatal || error.Code == ErrorCode.Local_Authentication)
-                        Fail(error.Reason);
-                    else if (error.Code != ErrorCode.Local_AllBrokersDown)
-                        writeLine(lastError = error.Reason);
-                }
-            )
-            .Build();
-        producer.Produce(work.Text("topic"), message, report =>
-        {
-            if (!report.Error.IsError)
-                delivered.TrySetResult(report.TopicPartitionOffset);
-            else if (report.Error.IsLocalError && lastError is not null)
-                Fail($"{report.Error.Reason}; {lastError}");
-            else
-                Fail(report.Error.Reason);
-        });
-
-        var position = await delivered.Task.WaitAsync(stop);
         writeLine(
             $"The broker has confirmed {message.Value.Length} bytes: topic {position.Topic}, partition {position.Partition.Value}, offset {position.Offset}."
         );
         return null;
-
-        void Fail(string why) =>
-            delivered.TrySetException(
-                new ConnectorException($"not confirmed for the topic '{work.Text("topic")}': {why}")
-            );
     }
 
     private static ProducerConfig CreateConfig(ConnectorWork work)
@@ -75,6 +50,7 @@ public sealed class KafkaConnector : IConnector
             EnableIdempotence = true,
             LingerMs = 0,
             MessageTimeoutMs = (int)ConnectionSettings.ConnectTimeout.TotalMilliseconds,
+            ConnectionsMaxIdleMs = (int)KafkaProducerPool.IdleTimeout.TotalMilliseconds,
             EnableMetricsPush = false,
         };
         config.Set("partitioner", $"{work.Text("partitioner")}_random");

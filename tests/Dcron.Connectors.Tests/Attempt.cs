@@ -22,7 +22,7 @@ internal sealed class Attempt
 
     /// <param name="work">Serialized as the <c>work</c> field of the job document.</param>
     /// <param name="settings">HOCON settings under <c>dcron.executor</c>.</param>
-    public Attempt(object work, string settings = "", CancellationToken stop = default)
+    public Attempt(object work, string settings = "", KafkaConnector? kafka = null, CancellationToken stop = default)
     {
         Assert.Equal("", ParseJob(JsonSerializer.Serialize(work), out var job));
         var config = ConfigurationFactory
@@ -38,7 +38,7 @@ internal sealed class Attempt
             new GrpcConnector(),
             new NatsConnector(),
             new RabbitMqConnector(),
-            new KafkaConnector()
+            kafka ?? new KafkaConnector()
         );
         Completion = runners
             .RunAsync(CreateRun(job!, output), stop)

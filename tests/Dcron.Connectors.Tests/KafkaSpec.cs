@@ -1,4 +1,8 @@
+using Confluent.Kafka;
 using Dcron.Connectors.Tests.Servers;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Connectors.Tests;
 
@@ -31,9 +35,66 @@ public sealed class KafkaSpec(KafkaCluster cluster)
     }
 
     [Fact]
+    public async Task Reuses_a_producer_with_the_same_credentials_until_it_fails_or_expires()
+    {
+        using var own = new KafkaCluster();
+        var clock = new FakeTimeProvider();
+        var connector = new KafkaConnector(clock);
+
+        Assert.Equal(1, await CountNewProducersAsync("a"));
+        Assert.Equal(0, await CountNewProducersAsync("b"));
+        await SendAsync("a", Outcome.Failed, user: "clerk");
+
+        // A producer caches a topic's error, which must not outlast the repair.
+        own.SetTopicError("c", ErrorCode.TopicAuthorizationFailed);
+        await SendAsync("c", Outcome.Failed);
+        own.SetTopicError("c", ErrorCode.NoError);
+        Assert.Equal(1, await CountNewProducersAsync("c"));
+
+        Assert.InRange(await CountNewProducersAsync("a", attempts: 200), 0, KafkaProducerPool.ProducersPerGroup - 1);
+        clock.Advance(KafkaProducerPool.IdleTimeout);
+        Assert.Equal(1, await CountNewProducersAsync("a"));
+        clock.Advance(KafkaProducerPool.IdleTimeout);
+
+        Task<int> CountNewProducersAsync(string topic, int attempts = 1) =>
+            own.CountNewProducersAsync(() =>
+                Task.WhenAll(Enumerable.Range(0, attempts).Select(_ => SendAsync(topic, Outcome.Succeeded)))
+            );
+
+        async Task SendAsync(string topic, Outcome expected, string? user = null)
+        {
+            var work = new
+            {
+                kind = "kafka",
+                url = own.Url,
+                topic,
+                user,
+                password = user is null ? null : "${secret:bus}",
+            };
+            Assert.Equal(expected, (await new Attempt(work, kafka: connector).Completion).Outcome);
+        }
+    }
+
+    [Fact]
+    public async Task Stuck_attempts_delay_another_attempt_but_do_not_block_it()
+    {
+        var clock = new FakeTimeProvider();
+        var pool = new KafkaProducerPool(clock);
+        var stuck = new TaskCompletionSource<int>();
+        for (var i = 0; i < KafkaProducerPool.ProducersPerGroup; i++)
+            _ = pool.UseAsync(new ProducerConfig(), _ => stuck.Task, CancellationToken.None);
+
+        var next = pool.UseAsync(new ProducerConfig(), _ => Task.FromResult(7), CancellationToken.None);
+        Assert.False(next.IsCompleted);
+        clock.Advance(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(7, await next);
+    }
+
+    [Fact]
     public Task Fails_when_the_broker_rejects_the_record()
     {
-        cluster.ForbidTopic("closed");
+        cluster.SetTopicError("closed", ErrorCode.TopicAuthorizationFailed);
         return Attempt.AssertFailsAsync(
             new
             {

@@ -41,23 +41,33 @@ public sealed class KafkaCluster : IDisposable
         return consumer.Consume(Patience);
     }
 
-    /// <summary>Makes the topic fail authorization. Calls librdkafka directly, because the .NET client does not expose
-    /// the mock's controls.</summary>
-    public void ForbidTopic(string topic)
+    public void SetTopicError(string topic, ErrorCode error) =>
+        GetNativeFunction<SetError>("rd_kafka_mock_topic_set_error")(GetMock(), topic, error);
+
+    /// <summary>Counts the producer IDs that the brokers issue during the action.</summary>
+    public async Task<int> CountNewProducersAsync(Func<Task> action)
+    {
+        const short InitProducerId = 22;
+        GetNativeFunction<Control>("rd_kafka_mock_start_request_tracking")(GetMock());
+        await action();
+        var requests = GetNativeFunction<GetRequests>("rd_kafka_mock_get_requests")(GetMock(), out var count);
+        var getApiKey = GetNativeFunction<GetApiKey>("rd_kafka_mock_request_api_key");
+        return Enumerable
+            .Range(0, (int)count)
+            .Count(index => getApiKey(Marshal.ReadIntPtr(requests, index * nint.Size)) == InitProducerId);
+    }
+
+    public void Dispose() => adminClient.Dispose();
+
+    // The .NET client does not expose the mock's controls, so they are called in librdkafka directly.
+    private nint GetMock()
     {
         var client = (SafeHandle)
             typeof(Handle)
                 .GetProperty("LibrdkafkaHandle", BindingFlags.Instance | BindingFlags.NonPublic)!
                 .GetValue(adminClient.Handle)!;
-        var cluster = GetNativeFunction<GetMockCluster>("rd_kafka_handle_mock_cluster")(client.DangerousGetHandle());
-        GetNativeFunction<SetError>("rd_kafka_mock_topic_set_error")(
-            cluster,
-            topic,
-            ErrorCode.TopicAuthorizationFailed
-        );
+        return GetNativeFunction<GetMockCluster>("rd_kafka_handle_mock_cluster")(client.DangerousGetHandle());
     }
-
-    public void Dispose() => adminClient.Dispose();
 
     // librdkafka ships in several builds, so use the one that the client has loaded.
     private static T GetNativeFunction<T>(string name)
@@ -72,6 +82,12 @@ public sealed class KafkaCluster : IDisposable
     }
 
     private delegate nint GetMockCluster(nint client);
+
+    private delegate void Control(nint cluster);
+
+    private delegate nint GetRequests(nint cluster, out nuint count);
+
+    private delegate short GetApiKey(nint request);
 
     private delegate void SetError(nint cluster, string topic, ErrorCode error);
 }
