@@ -103,12 +103,28 @@ public sealed class JobAlertsSpec : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_channel_that_rejects_alerts_is_shown_as_failing_and_gets_the_alert_after_recovery()
+    public async Task The_pager_of_the_manual_gets_valid_events_and_a_rejected_one_after_its_recovery()
     {
         await node.InitializeAsync();
         using var pager = new WebhookReceiver();
-        await DcronAsync($"channel set pager type=http group=off url={pager.Address} body=\"{{{{.Subject}}}}\"");
-        pager.StatusCodes.Enqueue(401);
+        var blocks = Page.Load("docs/guides/notification-channels.md")
+            .Blocks.SkipWhile(block => block.Language != "json")
+            .ToList();
+        await File.WriteAllTextAsync(marker, blocks[0].Text);
+        var words = blocks[1]
+            .Text.Split('\n')[0]
+            .Split(' ')
+            .Skip(1)
+            .Select(word =>
+                word.Split('=')[0] switch
+                {
+                    "url" => $"url={pager.Address}",
+                    "body" => $"body={marker}",
+                    _ => word,
+                }
+            );
+        await DcronAsync(string.Join(' ', words));
+        pager.StatusCodes.Enqueue(422);
         await PutJobAsync("broken", new { schedule = "@manually", work = Shell("false") });
         await DcronAsync("run broken");
 
@@ -116,12 +132,22 @@ public sealed class JobAlertsSpec : IAsyncDisposable
             (await DcronAsync("status")).Contains("pager is failing", StringComparison.Ordinal)
         );
         foreach (var command in new[] { "channel list", "alert status" })
-            Assert.Contains("rejected with HTTP 401", await DcronAsync(command));
+            Assert.Contains("rejected with HTTP 422; check the channel's body", await DcronAsync(command));
 
         await DcronAsync("alert test pager --job broken");
         await Until.TrueAsync("it is sent again", () => Task.FromResult(pager.Received.Count == 2));
-        Assert.Equal([" \"dcron:test\"", " \"broken\""], pager.Received);
         Assert.Matches("pager +http +managed +ok", await DcronAsync("channel list"));
+
+        await PutJobAsync("broken", new { schedule = "@manually", work = Shell("true") });
+        await DcronAsync("run broken");
+        await Until.TrueAsync("it is resolved", () => Task.FromResult(pager.Received.Count == 3));
+        var events = pager.Received.Select(body => JsonNode.Parse(body)!).ToList();
+        Assert.Equal(
+            ["KEY trigger dcron/dcron:test", "KEY trigger dcron/broken", "KEY resolve dcron/broken"],
+            events.Select(sent => $"{sent["routing_key"]} {sent["event_action"]} {sent["dedup_key"]}")
+        );
+        foreach (var required in (string[])["summary", "source", "severity"])
+            Assert.All(events, sent => Assert.InRange($"{sent["payload"]![required]}".Length, 1, 1024));
     }
 
     [Fact]

@@ -106,6 +106,9 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
                     RetryAfter = GetRetryAfterDelay(answer),
                 },
                 _ when code.Length > 0 => Failed($"rejected with HTTP {status} {code}"),
+                400 or 422 when target.BodyTemplate is not null => Failed(
+                    $"rejected with HTTP {status}; check the channel's body setting for a field that the receiver needs and that is missing or empty"
+                ),
                 413 => Failed("rejected with HTTP 413; lower the channel's max-size setting"),
                 _ => Failed($"rejected with HTTP {status}; check the channel's url and headers settings"),
             };
