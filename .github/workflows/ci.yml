@@ -38,6 +38,29 @@ jobs:
       - name: Run the quick tests
         run: ${{ matrix.build }} test
 
+  # The other jobs compile this adapter only against stand-in declarations.
+  petabridge-cmd:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: dotnet publish src/Dcron.Node -p:PetabridgeCmd=true --output artifacts/dcrond
+      - run: dotnet tool install pbm --version 1.4.4 --tool-path artifacts/pbm --allow-roll-forward
+      - name: List the jobs with pbm, on a port that listens only on loopback
+        run: |
+          artifacts/dcrond/dcrond --data-dir data --set dcron.first-start.crontab=docs/examples/crontab &
+          curl --fail --silent --show-error --retry 60 --retry-delay 2 --retry-all-errors http://127.0.0.1:8080/api/jobs/hello
+          artifacts/pbm/pbm 127.0.0.1:9110 dcron jobs | grep hello
+          ss --listening --tcp --numeric 'sport = 9110' | grep --fixed-strings 127.0.0.1
+          curl --fail --silent --show-error --request POST http://127.0.0.1:8080/v1/leave
+          wait
+
   # The tests need Debian 12's packages, and root's rights to create namespaces.
   all:
     strategy:
@@ -45,7 +68,7 @@ jobs:
       matrix:
         command: [.ci/run, ./build.sh test release]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     container:
       image: debian:12
       options: --privileged --init

@@ -1,9 +1,4 @@
 using Akka.Actor;
-using Akka.Hosting;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
-using Dcron.Api.Ops;
-using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Application.Nodes;
 using Dcron.Core.Identity;
@@ -11,10 +6,12 @@ using Dcron.Node.Configuration;
 using Petabridge.Cmd;
 using Petabridge.Cmd.Cluster;
 using Petabridge.Cmd.Host;
+using PbmCommand = Petabridge.Cmd.Command;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Serves Petabridge's <c>pbm</c> client. Compiled only with <c>-p:PetabridgeCmd=true</c>.</summary>
+/// <summary>Serves Petabridge's <c>pbm</c> client. Part of the node only with
+/// <c>-p:PetabridgeCmd=true</c>.</summary>
 internal static class PetabridgeCmd
 {
     public static void AddHost(AkkaConfigurationBuilder akka, IServiceProvider services)
@@ -25,8 +22,7 @@ internal static class PetabridgeCmd
         if (config.Access.IsAuthenticationRequired)
             return;
         // By default Petabridge.Cmd listens on all addresses, and it has no authentication.
-        akka.AddHocon("petabridge.cmd.host = \"127.0.0.1\"", HoconAddMode.Append);
-        akka.AddPetabridgeCmd(cmd =>
+        akka.AddPetabridgeCmd(new PetabridgeCmdOptions { Host = "127.0.0.1", Port = 9110 }, cmd =>
         {
             cmd.RegisterCommandPalette(ClusterCommands.Instance);
             cmd.RegisterCommandPalette(new DcronPaletteHandler(services));
@@ -71,19 +67,20 @@ internal sealed class DcronPaletteActor : CommandHandlerActor
         scope = services.CreateScope();
         var own = scope.ServiceProvider;
         own.GetRequiredService<CallerContext>().SetCaller(Caller.Anonymous, "127.0.0.1", "ops");
+        var log = own.GetRequiredService<ILogger<DcronPaletteActor>>();
         foreach (
             var command in DcronPalette
                 .Create(own.GetRequiredService<IDcronClient>(), own.GetRequiredService<NodeService>())
                 .Commands
         )
-            Process(command.Name, call => _ = AnswerAsync(command, call, Sender));
+            Process(command.Name, call => _ = AnswerAsync(command, call, Sender, log));
     }
 
     protected override void PostStop() => scope.Dispose();
 
-    // This method is static, so that it cannot touch actor state. It must end with an empty response, which the pbm
+    // This method is static, so that it cannot touch actor state. It must end with a final response, which the pbm
     // client waits for.
-    private static async Task AnswerAsync(OpsCommand command, Command call, IActorRef client)
+    private static async Task AnswerAsync(OpsCommand command, PbmCommand call, IActorRef client, ILogger log)
     {
         try
         {
@@ -93,12 +90,14 @@ internal sealed class DcronPaletteActor : CommandHandlerActor
                 )
                 .Where(pair => pair.Given is not null)
                 .ToDictionary(pair => pair.Name, pair => pair.Given!.Item2);
-            await foreach (var line in command.Handler(new OpsValues(values), CancellationToken.None))
+            await foreach (var line in command.Handler(new OpsArgumentValues(values), CancellationToken.None))
                 client.Tell(new CommandResponse(line, false));
             client.Tell(CommandResponse.Empty);
         }
-        catch (Exception e) when (e is RefusalException or SchedulerUnavailableException)
+        catch (Exception e)
         {
+            if (e is not (RefusalException or SchedulerUnavailableException))
+                log.LogError(e, "The pbm command {Command} failed.", command.Name);
             client.Tell(new ErroredCommandResponse(e.Message));
         }
     }
