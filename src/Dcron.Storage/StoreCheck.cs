@@ -165,6 +165,8 @@ public static class StoreCheck
 
     private static async Task<string?> CheckDatabaseAsync(SqlStoreOptions store, string what, CancellationToken cancel)
     {
+        if (store.ConnectionStringProblem is { } problem)
+            throw StoreError(problem);
         try
         {
             if (store.IsSqlite)
@@ -212,10 +214,13 @@ public static class StoreCheck
                 e
             );
         }
-        catch (Exception e) when (e is DbException or ArgumentException or IOException or TimeoutException)
+        catch (Exception e) when (e is not OperationCanceledException)
         {
-            var redacted = Redaction.RedactConnectionString(store.ConnectionString);
-            throw StoreError($"The {what} cannot be opened ({store.Provider}, {redacted}): {e.Message}", e);
+            var redacted = ConnectionStrings.Redact(store.ConnectionString);
+            var reason = store.IsSqlite
+                ? e.Message
+                : await PostgreSqlHostProbe.ExplainAsync(store.ConnectionString, e, cancel);
+            throw StoreError($"The {what} cannot be opened ({store.Provider}, {redacted}): {reason}", e);
         }
     }
 

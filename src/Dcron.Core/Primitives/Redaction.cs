@@ -1,29 +1,9 @@
-using System.Data.Common;
-
 namespace Dcron.Core.Primitives;
 
-/// <summary>Masks passwords in connection strings, URLs and log text.</summary>
+/// <summary>Masks passwords in URLs and log text.</summary>
 public static partial class Redaction
 {
     private const string Mask = SecretNames.Mask;
-
-    /// <summary>Masks the password in a connection string, or the whole string if it cannot be parsed.</summary>
-    public static string RedactConnectionString(string text)
-    {
-        if (text.Length == 0)
-            return text;
-        try
-        {
-            var parts = new DbConnectionStringBuilder { ConnectionString = text };
-            foreach (var key in parts.Keys.Cast<string>().Where(SecretNames.IsSecret).ToList())
-                parts[key] = Mask;
-            return parts.ConnectionString;
-        }
-        catch (ArgumentException)
-        {
-            return Mask;
-        }
-    }
 
     /// <summary>Masks the passwords of URLs and connection strings in a line of text.</summary>
     public static string RedactText(string text) =>

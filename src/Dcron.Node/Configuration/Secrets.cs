@@ -23,7 +23,7 @@ internal static class Secrets
         if (HoconPath.IsUnder(setting.Path, AlertSettings.ConfigSection) && key is "url" or "headers" or "body")
             return MaskEntireValue(setting);
         if (key.EndsWith("connection-string", StringComparison.Ordinal))
-            return MapValues(setting, Redaction.RedactConnectionString);
+            return MapValues(setting, ConnectionStrings.Redact);
         return MapValues(setting, Redaction.RedactUrlPassword);
     }
 

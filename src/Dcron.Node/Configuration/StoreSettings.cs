@@ -49,8 +49,11 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
         if (IsJournalInEtcd)
             return null;
         var store = ResolveSqlStore(JournalSection, "journal.db", "");
-        ResolveSqlStore(SnapshotSection, "journal.db", reader.ReadString($"{JournalSection}.provider-name"));
-        return store;
+        var snapshots = ResolveSqlStore(SnapshotSection, "journal.db", store.Provider);
+        return store with
+        {
+            ConnectionStringProblem = store.ConnectionStringProblem ?? snapshots.ConnectionStringProblem,
+        };
     }
 
     // SQLite allows one writer per file, so history has its own file and never blocks the journal.
@@ -119,22 +122,29 @@ internal sealed class StoreSettings(SettingsReader reader, string dataDir, Immut
             return store;
         }
 
-        var connection =
-            reader.ReadString($"{section}.connection-string") is { Length: > 0 } given ? given
-            : store.IsSqlite ? $"Data Source={Path.Combine(dataDir, file)}"
-            : ReadPostgreSqlConnectionString();
+        var ownKey = $"{section}.connection-string";
+        var given = reader.ReadString(ownKey);
+        store = store.IsSqlite
+            ? store with
+            {
+                ConnectionString = given.Length > 0 ? given : $"Data Source={Path.Combine(dataDir, file)}",
+            }
+            : WithPostgreSqlConnectionString(store, given.Length > 0 ? ownKey : "dcron.postgresql.connection-string");
         reader.Settings.Set(key, provider, "derived");
-        reader.Settings.Set($"{section}.connection-string", connection, "derived");
-        return store with { ConnectionString = connection };
+        reader.Settings.Set(ownKey, store.ConnectionString, "derived");
+        return store;
     }
 
-    private string ReadPostgreSqlConnectionString()
+    private SqlStoreOptions WithPostgreSqlConnectionString(SqlStoreOptions store, string key)
     {
-        const string key = "dcron.postgresql.connection-string";
-        const string example = "Host=db;Database=dcron;Username=dcron;Password=...";
+        const string example = "postgresql://dcron:PASSWORD@db:5432/dcron";
         var text = reader.ReadString(key);
         if (text.Length == 0 && opensStores)
             reader.ReportInvalid(key, "the connection string of the PostgreSQL database", example);
-        return text;
+        // The store check reports an invalid string, because its exit code is that of an unusable store.
+        if (!ConnectionStrings.TryNormalize(text, out var npgsql, out var problem))
+            return store with { ConnectionStringProblem = $"{key} {problem}" };
+        reader.Settings.Set(key, npgsql, "derived");
+        return store with { ConnectionString = npgsql };
     }
 }

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 
@@ -63,11 +62,8 @@ internal static class SharedSettings
     {
         if (setting.Path == "akka.persistence.etcd.endpoints")
             return setting.List ?? [];
-        if (!setting.Path.EndsWith(".connection-string", StringComparison.Ordinal))
-            return [];
-        var parts = new DbConnectionStringBuilder { ConnectionString = setting.Text };
-        return parts.TryGetValue("Host", out var hosts) || parts.TryGetValue("Server", out hosts)
-            ? $"{hosts}".Split(',', StringSplitOptions.TrimEntries)
+        return setting.Path.EndsWith(".connection-string", StringComparison.Ordinal)
+            ? ConnectionStrings.GetHosts(setting.Text ?? "")
             : [];
     }
 

@@ -106,7 +106,7 @@ internal abstract class CopyTarget
             AND (tablename IN ('journal', 'journal_metadata', 'snapshot') OR starts_with(tablename, 'dcron_'))
             """;
 
-        public override string Location => $"PostgreSQL ({Redaction.RedactConnectionString(connectionString)})";
+        public override string Location => $"PostgreSQL ({ConnectionStrings.Redact(connectionString)})";
 
         public override string RemedyIfNotEmpty => "Use a new database ('createdb -E UTF8 -T template0 NAME')";
 

@@ -12,6 +12,10 @@ public sealed record SqlStoreOptions(string Provider, string ConnectionString)
     /// <summary>The history's size limit, or 0 for no limit.</summary>
     public long HistoryMaxBytes { get; init; }
 
+    /// <summary>Why the configured connection string is invalid. <see cref="ConnectionString"/> is then
+    /// empty.</summary>
+    public string? ConnectionStringProblem { get; init; }
+
     public bool IsSqlite => Provider.StartsWith(SqliteProviderPrefix, StringComparison.Ordinal);
 
     public bool IsPostgreSql => Provider.StartsWith(PostgreSqlProviderPrefix, StringComparison.Ordinal);

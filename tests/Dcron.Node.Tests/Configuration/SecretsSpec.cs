@@ -45,7 +45,13 @@ public sealed class SecretsSpec : IDisposable
     }
 
     [Theory]
-    [InlineData("a.connection-string", "Host=h;Pwd=x", "host=h;pwd=***")]
+    [InlineData("a.connection-string", "Host=h;Pwd=x", "Host=h;Password=***")]
+    [InlineData(
+        "a.connection-string",
+        "postgres://u:x@h:1?sslpassword=x",
+        "Host=h;Port=1;Username=u;Password=***;SSL Password=***"
+    )]
+    [InlineData("a.connection-string", "Data Source=/a/b.db", "Data Source=/a/b.db")]
     [InlineData("a.connection-string", "this is none", "***")]
     [InlineData("a.password", "x", "***")]
     [InlineData("a.api-token", "x", "***")]

@@ -110,15 +110,23 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         Assert.Contains("pg_dump latin | psql latin_utf8", warning, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Hides_the_password_of_an_unreachable_database()
+    [Theory]
+    [InlineData("Host=DOWN;Username=u;Password=hunter2", "Connection refused")]
+    [InlineData("postgres://u:hunter2@UP/d?target_session_attrs=primary", "password authentication failed")]
+    [InlineData(
+        "postgres://u:hunter2@UP,DOWN/d",
+        "UP: 28P01: password authentication failed.*; DOWN: Connection refused"
+    )]
+    [InlineData(
+        "postgres://u:hunter2@UP/d?sslmode=on",
+        "^dcron.postgresql.connection-string is not a valid.*'sslmode'"
+    )]
+    public async Task Says_why_a_database_is_unusable_and_hides_the_password(string text, string expected)
     {
+        var (up, down) = ((await postgres.GetServerAsync()).Port, FreePorts.Next());
         var config = loading
             .WithConfig("postgresql.conf")
-            .Set(
-                "dcron.cluster.alone=on",
-                "dcron.postgresql.connection-string=Host=127.0.0.1;Port=1;Username=u;Password=hunter2"
-            )
+            .Set("dcron.cluster.alone=on", $"dcron.postgresql.connection-string={WithServers(text)}")
             .Load();
 
         var refusal = await Assert.ThrowsAsync<StartException>(() =>
@@ -126,7 +134,13 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         );
 
         Assert.Equal(NodeExitCode.StoreUnavailable, refusal.ExitCode);
-        Assert.DoesNotContain("hunter2", refusal.Message, StringComparison.Ordinal);
+        Assert.Matches(WithServers(expected), refusal.Message);
+        Assert.DoesNotContain("hunter2", refusal + config.MaskedHocon, StringComparison.Ordinal);
+
+        string WithServers(string template) =>
+            template
+                .Replace("UP", $"127.0.0.1:{up}", StringComparison.Ordinal)
+                .Replace("DOWN", $"127.0.0.1:{down}", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -14,6 +14,13 @@ public sealed class SharedPostgres : IAsyncDisposable
     public async Task<string> CreateDatabaseAsync() =>
         await (await GetServerAsync()).CreateDatabaseAsync($"dcron_{Interlocked.Increment(ref databases)}");
 
+    /// <summary>Creates a database, and returns its connection string in URL form.</summary>
+    public async Task<string> CreateDatabaseUrlAsync()
+    {
+        var to = new Npgsql.NpgsqlConnectionStringBuilder(await CreateDatabaseAsync());
+        return $"postgresql://{to.Username}:{Uri.EscapeDataString(to.Password!)}@{to.Host}:{to.Port}/{to.Database}?sslmode=disable";
+    }
+
     /// <summary>Returns the shared server, which the caller must not stop.</summary>
     public async Task<PostgresServer> GetServerAsync()
     {

@@ -18,7 +18,7 @@ public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDispos
                 "--store",
                 "postgresql",
                 "--set",
-                $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"
+                $"dcron.postgresql.connection-string={await postgres.CreateDatabaseUrlAsync()}"
             )
         );
         await good.StartAsync();
