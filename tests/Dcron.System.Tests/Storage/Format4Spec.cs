@@ -126,7 +126,7 @@ public sealed class Format4Spec : ExecutionStoreSpec
         Assert.EndsWith(
             (expected, accepts) switch
             {
-                (StoreFormat.V4, _) => "Storage format 4: rollback to 0.3.0 needs a backup",
+                (StoreFormat.V4, _) => "Storage format 4: rollback to 0.4.0 is possible",
                 (_, true) => "format 4 begins when it is needed, unless dcron.cluster.keep-way-back prevents it",
                 _ => "format 4 is held back by a",
             },
@@ -214,18 +214,16 @@ public sealed class Format4Spec : ExecutionStoreSpec
     }
 
     [Fact]
-    public async Task The_archived_history_of_format_3_is_the_same_when_migrated_and_as_archived_in_format_4()
+    public async Task The_archived_history_of_format_3_is_the_same_when_migrated()
     {
         await using var original = await UnpackAsync("original", "3", "sqlite.zip");
         await using var migrated = await MigrateAsync(await UnpackAsync("migrated", "3", "sqlite.zip"));
-        await using var archived = await UnpackAsync("archived", "history-4.zip");
         var ids = await original.ListExecutionIdsAsync(null, Pack.MinDueTime, Pack.MaxDueTime, Cancel);
         var expected = await ReadAsync(original);
 
         Assert.NotEmpty(expected);
-        Assert.Equal(StoreFormat.V4, await archived.ReadFormatAsync(Cancel));
+        Assert.Equal(StoreFormat.V4, await migrated.ReadFormatAsync(Cancel));
         Assert.Equal(expected, await ReadAsync(migrated));
-        Assert.Equal(expected, await ReadAsync(archived));
 
         async Task<List<string>> ReadAsync(SqlExecutionStore store)
         {

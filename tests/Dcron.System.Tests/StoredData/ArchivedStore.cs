@@ -21,7 +21,13 @@ internal class ArchivedStore : IAsyncDisposable
     public static readonly string[] Kinds = ["sqlite", "postgresql", "etcd"];
 
     // The subdirectories of the data directory that a node cannot recreate.
-    private static readonly string[] KeptFolders = [KeyFolder, StoredCrontabs.Folder, StoredJobs.Node + ".shims"];
+    private static readonly string[] KeptFolders =
+    [
+        "keys",
+        KeyFolder,
+        StoredCrontabs.Folder,
+        StoredJobs.Node + ".shims",
+    ];
 
     protected ArchivedStore() { }
 

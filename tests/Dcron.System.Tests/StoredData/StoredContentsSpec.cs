@@ -35,6 +35,9 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
     [InlineData(StoreFormat.V3, "sqlite")]
     [InlineData(StoreFormat.V3, "postgresql")]
     [InlineData(StoreFormat.V3, "etcd")]
+    [InlineData(StoreFormat.V4, "sqlite")]
+    [InlineData(StoreFormat.V4, "postgresql")]
+    [InlineData(StoreFormat.V4, "etcd")]
     public async Task Each_archive_contains_every_kind_of_stored_data(StoreFormat format, string kind)
     {
         await using var store = await ArchivedStore.StartAsync(kind, postgres);
@@ -62,11 +65,15 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
             }
         }
 
+        if (format >= StoreFormat.V4)
+            await StoredFormat4.AssertArchivedAsync(answers, store, kind);
+
         await using var history = HistoryStore.Create(config.Storage);
         var packed = JobId.Parse(StoredFeatures.PackedJob);
         var all = await history.ListAsync(packed, null, 100, Cancel);
         var inRows = await history.RowStore.ListAsync(packed, null, 100, Cancel);
-        Assert.Equal(format, await history.RowStore.ReadFormatAsync(Cancel));
+        var marked = format == StoreFormat.V4 && kind != "sqlite" ? StoreFormat.V3 : format;
+        Assert.Equal(marked, await history.RowStore.ReadFormatAsync(Cancel));
         var onlyInPacks = all.Items.Select(e => e.Id).Except(inRows.Items.Select(e => e.Id));
         Assert.Contains(onlyInPacks, id => answers.TryGetProperty($"/api/executions/{id}", out _));
     }
@@ -190,7 +197,11 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
     }
 
     private static object Decode(RawPayload entry) =>
-        new DcronSerializer(null!).FromBinary(entry.Bytes, entry.Manifest);
+        new DcronSerializer(null!).FromBinary(entry.Bytes, entry.Manifest) switch
+        {
+            ClusterStateSnapshot snapshot => snapshot.State,
+            var other => other,
+        };
 
     private static async Task<List<T>> ReadDecodedAsync<T>(TargetJournal journal, params string[] streams)
     {

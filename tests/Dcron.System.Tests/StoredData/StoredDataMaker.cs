@@ -62,6 +62,7 @@ public sealed class StoredDataMaker(SharedPostgres postgres)
         var lines = await StoredCrontabs.DefineAsync(node);
         await StoredFeatures.DefineAsync(node, store);
         await RunJobsToCompletionAsync(node);
+        await StoredFormat4.WriteAsync(node, store, kind);
         await using var other = StartExecutor(node, Path.Combine(store.Folder, "other"), clock);
         await DrainAsync(node, other);
         await StoredFeatures.WriteFinalEntriesAsync(node);

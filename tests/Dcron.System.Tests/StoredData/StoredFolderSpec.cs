@@ -26,6 +26,7 @@ public sealed class StoredFolderSpec : IAsyncDisposable
     [Theory]
     [InlineData("2")]
     [InlineData("3")]
+    [InlineData("4")]
     public async Task Reads_the_JSON_state_files_that_earlier_releases_wrote(string format)
     {
         await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.ZipName), folder, Cancel);
@@ -62,6 +63,7 @@ public sealed class StoredFolderSpec : IAsyncDisposable
     [Theory]
     [InlineData("2", "0.2.0")]
     [InlineData("3", "0.3.0")]
+    [InlineData("4", "0.4.0")]
     public async Task The_node_starts_with_its_certificates_and_restores_the_backup(string format, string release)
     {
         // The backup was taken from the store in sqlite.zip. The backup lacks the key of the managed channels, which
