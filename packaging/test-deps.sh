@@ -39,8 +39,10 @@ missing_packages() {
     # For the unpacked Postfix. Its other libraries come with PostgreSQL.
     compgen -G "/usr/lib/*/libnsl.so.2" >/dev/null || echo libnsl2
   fi
-  if wanted bench; then
+  if wanted Dcron.System.Tests bench; then
     [[ -x /usr/sbin/nginx ]] || command -v nginx >/dev/null || echo nginx-light
+  fi
+  if wanted bench; then
     [[ -e /usr/share/nginx/modules/ngx_http_echo_module.so ]] || echo libnginx-mod-http-echo
   fi
   if wanted Dcron.Connectors.Tests; then
