@@ -103,10 +103,10 @@ public sealed class FormatGate(
         var stored = await storeFormatMarker.ReadFormatAsync(cancel);
         var rollback = stored switch
         {
-            StoreFormat.V1 => "rollback to 0.1.0, 0.2.0 or 0.3.0 is possible",
-            StoreFormat.V2 => "rollback to 0.2.0 or 0.3.0 is possible",
-            StoreFormat.V3 => "rollback to 0.3.0 is possible",
-            _ => "rollback to 0.3.0 needs a backup",
+            StoreFormat.V1 => "rollback to 0.1.0 or later is possible",
+            StoreFormat.V2 => "rollback to 0.2.0 or later is possible",
+            StoreFormat.V3 => "rollback to 0.3.0 or later is possible",
+            _ => "rollback to 0.4.0 is possible",
         };
         var newer = Enum.GetValues<StoreFormat>()
             .Where(format => format > stored && format <= storeFormatMarker.LatestFormat)

@@ -38,7 +38,7 @@ public sealed class FormatGateSpec
 
         Assert.False(gate.TryEnable(StoreFormat.V3));
         Assert.Equal(
-            "Storage format 2: rollback to 0.2.0 or 0.3.0 is possible; format 3 is held back by other",
+            "Storage format 2: rollback to 0.2.0 or later is possible; format 3 is held back by other",
             await gate.DescribeStoreFormatAsync(TestContext.Current.CancellationToken)
         );
     }
@@ -53,7 +53,7 @@ public sealed class FormatGateSpec
         await WaitForUpgradeAsync(gate, StoreFormat.V3);
 
         Assert.Equal(
-            "Storage format 3: rollback to 0.3.0 is possible",
+            "Storage format 3: rollback to 0.3.0 or later is possible",
             await gate.DescribeStoreFormatAsync(TestContext.Current.CancellationToken)
         );
     }

@@ -11,6 +11,7 @@ public sealed class RollbackSettingsSpec
     private const string Channel = "dcron.alerts.channels.NAME";
 
     [Theory]
+    [InlineData("0.4.0")]
     [InlineData("0.3.0")]
     [InlineData("0.2.0")]
     public void The_rollback_steps_list_every_setting_that_an_older_release_does_not_know(string release)

@@ -29,6 +29,8 @@ internal sealed class OldRelease
 
     public static OldRelease Third { get; } = new("0.3.0", "fb0397ff");
 
+    public static OldRelease Fourth { get; } = new("0.4.0", "c834010d");
+
     public string Version { get; }
 
     private string Commit { get; }

@@ -10,7 +10,13 @@ public sealed class TlsUpgradeSpec() : TlsUpgrade(managedEtcd: false);
 [Trait("tier", "release")]
 public sealed class TlsUpgradeOnManagedEtcdSpec() : TlsUpgrade(managedEtcd: true);
 
-/// <summary>Tests a rolling upgrade from the latest release, and the rollback. Nodes are not drained: each adopts its
+[Trait("tier", "release")]
+public sealed class ThirdReleaseUpgradeSpec() : TlsUpgrade(managedEtcd: false)
+{
+    private protected override OldRelease From => OldRelease.Third;
+}
+
+/// <summary>Tests a rolling upgrade from an earlier release, and the rollback. Nodes are not drained: each adopts its
 /// commands and watches a crontab.</summary>
 public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
 {
@@ -24,6 +30,8 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
     private Store? etcd;
     private TlsCluster cluster = null!;
 
+    private protected virtual OldRelease From => OldRelease.Fourth;
+
     public async ValueTask InitializeAsync()
     {
         etcd = managedEtcd ? null : await Store.StartAsync(Store.Etcd);
@@ -33,7 +41,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
     [Fact]
     public async Task Rolling_upgrade_and_rollback_lose_or_duplicate_no_command_or_due_time()
     {
-        var old = await OldRelease.Third.GetDirectoryAsync();
+        var old = await From.GetDirectoryAsync();
         var today = await Machine.GetCurrentReleaseAsync();
         var ticks = cluster.Ticks;
         var first = cluster.Schedulers[0];
@@ -51,7 +59,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         // In this order, each release's scheduler serves API nodes and executors of the other release.
         await RestartWithReleaseAsync(today, cluster.Worker, last);
         await cluster.AssertWorksAsync(scheduler: first, first, last);
-        await last.UntilDoctorReportsAsync($"{OldRelease.Third.Version} on a", "Storage format 3");
+        await last.UntilDoctorReportsAsync($"{From.Version} on a", "Storage format 3");
         await AssertNewApiWorksWithOldSchedulerAsync(last);
 
         await RestartWithReleaseAsync(today, [.. cluster.Schedulers.SkipLast(1).Reverse()]);
@@ -99,7 +107,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         }
     }
 
-    private static async Task AssertNewApiWorksWithOldSchedulerAsync(Machine upgraded)
+    private async Task AssertNewApiWorksWithOldSchedulerAsync(Machine upgraded)
     {
         const string job = "/api/jobs/disabled";
         await upgraded.SendAsync(
@@ -110,15 +118,16 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         await upgraded.Api.SendAsync(HttpMethod.Post, "/v1/jobs/disabled/toggle");
         Assert.NotNull((await upgraded.Api.GetAsync(job))["paused"]);
 
-        // The old scheduler skips missed due times only by policy, so the resume changes the policy temporarily.
+        // A scheduler of 0.3.0 skips missed due times only by policy, so the resume changes the policy temporarily.
         await upgraded.Api.SendAsync(HttpMethod.Post, "/v1/jobs/disabled/toggle");
         var enabled = await upgraded.Api.GetAsync(job);
         Assert.Equal((null, "all"), (enabled["paused"], $"{enabled["misfire"]!["policy"]}"));
 
-        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() =>
-            upgraded.Api.SendAsync(HttpMethod.Delete, $"{job}/output")
-        );
-        Assert.Contains("Upgrade it first", refusal.Message, StringComparison.Ordinal);
+        var refusal = await Record.ExceptionAsync(() => upgraded.Api.SendAsync(HttpMethod.Delete, $"{job}/output"));
+        if (From == OldRelease.Third)
+            Assert.Contains("Upgrade it first", refusal?.Message, StringComparison.Ordinal);
+        else
+            Assert.Null(refusal);
     }
 
     /// <summary>Starts a command on every node. Each waits for the gate file, then prints the executable of its parent,
