@@ -77,17 +77,17 @@ internal sealed class ServerTrust : IServerTrust
     )
     {
         var now = clock.GetUtcNow();
-        var isNode = NodeIdentity.FromCertificate(certificate) is not null;
+        var node = NodeIdentity.FromCertificate(certificate);
         // Any API node of the token's cluster is trusted, regardless of its host name.
-        if (isNode && caFingerprint is not null)
+        if (node is not null && caFingerprint is not null)
             return CertificateChains.ValidateByFingerprint(certificate, caFingerprint, [NodeRoles.Api], now);
         if (TrustsOnlyClusterNodes)
             return "it is not a node of the token's cluster";
-        if (NodeIdentity.FromCertificate(certificate)?.HasRole(NodeRoles.Api) == false)
+        if (node?.MayServeApi() == false)
             return "the node does not have the api role";
         if (errors == SslPolicyErrors.None)
             return null;
-        if (isNode && trustedCaCertificates.IsEmpty)
+        if (node is { Cluster: not NodeIdentity.ExternalClusterId } && trustedCaCertificates.IsEmpty)
             return "verifying a node requires a token from its cluster. Set DCRON_TOKEN to a token from 'dcrond init' or 'dcron token create'";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             return $"its certificate was issued for a different host name ({CertificateChains.GetSubjectName(certificate)})";

@@ -11,6 +11,9 @@ namespace Dcron.Core.Trust;
 /// <param name="Roles">The roles that the node is allowed to have.</param>
 public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<string> Roles)
 {
+    /// <summary>The cluster ID of nodes that get their roles from <c>dcron.trust.nodes</c>.</summary>
+    public const string ExternalClusterId = "own";
+
     private const string UriPrefix = "dcron://";
     private const string RolesSeparator = "?roles=";
     private const string SubjectAltNameOid = "2.5.29.17";
@@ -21,6 +24,11 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
     internal Func<string, ImmutableArray<string>>? RoleLookup { get; init; }
 
     public bool HasRole(string role) => Roles.Contains(role);
+
+    /// <summary>Whether a client may send its token to this node. A certificate from <c>dcrond certify</c> has no
+    /// roles unless it is marked as an executor's, and only executors share one.</summary>
+    public bool MayServeApi() =>
+        HasRole(NodeRoles.Api) || (Cluster == ExternalClusterId && Roles.IsEmpty && GetSharedNamePrefix() is null);
 
     /// <summary>The node name prefix of a shared certificate, such as one named <c>worker-*</c>. Null if it belongs to
     /// a single node.</summary>

@@ -5,8 +5,6 @@ namespace Dcron.Node.Certificates;
 internal sealed class ExternalCertificates(string folder, ExternalCertificates.Source source, TimeProvider clock)
     : TrustFiles(folder, source.Read(LoadClusterTrust(folder), now: null), clock)
 {
-    public const string ClusterId = "own";
-
     private string? lastChangeStamp;
 
     public override Task<bool> RefreshAsync(CancellationToken cancel)
@@ -37,8 +35,8 @@ internal sealed class ExternalCertificates(string folder, ExternalCertificates.S
     private static ClusterTrust LoadClusterTrust(string folder)
     {
         if (!File.Exists(Path.Combine(folder, ClusterTrustFileName)))
-            return new ClusterTrust(ClusterId, 0, "", []);
-        if (ReadClusterTrust(folder) is { Id: ClusterId } known)
+            return new ClusterTrust(NodeIdentity.ExternalClusterId, 0, "", []);
+        if (ReadClusterTrust(folder) is { Id: NodeIdentity.ExternalClusterId } known)
             return known;
         throw new TrustException(
             $"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere"

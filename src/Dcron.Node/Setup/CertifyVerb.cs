@@ -33,8 +33,12 @@ internal static class CertifyVerb
             Description = "Extra host name or IP address for all these nodes; may be repeated",
             HelpName = "HOST",
         };
+        var executor = new Option<bool>("--executor")
+        {
+            Description = "These nodes are only executors, so the CLI must not send them tokens; implied by NAME-*",
+        };
         const string description = "Issue certificates in advance for nodes in containers; run it again to renew them";
-        var command = new Command("certify", description) { folder, nodes, more };
+        var command = new Command("certify", description) { folder, nodes, more, executor };
         command.SetAction(parsed =>
         {
             var console = parsed.InvocationConfiguration;
@@ -42,7 +46,8 @@ internal static class CertifyVerb
             {
                 var directory = parsed.GetRequiredValue(folder);
                 var hosts = parsed.GetRequiredValue(nodes);
-                Run(directory, hosts, parsed.GetValue(more) ?? [], clock.GetUtcNow(), console.Output);
+                ImmutableArray<string> roles = parsed.GetValue(executor) ? [NodeRoles.Executor] : [];
+                Run(directory, hosts, parsed.GetValue(more) ?? [], roles, clock.GetUtcNow(), console.Output);
                 return (int)NodeExitCode.Ok;
             }
             catch (Exception e)
@@ -55,7 +60,14 @@ internal static class CertifyVerb
         return command;
     }
 
-    private static void Run(string folder, string[] nodes, string[] more, DateTimeOffset now, TextWriter output)
+    private static void Run(
+        string folder,
+        string[] nodes,
+        string[] more,
+        ImmutableArray<string> roles,
+        DateTimeOffset now,
+        TextWriter output
+    )
     {
         ValidateArguments(folder, nodes, more);
         var authorityFile = Path.Combine(folder, AuthorityKeyFile);
@@ -90,7 +102,7 @@ internal static class CertifyVerb
             using var key = File.Exists(file)
                 ? TrustException.ReadFile(file, Pem.ReadPrivateKey)
                 : CertificateAuthority.NewKey();
-            var identity = new NodeIdentity(ExternalCertificates.ClusterId, node.Split('.')[0], []);
+            var identity = new NodeIdentity(NodeIdentity.ExternalClusterId, node.Split('.')[0], roles);
             var publicKey = new PublicKey(key);
             using var certificate = authority.Issue(publicKey, identity, [node, .. more], now, CertificateLifetime);
             return Pem.ExportWithKey(certificate, key);

@@ -47,6 +47,31 @@ public sealed class ServerTrustSpec
         );
     }
 
+    [Theory]
+    [InlineData("a", true)]
+    [InlineData("a-*", false)]
+    [InlineData("a --executor", false)]
+    public async Task Trusts_a_certificate_from_certify_unless_it_is_an_executors(string arguments, bool isTrusted)
+    {
+        using var deployment = new Deployment("compose");
+        await deployment.CertifyAsync(arguments.Split(' '));
+        var shown = Pem.ReadCertificateWithKey(await File.ReadAllTextAsync(deployment.PathOf("certificates/a.pem")));
+        var trust = new ServerTrust(new Uri("https://localhost"), null, NullTerminal);
+
+        Assert.Equal(isTrusted, trust.Accepts(shown, null, SslPolicyErrors.None));
+        Assert.False(trust.Accepts(shown, null, SslPolicyErrors.RemoteCertificateNameMismatch));
+        Assert.False(trust.Accepts(shown, null, SslPolicyErrors.RemoteCertificateChainErrors));
+        Assert.Contains(isTrusted ? "Set DCRON_CA_FILE" : "api role", trust.Refusal);
+    }
+
+    // Every release's certify has issued the first two identities.
+    [Theory]
+    [InlineData("own", "scheduler-1", true)]
+    [InlineData("own", "executor-*", false)]
+    [InlineData("c1", "scheduler-1", false)]
+    public void Only_certify_may_omit_the_api_role(string cluster, string name, bool isTrusted) =>
+        Assert.Equal(isTrusted, new NodeIdentity(cluster, name, []).MayServeApi());
+
     [Fact]
     public void Never_sends_a_cluster_token_over_the_network_in_plain_text() =>
         Assert.Matches(

@@ -8,7 +8,7 @@ namespace Dcron.SystemTests.Containers;
 internal sealed class RunningPod
 {
     private readonly int[] ports = FreePorts.Next(3);
-    private readonly V1Container spec;
+    private readonly V1Container? spec;
 
     public RunningPod(
         Deployment deployment,
@@ -17,9 +17,19 @@ internal sealed class RunningPod
         Dictionary<string, string> variables,
         string[] settings
     )
-    {
-        Container = deployment.CreatePodContainer(template, name);
+        : this(deployment, deployment.CreatePodContainer(template, name), name, variables, settings) =>
         spec = template.Spec.Containers[0];
+
+    /// <summary>Runs a container without Kubernetes probes.</summary>
+    public RunningPod(
+        Deployment deployment,
+        Container container,
+        string name,
+        Dictionary<string, string> variables,
+        string[] settings
+    )
+    {
+        Container = container;
         string[] moved =
         [
             // As in a real cluster, the advertised host name differs from the address that Kubernetes reports.
@@ -57,9 +67,9 @@ internal sealed class RunningPod
     public int RemotingPort => ports[0];
 
     public async Task<bool> IsLiveAsync() =>
-        await PassesProbeAsync(spec.StartupProbe.HttpGet) && await PassesProbeAsync(spec.LivenessProbe.HttpGet);
+        await PassesProbeAsync(spec!.StartupProbe.HttpGet) && await PassesProbeAsync(spec.LivenessProbe.HttpGet);
 
-    public Task<bool> IsReadyAsync() => PassesProbeAsync(spec.ReadinessProbe.HttpGet);
+    public Task<bool> IsReadyAsync() => PassesProbeAsync(spec!.ReadinessProbe.HttpGet);
 
     public Task<string> ScrapeAsync() => Process.Http.GetStringAsync($"http://127.0.0.1:{ports[2]}/metrics");
 
