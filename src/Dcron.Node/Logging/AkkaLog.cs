@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Dispatch;
+using Akka.Dispatch.SysMsg;
 using Akka.Event;
 using Serilog.Core;
 using ILogger = Serilog.ILogger;
@@ -25,6 +26,9 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
             case LogEvent line:
                 Write(line);
                 break;
+            case TerminationHook:
+                Context.Parent.Tell(TerminationHookDone.Instance);
+                break;
             default:
                 Unhandled(message);
                 break;
@@ -34,6 +38,9 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
     private void Initialize()
     {
         Context.System.Settings.Setup.Get<Target>().Value.LoggerActor = Self;
+        // Akka stops its logger without waiting for the mailbox. This hook queues up behind the last lines of all
+        // shutdown tasks and user actors, and the system guardian waits for the reply.
+        Context.Parent.Tell(RegisterTerminationHook.Instance);
         Sender.Tell(new LoggerInitialized());
     }
 

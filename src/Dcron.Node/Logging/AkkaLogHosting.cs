@@ -1,4 +1,3 @@
-using Akka;
 using Akka.Actor;
 using Dcron.Node.Configuration;
 using Serilog.Events;
@@ -34,18 +33,6 @@ internal static class AkkaLogHosting
                             else
                                 system.EventStream.Unsubscribe(logger, typeof(Akka.Event.Debug));
                         })
-            )
-            .WithActors((system, _) => FlushBeforeTermination(system, target));
+            );
     }
-
-    // Akka stops its logger without waiting for the mailbox, which would lose the lines that explain a shutdown.
-    private static void FlushBeforeTermination(ActorSystem system, AkkaLog.Target target) =>
-        CoordinatedShutdown
-            .Get(system)
-            .AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "flush-log", async () =>
-            {
-                if (target.LoggerActor is { } logger)
-                    await logger.Ask<ActorIdentity>(new Identify(null));
-                return Done.Instance;
-            });
 }

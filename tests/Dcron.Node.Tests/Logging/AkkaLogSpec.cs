@@ -57,8 +57,7 @@ public sealed class AkkaLogSpec
         using var host = await StartHostAsync(new Reloadable<NodeConfig>(loading.Load()), log);
         var system = host.Services.GetRequiredService<ActorSystem>();
 
-        system.Log.Info("slow");
-        system.Log.Info("the reason for the shutdown");
+        system.ActorOf(Props.Create(() => new LogsWhenStopped()));
         await host.StopAsync(TestContext.Current.CancellationToken);
         terminated.Set();
 
@@ -72,6 +71,15 @@ public sealed class AkkaLogSpec
         var host = builder.Build();
         await host.StartAsync(TestContext.Current.CancellationToken);
         return host;
+    }
+
+    private sealed class LogsWhenStopped : ReceiveActor
+    {
+        protected override void PostStop()
+        {
+            Context.System.Log.Info("slow");
+            Context.System.Log.Info("the reason for the shutdown");
+        }
     }
 
     private sealed class Sink(Action<string>? onWrite = null) : ILogEventSink
