@@ -49,6 +49,9 @@ spec:
             # Per-job limit. Keep it below the container's limit, where the kernel kills the node and all its jobs.
             - name: DCRON__EXECUTOR__LIMITS__MEMORY
               value: 1536MiB
+            # A pod's cgroup is read-only.
+            - name: DCRON__EXECUTOR__LIMITS__CGROUP
+              value: "off"
           ports:
             - { name: remoting, containerPort: 4053 }
             - { name: probes, containerPort: 9464 }

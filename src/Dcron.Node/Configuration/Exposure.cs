@@ -32,6 +32,10 @@ internal static class Exposure
     {
         try
         {
+            // A container engine creates volumes for root and opens them to the container's only user, who cannot
+            // change their mode.
+            if (ApplicationContainer.IsSingleUser && FileStatus.ForPath(directory) is { OwnerUid: 0 })
+                return false;
             return (File.GetUnixFileMode(directory) & OtherUsersPermissions) != UnixFileMode.None;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Remoting;
+using Serilog.Events;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Discovery;
@@ -99,8 +100,10 @@ internal sealed class SeedFinder(
         {
             if (lastWarning.Why != e.Message || clock.GetElapsedTime(lastWarning.At) > WarningInterval)
             {
+                // In a new deployment, executors normally start before any scheduler pod runs.
+                var level = lastWarning == default ? LogEventLevel.Information : LogEventLevel.Warning;
                 lastWarning = (e.Message, clock.GetTimestamp());
-                log.Warning("Scheduler node discovery failed; retrying. {Trouble:l}", e.Message);
+                log.Write(level, "Scheduler node discovery failed; retrying. {Trouble:l}", e.Message);
             }
         }
 

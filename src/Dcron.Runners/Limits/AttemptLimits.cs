@@ -33,6 +33,10 @@ public sealed record AttemptLimits(long MaxMemoryBytes, int CpuPercent, TimeSpan
         if (RequiredCgroupControllers is not [_, ..] controllers)
             return this;
 
+        // The operator chose rlimits, and no configured limit loses its effect.
+        if (folder == "off" && controllers is ["memory"])
+            return this;
+
         var why = $"{ConfigSection}.cgroup is off";
         try
         {

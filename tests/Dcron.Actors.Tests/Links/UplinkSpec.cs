@@ -177,6 +177,7 @@ public sealed class UplinkSpec : IAsyncDisposable
                     StringComparison.Ordinal
                 );
         });
+        Assert.True(clock.GetUtcNow() - clock.Start >= TimeSpan.FromMinutes(1), "It warned during its first minute.");
     }
 
     public async ValueTask DisposeAsync()

@@ -145,6 +145,14 @@ public sealed class AttemptLimitsSpec : IDisposable
     }
 
     [Fact]
+    public void Does_not_warn_about_a_memory_limit_if_cgroups_are_switched_off()
+    {
+        node.CreateRules("limits { cgroup = off, memory = 1536MiB }");
+
+        Assert.Empty(node.Warnings);
+    }
+
+    [Fact]
     public async Task Falls_back_to_rlimits_and_warns_about_unenforced_limits()
     {
         node.Write("cgroup.controllers", "pids\n");

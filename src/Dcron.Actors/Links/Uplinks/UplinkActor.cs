@@ -12,6 +12,7 @@ namespace Dcron.Actors.Links.Uplinks;
 /// shuts down if the actor crashes.</summary>
 internal sealed class UplinkActor : UntypedActor
 {
+    private const int StartupGraceSeconds = 60;
     private const int WarnEverySeconds = 30;
 
     /// <summary>After this many connections are closed without a greeting, the node shuts down, because the cluster may
@@ -32,6 +33,7 @@ internal sealed class UplinkActor : UntypedActor
     private (GatewayEndpoint? By, long Term, long Session) currentSchedulerSession;
     private (IActorRef? Asker, long Version) trustRequest;
     private int secondsDisconnected;
+    private bool hasBeenAdmitted;
     private int consecutiveDisconnects;
     private bool isShuttingDown;
 
@@ -97,12 +99,22 @@ internal sealed class UplinkActor : UntypedActor
         secondsDisconnected = gateways.Values.Any(gateway => gateway.IsAdmitted) ? 0 : secondsDisconnected + 1;
         var isWarningDue = secondsDisconnected % WarnEverySeconds == timeouts.CloseAfterSeconds % WarnEverySeconds;
         if (isWarningDue && secondsDisconnected > 0)
+            LogDisconnection();
+        tickTimer.WakeAtNextTick();
+    }
+
+    private void LogDisconnection()
+    {
+        var problems = string.Join("; ", gateways.Values.Select(DescribeProblem));
+        // In a new deployment, executors normally start before the scheduler nodes are ready.
+        if (!hasBeenAdmitted && secondsDisconnected <= StartupGraceSeconds)
+            log.Info("Waiting for a scheduler node. {0}.", problems);
+        else
             log.Warning(
                 "Not connected to any scheduler node; retrying. {0}. {1}",
-                string.Join("; ", gateways.Values.Select(DescribeProblem)),
+                problems,
                 LinkDefaults.AddressChangeAdvice
             );
-        tickTimer.WakeAtNextTick();
 
         static string DescribeProblem(GatewayEndpoint gateway) =>
             $"{gateway.Address}: {(gateway.Connection is null ? gateway.LastError?.TrimEnd('.') ?? "no response" : "it is waiting for the scheduler")}";
@@ -276,6 +288,7 @@ internal sealed class UplinkActor : UntypedActor
             log.Info("Connected to scheduler node {0}.", gateway.Address);
         linkRequest = linkRequest with { Node = linkRequest.Node with { Ticket = ticket } };
         gateway.IsAdmitted = true;
+        hasBeenAdmitted = true;
         secondsDisconnected = 0;
         SetPeers();
     }

@@ -89,7 +89,8 @@ public sealed class ImageSpec
             await container.StartAsync(["init", .. manual.Split(" init ")[1].Split('\n')[0].Split(' ')])
         ).WaitForExitAsync();
         Assert.True(init.ExitCode == 0, init.CombinedOutput);
-        await (await container.StartAsync()).WaitForOutputAsync("dcron is ready");
+        var node = await container.StartAsync();
+        await node.WaitForOutputAsync("dcron is ready");
         await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended =>
             ended.ExitCode == 0
         );
@@ -109,5 +110,6 @@ public sealed class ImageSpec
             )
             .OutputAsync();
         Assert.Matches("54321\n09:00:00 JST\n.*: OK", output);
+        Assert.DoesNotContain("Security:", node.Out);
     }
 }
