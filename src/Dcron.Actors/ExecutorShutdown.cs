@@ -11,6 +11,10 @@ public static class ExecutorShutdown
     private static readonly TimeSpan DrainGracePeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan KillGracePeriod = TimeSpan.FromSeconds(10);
 
+    /// <summary>Stops new attempts now, instead of when the shutdown reaches the drain.</summary>
+    public static void BlockStarts(ActorSystem system) =>
+        SelectExecutor(system).Tell(StopStarting.Instance, ActorRefs.NoSender);
+
     /// <summary>For a node whose store is failing, where the drain would wait until its timeout for acknowledgements
     /// that cannot come. It shuts down without them, unless an attempt is running. The next process reports those
     /// results from the start ledger.</summary>

@@ -105,8 +105,13 @@ internal sealed class NodeLifecycle(
     private async Task RunWithCrontabsAsync(NodeConfig config, CrontabHost local)
     {
         var stopBegan = new Lazy<long>(TimeProvider.System.GetTimestamp);
-        await using var stopping = stopToken.Register(() => _ = stopBegan.Value);
-        await using var reportingStop = stopToken.Register(() => _ = Task.Run(local.Crontabs.LogRunningJobsAtShutdown));
+        await using var stopping = stopToken.Register(() =>
+        {
+            _ = stopBegan.Value;
+            if (BlocksStartsAtSignal(config))
+                local.BlockStarts();
+            _ = Task.Run(local.Crontabs.LogRunningJobsAtShutdown, CancellationToken.None);
+        });
         try
         {
             await using var reporting = standaloneHost = new StandaloneHost(reloader, outageState, log);
@@ -118,6 +123,11 @@ internal sealed class NodeLifecycle(
             await local.DrainAsync(isRestartRequested(), timeLeft);
         }
     }
+
+    // A container is killed soon after SIGTERM, and its replacement may already run the same lines. A machine's service
+    // keeps starting its lines instead: nothing else runs them, and a long drain would turn them into misfires.
+    private bool BlocksStartsAtSignal(NodeConfig config) =>
+        !isRestartRequested() && (config.Crontabs.StandaloneCrontabPath is not null || ApplicationContainer.IsDetected);
 
     // Per-node lines must survive any cluster failure, so a node with crontabs retries instead of exiting.
     private async Task RunInClusterWithRetriesAsync(NodeConfig config, NodeCrontabs crontabs, StandaloneHost reporting)
@@ -332,7 +342,12 @@ internal sealed class NodeLifecycle(
             () => readiness.IsReady,
             lifetime.ApplicationStopping
         );
-        using var stopping = stopToken.Register(lifetime.StopApplication);
+        using var stopping = stopToken.Register(() =>
+        {
+            if (config.HasRole(NodeRoles.Executor) && BlocksStartsAtSignal(config))
+                ExecutorShutdown.BlockStarts(system);
+            lifetime.StopApplication();
+        });
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         isStoppingHostOnRequest = stopToken.IsCancellationRequested;

@@ -209,6 +209,10 @@ internal sealed class ExecutorActor : UntypedActor
             case StopWork m:
                 drain.RequestDrain(m, Sender);
                 break;
+            case StopStarting:
+                drain.BlockStarts();
+                drain.SendDrainNoticeIfNeeded();
+                break;
             case AskStopTime:
                 drain.BlockStarts();
                 // Reports the last start, not the current time, because attempts that became due during the drain have

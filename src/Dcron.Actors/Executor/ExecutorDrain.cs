@@ -46,7 +46,7 @@ internal sealed class ExecutorDrain(
         handsOverCommands = stop != StopWork.Instance && adopter.CanHandOverCommands;
         bool IsAwaited(AttemptId id) => ledger.IsRunning(id) && !IsHandedOverToNextProcess(id);
         List<AttemptId> awaited = [];
-        if (peers.IsLocalPlannerOnly && settings.DrainTimeout > NoStartWindow)
+        if (!IsDraining && peers.IsLocalPlannerOnly && settings.DrainTimeout > NoStartWindow)
             awaited.AddRange(ledger.GetEntries().Select(entry => entry.Id).Where(IsAwaited));
         if (awaited.Count == 0)
         {

@@ -15,6 +15,12 @@ internal sealed class StopWork
     public static readonly StopWork ForRestart = new();
 }
 
+/// <summary>To the local executor: start nothing more, although <see cref="StopWork"/> follows only later.</summary>
+internal sealed class StopStarting
+{
+    public static readonly StopStarting Instance = new();
+}
+
 internal sealed class WorkStopped
 {
     public static readonly WorkStopped Instance = new();

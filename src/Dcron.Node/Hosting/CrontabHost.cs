@@ -74,6 +74,8 @@ internal sealed class CrontabHost : IAsyncDisposable
         CrontabWatcher CreateWatcher() => new(config.Crontabs, config.Name, folder, clock);
     }
 
+    public void BlockStarts() => ExecutorShutdown.BlockStarts(host.Services.GetRequiredService<ActorSystem>());
+
     /// <summary>Drains after the cluster host has stopped. Both share one drain timeout, so crontabs do not prolong a
     /// shutdown.</summary>
     /// <param name="isRestart">If true, running commands are left to the next process when adoption is enabled.</param>

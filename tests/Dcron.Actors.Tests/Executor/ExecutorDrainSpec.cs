@@ -35,6 +35,20 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
         Assert.Equal(0, Runner.StartedCount);
     }
 
+    [Fact]
+    public async Task Returns_its_armed_attempts_before_the_drain_if_told_to_stop_starting()
+    {
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
+        executor.Tell(StopStarting.Instance, TestActor);
+        await Scheduler.ExpectMsgAsync<DrainNotice>();
+
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(1));
+
+        await Scheduler.ExpectMsgAsync<DrainNotice>();
+        Assert.Equal(0, Runner.StartedCount);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

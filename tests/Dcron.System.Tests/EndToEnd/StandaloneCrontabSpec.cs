@@ -20,7 +20,7 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
     public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
 
     [Fact]
-    public async Task Reloads_its_crontab_honors_TZ_and_logs_output_and_failures()
+    public async Task Reloads_its_crontab_honors_TZ_logs_output_and_starts_nothing_after_SIGTERM()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
         var file = Path.Combine(folder, "crontab");
@@ -44,7 +44,9 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
             "--set",
             $"akka.remote.dot-netty.tcp.port={ports[1]}",
             "--set",
-            $"dcron.probes.port={ports[2]}"
+            $"dcron.probes.port={ports[2]}",
+            "--set",
+            "dcron.node.drain-timeout=10m"
         )
         {
             Folder = folder,
@@ -88,7 +90,15 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/ready")).StatusCode);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync(probe)).StatusCode);
 
-        await File.WriteAllTextAsync(file, "# dcron: name=worker overlap=skip\n@every 1s echo at work; sleep 600\n");
+        // Two due times of the last line pass while the node waits for the worker.
+        const string lines = """
+            # dcron: name=worker overlap=skip
+            @every 1s echo at work; until [ -e go ]; do sleep 0.2; done; sleep 2; printf 'last words'
+            @every 1s echo "due $DCRON_DUE_TIME"
+
+            """;
+        await File.WriteAllTextAsync(file, lines);
+        await node.WaitForOutputAsync(": due ");
         await node.WaitForOutputAsync(": at work");
         await Until.TrueAsync("it is ready again", async () =>
             (await http.GetAsync("/health/ready")).IsSuccessStatusCode
@@ -96,6 +106,15 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
         await Until.TrueAsync("the probe port is ready", async () => (await http.GetAsync(probe)).IsSuccessStatusCode);
         await new Command("sh", "-c", $"kill $(cat /proc/{node.Id}/task/{node.Id}/children)").OutputAsync();
         await node.WaitForOutputAsync($"is still running ({file}:2)");
+        var signalledBy = TimeProvider.System.GetUtcNow();
+        await File.WriteAllTextAsync(Path.Combine(folder, "go"), "");
+
+        Assert.Equal(0, (await node.WaitForExitAsync()).ExitCode);
+        Assert.Matches("(?s)last words.*dcrond has stopped", node.Out);
+        Assert.All(
+            Records().Select(record => $"{record["Output"]}".Split(' ')).Where(words => words is ["due", _]),
+            words => Assert.True(DateTimeOffset.Parse(words[1]) <= signalledBy, node.Out)
+        );
 
         IEnumerable<JsonNode> Records() =>
             node.Out.Split('\n').Where(line => line is ['{', .., '}']).Select(line => JsonNode.Parse(line)!);
