@@ -8,6 +8,9 @@ namespace Dcron.Contracts.Client;
 /// <see cref="DcronApiException"/>.</summary>
 public sealed class ApiConnection : IDisposable
 {
+    /// <summary>Marks a node's response to plain HTTP on its HTTPS port.</summary>
+    public const string HttpsRequiredHeader = "Dcron-Https-Required";
+
     /// <summary>The number of concurrent requests for bulk work. More would only queue on the server.</summary>
     public const int Parallelism = 32;
 
@@ -254,6 +257,15 @@ public sealed class ApiConnection : IDisposable
         try
         {
             var response = await http.SendAsync(request, until, deadline.Token);
+            if (
+                response.Headers.Contains(HttpsRequiredHeader)
+                && endpoints.CurrentEndpoint.Address.Scheme == Uri.UriSchemeHttp
+            )
+            {
+                response.Dispose();
+                throw new HttpRequestException("this node requires https:// and a token");
+            }
+
             if (!response.IsSuccessStatusCode)
                 await response.Content.LoadIntoBufferAsync(deadline.Token);
             return response;

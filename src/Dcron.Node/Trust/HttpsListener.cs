@@ -1,6 +1,7 @@
 using System.Net.Security;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
+using Dcron.Node.Listeners;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Options;
@@ -42,6 +43,7 @@ internal sealed class HttpsListener(
             var listener = new HttpsListener(config.Trust, config.HttpsCertificateFiles, TimeProvider.System, logger);
             listener.SelectCertificate(serverName: "");
             var optionsFactory = services.GetRequiredService<IOptionsFactory<SslServerAuthenticationOptions>>();
+            listen.RejectPlainHttp(ClientTimeout, TimeProvider.System);
             listen.UseHttps(
                 new TlsHandshakeCallbackOptions { HandshakeTimeout = ClientTimeout, OnConnection = SelectOptions }
             );

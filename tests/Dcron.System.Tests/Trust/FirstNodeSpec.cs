@@ -73,6 +73,20 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
         Assert.Matches(said, (await first.DcronAsync(line)).Error);
 
     [Fact]
+    public async Task Explains_plain_HTTP_on_the_HTTPS_port()
+    {
+        var address = $"http://{first.Address}";
+        using var http = new HttpClient();
+        using var response = await http.PostAsync($"{address}/api/jobs", new ByteArrayContent(new byte[1 << 20]));
+        var cli = await first.DcronAsync("job list", "", ("DCRON_ENDPOINT", address));
+
+        Assert.Equal(400, (int)response.StatusCode);
+        Assert.Contains("Use https://", await response.Content.ReadAsStringAsync());
+        Assert.Equal(3, cli.ExitCode);
+        Assert.Contains("this node requires https://", cli.Error);
+    }
+
+    [Fact]
     public async Task Limits_header_size_body_size_and_request_duration()
     {
         const string post = "POST /trust/join HTTP/1.1\r\nHost: first\r\n";
