@@ -125,8 +125,8 @@ public static class DcronHosting
             }
         );
 
-    /// <summary>Adds Dcron's own transport if certificates or linked executors need it, and the gateway for linked
-    /// executors. Requires the scheduler's proxy.</summary>
+    /// <summary>Adds Dcron's own transport, and the gateway for linked executors. Requires the scheduler's
+    /// proxy.</summary>
     public static AkkaConfigurationBuilder WithTransport(
         this AkkaConfigurationBuilder builder,
         DcronSettings settings,
@@ -137,10 +137,9 @@ public static class DcronHosting
         var gateway = settings.AcceptsLinkedExecutors
             ? new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously)
             : null;
-        if (trust is not null || gateway is not null)
-            builder
-                .AddHocon(RemotingSetup.Config, HoconAddMode.Prepend)
-                .AddSetup(new RemotingSetup(trust, clock, gateway?.Task));
+        builder
+            .AddHocon(RemotingSetup.Config, HoconAddMode.Prepend)
+            .AddSetup(new RemotingSetup(trust, clock, gateway?.Task));
         if (gateway is null)
             return builder;
         return builder.WithActors(

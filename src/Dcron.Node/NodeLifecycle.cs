@@ -200,7 +200,7 @@ internal sealed class NodeLifecycle(
     private async Task OpenProbePortAsync(NodeConfig config)
     {
         if (config.Hocon.GetInt(NodePorts.ProbePortKey) > 0)
-            probePort ??= await ProbePort.OpenAsync(config);
+            probePort ??= await ProbePort.OpenAsync(config, log);
     }
 
     private async Task CloseProbePortAsync()

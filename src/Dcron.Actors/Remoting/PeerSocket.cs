@@ -24,8 +24,15 @@ internal sealed class PeerSocket : IDisposable
 
     public Stream Stream { get; }
 
+    /// <summary>Null for an outbound connection.</summary>
+    public ConnectionLimit.Slot? Slot { get; set; }
+
     /// <summary>Half-closes the socket: the peer reads all sent data and then end-of-stream.</summary>
     public void ShutdownSend() => socket.Shutdown(SocketShutdown.Send);
 
-    public void Dispose() => Stream.Dispose();
+    public void Dispose()
+    {
+        Slot?.Dispose();
+        Stream.Dispose();
+    }
 }

@@ -3,15 +3,11 @@ using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Replaces Akka's TCP transport on nodes that have a certificate or accept links (see
-/// <see cref="RemotingSetup"/>), with the same addresses, settings and frames. Akka's own transport does not expose a
-/// message's peer certificate, stops the node when a handshake fails, and cannot share its port.</summary>
+/// <summary>Replaces Akka's TCP transport (see <see cref="RemotingSetup"/>), with the same addresses, settings and
+/// frames. Akka's own transport does not expose a message's peer certificate, stops the node when a handshake fails,
+/// cannot share its port, and accepts any number of connections.</summary>
 internal sealed class SocketTransport : Transport
 {
-    /// <summary>Limit of unauthenticated inbound connections. The oldest is closed first, so that idle clients can
-    /// neither exhaust sockets nor lock nodes out.</summary>
-    internal const int MaxPendingHandshakes = 256;
-
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeTrust? trust;
@@ -21,7 +17,8 @@ internal sealed class SocketTransport : Transport
         TaskCreationOptions.RunContinuationsAsynchronously
     );
     private readonly ConcurrentDictionary<RemotingConnection, bool> connections = [];
-    private readonly Socket?[] pendingHandshakes = new Socket?[MaxPendingHandshakes];
+    private readonly ConnectionLimit handshakeLimit = new(ConnectionShares.Handshakes);
+    private readonly ConnectionLimit nodeLimit = new(ConnectionShares.Nodes);
     private readonly CancellationTokenSource shutdownSource = new();
     private Task acceptLoopTask = Task.CompletedTask;
 
@@ -119,16 +116,17 @@ internal sealed class SocketTransport : Transport
     private async Task RunAcceptLoopAsync(TcpListener listener)
     {
         using var owned = listener;
-        for (var place = 0; ; place = (place + 1) % MaxPendingHandshakes)
+        while (true)
         {
             try
             {
                 var socket = await listener.AcceptSocketAsync(shutdownSource.Token);
-                var taken = place;
-                Interlocked.Exchange(ref pendingHandshakes[taken], socket)?.Dispose();
-                _ = trust is null
-                    ? HandleInboundAsync(socket, taken)
-                    : Task.Run(() => HandleInboundAsync(socket, taken), CancellationToken.None);
+                if (handshakeLimit.TryAdmit(socket, socket.Dispose) is not { } handshake)
+                    socket.Dispose();
+                else if (trust is null)
+                    _ = HandleInboundAsync(socket, handshake);
+                else
+                    _ = Task.Run(() => HandleInboundAsync(socket, handshake), CancellationToken.None);
             }
             catch (Exception e) when (!shutdownSource.IsCancellationRequested)
             {
@@ -138,7 +136,7 @@ internal sealed class SocketTransport : Transport
         }
     }
 
-    private async Task HandleInboundAsync(Socket socket, int place)
+    private async Task HandleInboundAsync(Socket socket, ConnectionLimit.Slot handshake)
     {
         using var timeout = new CancellationTokenSource(connectTimeout, Clock);
         await using var stopping = shutdownSource.Token.Register(timeout.Cancel);
@@ -153,10 +151,10 @@ internal sealed class SocketTransport : Transport
             // A completed TLS handshake authenticates the peer, so the connection is no longer pending. Without TLS, it
             // stays pending until the peer sends its first bytes.
             if (peer.Tls is not null)
-                Interlocked.CompareExchange(ref pendingHandshakes[place], null, socket);
+                peer.Slot = AdmitNode(socket, handshake);
             var opening = new byte[sizeof(uint)];
             await peer.Stream.ReadExactlyAsync(opening, timeout.Token);
-            Interlocked.CompareExchange(ref pendingHandshakes[place], null, socket);
+            peer.Slot ??= AdmitNode(socket, handshake);
             if (LinkConnection.Preamble.SequenceEqual(opening))
             {
                 if (gateway is null)
@@ -179,7 +177,17 @@ internal sealed class SocketTransport : Transport
                 RefusalLog.Warn($"Rejected a connection from {from?.Address}: {e.Message}");
             peer?.Dispose();
             socket.Dispose();
+            handshake.Dispose();
         }
+    }
+
+    private ConnectionLimit.Slot AdmitNode(Socket socket, ConnectionLimit.Slot handshake)
+    {
+        handshake.Dispose();
+        return nodeLimit.TryAdmit(socket)
+            ?? throw new InvalidOperationException(
+                $"the open file limit of {FileDescriptors.GetLimit()} allows no more nodes. Raise it with LimitNOFILE or ulimit -n"
+            );
     }
 
     /// <param name="opening">The first bytes of an inbound connection. Null for an outbound one.</param>

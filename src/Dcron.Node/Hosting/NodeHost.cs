@@ -21,6 +21,7 @@ using Dcron.Application.Notifications;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Health;
 using Dcron.Node.Configuration;
+using Dcron.Node.Listeners;
 using Dcron.Node.Logging;
 using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
@@ -89,6 +90,7 @@ internal static class NodeHost
         });
         builder
             .Services.AddSingleton(ring)
+            .AddConnectionLimit(ConnectionShares.Http, log)
             .AddDcronApi(CreateApiSettings(config))
             .AddDkronApi(new DkronSettings(config.Name, config.CorsOrigins))
             .AddSingleton(services => new JobProjection(
@@ -264,7 +266,10 @@ internal static class NodeHost
 
         if (config.HasRole(NodeRoles.Executor))
             akka.WithExecutor(settings, traces, clock, services.GetService<NodeCrontabs>());
-        return akka.WithSchedulerProxy().WithTransport(settings, config.Trust, clock);
+        akka.WithSchedulerProxy();
+        return ConnectionRules.CanUseDcronTransport(config.RawSettings)
+            ? akka.WithTransport(settings, config.Trust, clock)
+            : akka;
     }
 
     private static void StartNotifier(

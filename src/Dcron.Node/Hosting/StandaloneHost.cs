@@ -2,6 +2,7 @@ using Dcron.Api;
 using Dcron.Application.Health;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
+using Dcron.Node.Listeners;
 using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
 using Serilog;
@@ -70,7 +71,7 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
     }
 
     // Listening may fail, because the port or its certificate may be the cause of the reported failure.
-    private static async Task<WebApplication?> TryListenAsync(NodeConfig config, StandaloneStatus status)
+    private async Task<WebApplication?> TryListenAsync(NodeConfig config, StandaloneStatus status)
     {
         var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
         builder
@@ -80,7 +81,7 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
                 kestrel.AddServerHeader = false;
                 HttpsListener.Listen(kestrel, config);
             });
-        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>().AddConnectionLimit(ConnectionShares.Http, log);
         WebApplication? app = null;
         try
         {

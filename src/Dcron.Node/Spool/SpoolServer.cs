@@ -11,14 +11,13 @@ internal sealed class SpoolServer : IAsyncDisposable
     /// <summary>Prevents one user from exhausting the connections or the CPU. Extra clients must retry.</summary>
     public const int MaxConnectionsPerUser = 2;
 
-    private const int MaxConnections = 64;
-
     /// <summary>Timeout for a whole connection. The command is not connected while it waits for an editor or for
     /// input.</summary>
     public static readonly TimeSpan ConnectionTimeout = TimeSpan.FromSeconds(30);
 
     private readonly CancellationTokenSource stopSource = new();
     private readonly List<uint> connectedUserIds = [];
+    private readonly ConnectionLimit connectionLimit = new(ConnectionShares.CrontabCommand);
     private readonly Socket listener;
     private readonly Func<Account, SpoolMessage, SpoolMessage> handleRequest;
     private readonly ILogger log;
@@ -129,12 +128,13 @@ internal sealed class SpoolServer : IAsyncDisposable
     private async Task ServeAsync(Socket socket)
     {
         await using var stream = new NetworkStream(socket, ownsSocket: true);
+        using var slot = connectionLimit.TryAdmit(socket);
         uint? admitted = null;
         try
         {
             using var timeout = new CancellationTokenSource(ConnectionTimeout, clock);
             using var cancel = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopSource.Token);
-            admitted = TryReserveConnectionSlot(PeerCredentials.GetUserId(socket));
+            admitted = slot is null ? null : TryReserveConnectionSlot(PeerCredentials.GetUserId(socket));
             var reply = admitted is { } uid
                 ? await HandleRequestAsync(stream, uid, cancel.Token)
                 : new SpoolMessage(SpoolCode.Busy);
@@ -163,7 +163,7 @@ internal sealed class SpoolServer : IAsyncDisposable
         lock (connectedUserIds)
         {
             var userConnections = connectedUserIds.Count(other => other == uid);
-            if (connectedUserIds.Count >= MaxConnections || userConnections >= MaxConnectionsPerUser)
+            if (userConnections >= MaxConnectionsPerUser)
                 return null;
             connectedUserIds.Add(uid);
             return uid;

@@ -1,5 +1,7 @@
 using Dcron.Api.Metrics;
 using Dcron.Node.Configuration;
+using Dcron.Node.Listeners;
+using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;
 
@@ -17,7 +19,7 @@ internal sealed class ProbePort : IAsyncDisposable
     private readonly WebApplication app;
     private volatile Func<bool> isReady = () => false;
 
-    private ProbePort(NodeConfig config, IPEndPoint endpoint)
+    private ProbePort(NodeConfig config, IPEndPoint endpoint, ILogger log)
     {
         var hasMetrics = config.Hocon.GetBoolean("dcron.probes.metrics");
         var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
@@ -28,7 +30,7 @@ internal sealed class ProbePort : IAsyncDisposable
                 kestrel.AddServerHeader = false;
                 kestrel.Listen(endpoint);
             });
-        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>().AddConnectionLimit(ConnectionShares.Probes, log);
         if (hasMetrics)
             builder.Services.AddDcronMetrics(config.Name);
         app = builder.Build();
@@ -38,12 +40,12 @@ internal sealed class ProbePort : IAsyncDisposable
     }
 
     /// <exception cref="StartException">The port cannot be opened.</exception>
-    public static async Task<ProbePort> OpenAsync(NodeConfig config)
+    public static async Task<ProbePort> OpenAsync(NodeConfig config, ILogger log)
     {
         var address = IPAddress.Parse(config.Hocon.GetString(NodePorts.ProbeHostKey));
         var endpoint = new IPEndPoint(address, config.Hocon.GetInt(NodePorts.ProbePortKey));
         PortCheck.EnsureBindable(endpoint, "probe", NodePorts.ProbePortKey, NodePorts.ProbeHostKey);
-        var port = new ProbePort(config, endpoint);
+        var port = new ProbePort(config, endpoint, log);
         await port.app.StartAsync();
         return port;
     }

@@ -9,6 +9,16 @@ public static class FileDescriptors
     private const string LimitLinePrefix = "Max open files",
         TableSizeLinePrefix = "FDSize:";
 
+    /// <summary>This process's current open file limit, or <see cref="int.MaxValue"/> if it has none.</summary>
+    public static unsafe int GetLimit()
+    {
+        var resource = OperatingSystem.IsLinux() ? 7 : 8; // RLIMIT_NOFILE
+        var limits = stackalloc ulong[2];
+        return OperatingSystem.IsWindows() || LibC.getrlimit(resource, limits) != 0
+            ? int.MaxValue
+            : (int)Math.Min(limits[0], int.MaxValue);
+    }
+
     /// <summary>Returns null if the limit is not at risk or the system has no /proc. The limit is read each time,
     /// because prlimit can change it.</summary>
     public static OpenFiles? MeasureIfNearLimit(long needed) => MeasureIfNearLimit(needed, "self");

@@ -30,6 +30,9 @@ public static unsafe partial class LibC
     public static partial uint geteuid();
 
     [LibraryImport("libc")]
+    internal static partial int getrlimit(int resource, ulong* limits);
+
+    [LibraryImport("libc")]
     public static partial uint getegid();
 
     [LibraryImport("libc", SetLastError = true)]

@@ -8,6 +8,7 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Core.Trust;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Remoting;
 
@@ -75,7 +76,7 @@ public sealed class BadPeersSpec : TlsTest
         using (var dying = await ConnectAsync(first))
             await AbortHandshakeAsync(dying);
         List<Socket> silent = [];
-        while (silent.Count <= SocketTransport.MaxPendingHandshakes)
+        while (silent.Count <= ConnectionShares.Handshakes(FileDescriptors.GetLimit()))
             silent.Add(await ConnectAsync(first));
 
         await ExpectDisconnectAsync(new NetworkStream(silent[0]));

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Dcron.Core.Executor;
 using Dcron.Node.Configuration;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
@@ -59,6 +60,7 @@ internal static partial class LimitsPage
             ["BurstConnections"] = requests.MaxRecentStarts!.Value,
             ["OpenFilesOfNode"] = OpenFilesOfNode,
             ["OpenFileRows"] = string.Join('\n', ((int[])[1024, 4096, 8192]).Select(RenderOpenFileRow)),
+            ["ConnectionRows"] = string.Join('\n', ((int[])[1024, 8192, 524_288]).Select(RenderConnectionRow)),
             ["QueuedSpans"] = ToNumber(otelDefaults["OTEL_BSP_MAX_QUEUE_SIZE"]!),
             ["NodeHandshakeTimeout"] = remoting.GetTimeSpan("akka.remote.dot-netty.tcp.connection-timeout"),
         };
@@ -70,6 +72,20 @@ internal static partial class LimitsPage
         var byDefault = ExecutorCapacity.Create(ExecutorCapacity.DefaultSlotLimit, isConfigured: false, null, files);
         var raised = ExecutorCapacity.Create(maxRunning: limit, isConfigured: true, reserved: null, files);
         long[] cells = [limit, byDefault.SlotLimit, byDefault.RequestPoolCapacity!.SlotLimit, raised.SlotLimit];
+        return Markdown.Row([.. cells.Select(FormatCount)]);
+    }
+
+    private static string RenderConnectionRow(int limit)
+    {
+        long[] cells =
+        [
+            limit,
+            ConnectionShares.Http(limit),
+            ConnectionShares.Probes(limit),
+            ConnectionShares.Handshakes(limit),
+            ConnectionShares.Nodes(limit),
+            ConnectionShares.CrontabCommand(limit),
+        ];
         return Markdown.Row([.. cells.Select(FormatCount)]);
     }
 
