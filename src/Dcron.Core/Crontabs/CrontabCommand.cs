@@ -2,7 +2,7 @@ namespace Dcron.Core.Crontabs;
 
 /// <summary>Encodes and decodes the command of a crontab line. The first <c>%</c> starts the standard input, each later
 /// one is a line break, and <c>\%</c> is a literal percent sign. The input always ends with a line break.</summary>
-internal static partial class CrontabCommand
+internal static class CrontabCommand
 {
     /// <param name="unescapesBackslash">Two backslashes become one, as in Debian's cron. Imports keep both.</param>
     public static (string Command, string? Stdin) Decode(string raw, bool unescapesBackslash = false)
@@ -27,43 +27,6 @@ internal static partial class CrontabCommand
     /// the command has standard input.</summary>
     public static string TrimTrailingBlanks(string command, string? stdin) =>
         stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
-
-    /// <summary>Whether cron cuts the command at a percent sign that was probably meant literally: in quotes, brackets,
-    /// a date format, a URL or a percentage.</summary>
-    public static bool IsTruncatedByPercent(string raw)
-    {
-        var (command, stdin) = Decode(raw);
-        var endsWithSign = raw.EndsWith('%') && !command.EndsWith('%');
-        if (stdin is null && !endsWithSign)
-            return false;
-        var isPercentage = command is [.., >= '0' and <= '9'] && stdin is null or [' ', ..];
-        return isPercentage
-            || command.EndsWith('+')
-            || HasUnclosedQuoteOrBracket(command)
-            || (command.Contains("://", StringComparison.Ordinal) && UrlEscapePattern().IsMatch(raw));
-    }
-
-    private static bool HasUnclosedQuoteOrBracket(string command)
-    {
-        var quote = '\0';
-        var brackets = 0;
-        for (var i = 0; i < command.Length; i++)
-        {
-            var c = command[i];
-            if (c == '\\' && quote != '\'')
-                i++;
-            else if (quote != '\0')
-                quote = c == quote ? '\0' : quote;
-            else if (c is '"' or '\'' or '`')
-                quote = c;
-            else if (c == '(')
-                brackets++;
-            else if (c == ')')
-                brackets--;
-        }
-
-        return quote != '\0' || brackets > 0;
-    }
 
     /// <summary>Null if a crontab line cannot represent the command and its input.</summary>
     public static string? Encode(string command, string? stdin)
@@ -103,8 +66,4 @@ internal static partial class CrontabCommand
     }
 
     private static string EscapePercentSigns(string text) => text.Replace("%", "\\%", StringComparison.Ordinal);
-
-    // Matches URL escapes such as %20.
-    [GeneratedRegex(@"\S%[0-9A-Fa-f]{2}", RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex UrlEscapePattern();
 }

@@ -6,14 +6,28 @@ namespace Dcron.Core.Crontabs;
 /// command and the import share these warnings. Viewers see them, so they never quote a value or a command.</summary>
 internal static partial class CrontabMistakes
 {
-    public static IEnumerable<string> CheckVariable(string name, string value)
+    public static IEnumerable<string> CheckVariable(string name, string value, bool isQuoted = false)
     {
         if (VariableExpansionPattern().IsMatch(value))
             yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
+        if (!isQuoted && HasInlineComment(name, value))
+            yield return "inline comments are not supported, so the comment is part of the value; move it to its own line, or quote the value to keep the #";
+    }
+
+    /// <summary>"Build #5" and "#ops #dev" are values, except in cron's own settings.</summary>
+    public static bool HasInlineComment(string name, string value)
+    {
         var isSetting =
             name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailToVariable;
-        if (isSetting && value.Contains(" #", StringComparison.Ordinal))
-            yield return $"inline comments are not supported, so the comment is part of {name}; move it to its own line";
+        var words = value.Split(' ', '\t');
+        return words.Any(word =>
+            word switch
+            {
+                "#" or ['#', '#', ..] => words.Length > 1,
+                ['#', var next, ..] => isSetting || (value[0] != '#' && !char.IsAsciiDigit(next)),
+                _ => false,
+            }
+        );
     }
 
     /// <param name="raw">The command with its percent signs not yet decoded.</param>
@@ -21,7 +35,7 @@ internal static partial class CrontabMistakes
     public static IEnumerable<string> CheckCommand(string raw, string? shell)
     {
         var command = CrontabCommand.Decode(raw).Command;
-        if (CrontabCommand.IsTruncatedByPercent(raw))
+        if (UnescapedPercent.IsProbablyLiteral(raw))
             yield return "the first % ends the command, and the rest becomes its standard input; write \\% for a literal %";
         var isPlainSh = shell?.Split('/')[^1] is null or "sh" or "dash";
         var unquotedShText = isPlainSh ? QuoteOrCommentPattern().Replace(command, "") : "";

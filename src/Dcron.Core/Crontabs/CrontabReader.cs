@@ -163,7 +163,7 @@ internal sealed class CrontabImportPass(
         else if (wrong is not null)
             Note(CrontabSeverity.Error, wrong);
         else
-            variables.Set(name, value, number, Note);
+            variables.Set(name, value, isQuoted: !text.EndsWith(value, StringComparison.Ordinal), number, Note);
     }
 
     private void ReadEntry(int number, string line, Action<CrontabSeverity, string> note)

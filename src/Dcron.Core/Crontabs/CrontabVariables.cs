@@ -70,6 +70,8 @@ internal sealed partial class CrontabVariables
         var close = text.IndexOf(text[0], 1);
         if (close < 0)
             error = $"missing closing quote {text[0]}";
+        else if (text.AsSpan(close + 1).TrimStart() is ['#', ..])
+            error = "inline comments are not supported; move the comment to its own line";
         else if (close < text.Length - 1)
             error = "unexpected text after the closing quote; quote the whole value or none of it";
         else
@@ -80,7 +82,8 @@ internal sealed partial class CrontabVariables
     /// <summary>Returns null if a crontab line cannot represent the assignment.</summary>
     public static string? FormatAssignment(string name, string value)
     {
-        foreach (var quote in new[] { "", "\"", "'" })
+        string[] quotes = CrontabMistakes.HasInlineComment(name, value) ? ["\"", "'", ""] : ["", "\"", "'"];
+        foreach (var quote in quotes)
         {
             var line = $"{name}={quote}{value}{quote}";
             var readable = (value.Length > 0 || quote.Length > 0) && line.AsSpan().IndexOfAny('\n', '\r') < 0;
@@ -95,11 +98,11 @@ internal sealed partial class CrontabVariables
         return null;
     }
 
-    public void Set(string name, string value, int line, Action<CrontabSeverity, string> notes)
+    public void Set(string name, string value, bool isQuoted, int line, Action<CrontabSeverity, string> notes)
     {
         if (UnsupportedVariables.TryGetValue(name, out var instead))
             notes(CrontabSeverity.Warning, $"{name} is passed to commands but has no other effect: {instead}");
-        foreach (var mistake in CrontabMistakes.CheckVariable(name, value))
+        foreach (var mistake in CrontabMistakes.CheckVariable(name, value, isQuoted))
             notes(CrontabSeverity.Warning, mistake);
         if (name is MailToVariable && value.Length > 0)
             notes(CrontabSeverity.Warning, BuildMailToWarning(value));

@@ -13,6 +13,10 @@ public sealed class CrontabMistakesSpec
     [InlineData("0 3 * * * cd /a && source hunter2 && b", "'source' needs bash")]
     [InlineData("PATH=$PATH:/opt/hunter2\n@daily a", "expands '$'")]
     [InlineData("HOME=/hunter2 # remark\n@daily a", "inline comments are not supported")]
+    [InlineData("RETRIES=3 # hunter2\n@daily a", "inline comments are not supported")]
+    [InlineData("TOKEN=hunter2\t#rotated\n@daily a", "inline comments are not supported")]
+    [InlineData("PROXY= # hunter2\n@daily a", "inline comments are not supported")]
+    [InlineData("COLOR=#fff ## hunter2\n@daily a", "inline comments are not supported")]
     [InlineData("0 0 9 * * 2-6 /opt/hunter2", "seems to have six")]
     [InlineData("0 15 2 * * sun * echo hunter2", "'15 2 * * sun'")]
     public void Watching_checking_and_importing_a_crontab_give_the_same_warning_and_keep_the_line(
@@ -50,6 +54,7 @@ public sealed class CrontabMistakesSpec
     [InlineData("*/90 * * * * hunter2", "the step of '*/90' exceeds the minute range", "matches only 0")]
     [InlineData("0 3 * * * root /opt/hunter2", "the command starts with a user name", "remove it")]
     [InlineData("TZ=Asia/Tokyo\n0 3 * * * hunter2", "as in cron, TZ applies only to the commands", "CRON_TZ")]
+    [InlineData("A='hunter2' # remark", "bad minute: invalid variable: inline comments", "its own line")]
     [InlineData("MAILFROM=Ada <hunter2@example.org>\n@daily a", "MAILFROM must be a plain address", "from root")]
     public void Crontab_check_reports_the_cause_of_a_mistake_and_its_fix(string text, string cause, string advice)
     {
@@ -69,6 +74,10 @@ public sealed class CrontabMistakesSpec
     [InlineData("@daily bash -c 'a &> /dev/null'")]
     [InlineData("PASSWORD=pa$sword\n@daily a")]
     [InlineData("TZ=Asia/Tokyo\nCRON_TZ=Asia/Tokyo\n@daily a")]
+    [InlineData("TITLE=\"a # b\"")]
+    [InlineData("TITLE=Build #5")]
+    [InlineData("CHANNELS=#ops #dev")]
+    [InlineData("URL=https://example.org/#top")]
     [InlineData("0 3 * * * 7z a backup.7z *")]
     public void A_correct_line_gets_no_warning(string text) =>
         Assert.Empty(CrontabReader.Validate(Encoding.UTF8.GetBytes(text + "\n"), isRoots: false));

@@ -62,7 +62,7 @@ public sealed class CrontabReaderSpec
     [InlineData("  A  =   b c  ", "A", "b c")]
     [InlineData("A=\" b c \"", "A", " b c ")]
     [InlineData("A=' \"b\" '", "A", " \"b\" ")]
-    [InlineData("A=b # no comment", "A", "b # no comment")]
+    [InlineData("A='b # no comment'", "A", "b # no comment")]
     [InlineData("A=b\"c\"", "A", "b\"c\"")]
     [InlineData("A=", "A", "")]
     [InlineData("MAILTO=\"\"\nA=b", "A", "b")]
@@ -263,7 +263,7 @@ public sealed class CrontabReaderSpec
     [InlineData("MAILTO=ops@example.org", "job output will not be mailed")]
     [InlineData("MAILTO=ops@example.org, root", "Failure alerts cannot reach 'root' either")]
     [InlineData("PATH=$PATH:/opt", "expands '$'")]
-    [InlineData("SHELL=/bin/bash # marker", "the comment is part of SHELL")]
+    [InlineData("SHELL=/bin/bash # marker", "the comment is part of the value")]
     [InlineData("TZ=Europe/Berlin", "only passes TZ to commands")]
     public void Warns_about_variables_that_may_not_work_as_expected(string line, string message)
     {
