@@ -41,6 +41,8 @@ public static class ImportedLines
         var kind = DetectDuplicationByMachine(line, job, source, site);
         if (kind == Duplication.None)
             return kind;
+        if (!HaveEquivalentZones(line, job, now))
+            return IsImportedFrom(site, source) ? Duplication.DifferentTimeZone : Duplication.None;
         if (line.Schedule is ClusterStartSchedule && !site.IsOnlyNode)
             return Duplication.DifferentRebootTrigger;
 
@@ -49,6 +51,32 @@ public static class ImportedLines
         return user is null && site.OtherAccountHasSameLine && !isOfThisFile ? Duplication.UnknownAccount : kind;
     }
 
+    // Compares due times instead of names, because zones have aliases, and "*/5 * * * *" is the same in all of them.
+    private static bool HaveEquivalentZones(JobDefinition line, JobDefinition job, DateTimeOffset now)
+    {
+        if (line.Schedule.TimeZone == job.Schedule.TimeZone)
+            return true;
+        if (ParseIn(line.Schedule.TimeZone) is not { } first || ParseIn(job.Schedule.TimeZone) is not { } second)
+            return false;
+        // Steps of 31 hours reach every hour of the week, and both seasons.
+        for (
+            var at = new DateTimeOffset(now.Year, 1, 1, 0, 0, 0, TimeSpan.Zero);
+            at.Year == now.Year;
+            at = at.AddHours(31)
+        )
+            if (first.GetNextDueTime(at) != second.GetNextDueTime(at))
+                return false;
+        return true;
+
+        Schedule? ParseIn(string? zone) =>
+            ScheduleParser.TryParse(line.Schedule.Text, zone, line.Name, out var schedule, out _)
+                ? schedule.WithCronDaylightSaving()
+                : null;
+    }
+
+    private static bool IsImportedFrom(CrontabLineHost site, string source) =>
+        source.StartsWith($"{site.Host}:/", StringComparison.OrdinalIgnoreCase);
+
     private static Duplication DetectDuplicationByMachine(
         JobDefinition line,
         JobDefinition job,
@@ -56,7 +84,7 @@ public static class ImportedLines
         CrontabLineHost site
     )
     {
-        if (source.StartsWith($"{site.Host}:/", StringComparison.OrdinalIgnoreCase))
+        if (IsImportedFrom(site, source))
             return Duplication.Certain;
         if (!Targeting.Matches(job.EffectiveTarget, site.Node))
             return Duplication.None;
@@ -87,4 +115,7 @@ public enum Duplication
     /// <summary>An imported <c>@reboot</c> job runs when the cluster starts, so it cannot replace the line at a boot of
     /// its machine.</summary>
     DifferentRebootTrigger,
+
+    /// <summary>The job was imported from this machine, but its time zone gives it other due times.</summary>
+    DifferentTimeZone,
 }

@@ -100,6 +100,39 @@ public sealed class ImportedLinesSpec
         );
     }
 
+    [Theory]
+    [InlineData("0 3 * * *", "Asia/Tokyo", "", Duplication.None)]
+    [InlineData("0 3 * * *", "Asia/Tokyo", AlicesFile, Duplication.DifferentTimeZone)]
+    [InlineData("0 3 * * *", "Africa/Lagos", AlicesFile, Duplication.DifferentTimeZone)]
+    [InlineData("* 0-22 * * *", "UTC", AlicesFile, Duplication.DifferentTimeZone)]
+    [InlineData("@hourly", "Asia/Kolkata", AlicesFile, Duplication.DifferentTimeZone)]
+    [InlineData("H 3 * * *", "Europe/Oslo", AlicesFile, Duplication.Certain)]
+    [InlineData("@hourly", "UTC", AlicesFile, Duplication.Certain)]
+    [InlineData("*/5 * * * *", "America/New_York", AlicesFile, Duplication.Certain)]
+    [InlineData("@reboot", "UTC", AlicesFile, Duplication.Certain)]
+    public void A_job_in_another_zone_replaces_a_line_only_if_their_due_times_are_equal(
+        string schedule,
+        string zone,
+        string source,
+        Duplication expected
+    )
+    {
+        var line = new EditedCrontab().Job($"CRON_TZ=Europe/Berlin\n{schedule} a");
+        var job = Import($"CRON_TZ={zone}\n{schedule} a", "alice");
+        var imported = new JobState
+        {
+            Definition = job with { Labels = job.Labels.Add(ImportRecord.SourceLabel, source) },
+            Revision = 1,
+            CreatedAt = default,
+            UpdatedAt = default,
+            Cursor = default,
+        };
+        var site = new CrontabLineHost(Node, "web1", IsOnlyNode: true, OtherAccountHasSameLine: false);
+        var now = new DateTimeOffset(2026, 1, 15, 0, 0, 0, TimeSpan.Zero);
+
+        Assert.Equal(expected, ImportedLines.DetectDuplication(line, imported, site, now));
+    }
+
     private static JobDefinition Import(string text, string? user) =>
         Assert
             .Single(CrontabReader.Read(text, new CrontabOptions { RunAsUser = user, IsSystemFormat = false }).Jobs)

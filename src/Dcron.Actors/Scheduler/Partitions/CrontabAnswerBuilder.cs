@@ -72,6 +72,7 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
             { Kind: Duplication.UnknownAccount } =>
                 "and both run, because several users have this line and the job names none",
             { Kind: Duplication.DifferentRebootTrigger } => "and both run when the whole cluster starts",
+            { Kind: Duplication.DifferentTimeZone } => "and both run, because their time zones differ",
             _ => "and both run, because several machines have this line",
         };
         return $"{FormatLocation(duplicate.Line)}: duplicate of the job {duplicate.OriginalJob}, {effect}. Delete that job, or remove the line";
