@@ -62,6 +62,47 @@ public sealed class CheckVerbSpec : IDisposable
         Assert.Equal(exitCode, run.ExitCode);
     }
 
+    [Theory]
+    [InlineData("\tstdin: x\n", "line 6, column 1: found a tab")]
+    [InlineData("  stdin: |\n    \ta\n\tuser: b\n", "line 8, column 1: found a tab")]
+    [InlineData("  stdin: a\n\n\tuser: b\n", "line 8, column 1: found a tab")]
+    [InlineData("timeout: 5m\n \tdescription: a\n", "line 7, column 2: found a tab")]
+    [InlineData("timeout:\u00A05m\n", "line 6, column 9: found a no-break space (U+00A0)")]
+    [InlineData("labels:\n  a:\u2009b\n  c: d\n", "line 7, column 5: found a Unicode space (U+2009)")]
+    [InlineData("labels:\n  a:\u00A0b\n", "labels: must be an object, not a string with a no-break space")]
+    [InlineData("\u00A0\u00A0stdin: x\n", "its name contains a no-break space")]
+    [InlineData("  stdin: |\n    a\n    \tb:\u00A0c\ntimeout\n", "jobs.yaml:9: error")]
+    [InlineData("  stdin: |\n    a\n    \tb:\u00A0c\n", "no problems")]
+    public async Task Names_the_whitespace_that_breaks_a_YAML_file(string lines, string report)
+    {
+        File.WriteAllText(Path.Combine(folder, "jobs.yaml"), Job + lines);
+
+        Assert.Contains(report, (await CliRun.RunAsync(["check", folder])).Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Reports_a_file_of_Dkron_jobs_once_and_names_the_migration()
+    {
+        const string dkron = """{"name": "a", "disabled": false, "executor_config": {"command": "a"}}""";
+        File.WriteAllText(Path.Combine(folder, "jobs.json"), $"[{dkron},\n{dkron}]");
+
+        var run = await CliRun.RunAsync(["check", folder]);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("dcron migrate dkron", Assert.Single(run.Out.Trim().Split('\n')), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("system", "@daily root a\n")]
+    [InlineData("jobs", Job)]
+    public async Task Ignores_the_leftovers_of_editors_and_package_managers(string kind, string text)
+    {
+        foreach (var name in new[] { "a", "a.dpkg-old", "a.rpmsave", "a~", "#a#" })
+            File.WriteAllText(Path.Combine(folder, name), text);
+
+        Assert.Equal(0, (await CliRun.RunAsync(["check", "--as", kind, folder])).ExitCode);
+    }
+
     [Fact]
     public async Task Reports_a_file_of_a_directory_that_cron_would_ignore()
     {

@@ -50,14 +50,21 @@ internal sealed class FileCheck(string? fileKind, Terminal terminal)
             throw Failure.CreateUsageError($"{path} contains no files.");
         foreach (var file in entries)
         {
-            if (Directory.Exists(file))
-                AddWarning(file, 1, "a subdirectory is not read; name it as an argument");
-            else if (
-                IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file), SystemCron.Detect().Flavor)
-            )
+            var name = Path.GetFileName(file);
+            var isLeftover = LeftoverFiles.IsLeftover(name);
+            var isDirectory = Directory.Exists(file);
+            // Some crons run certain leftovers, so those are checked.
+            var isRead = IsJobFile(file) ? !isLeftover : CrontabReader.IsCronFileName(name, SystemCron.Detect().Flavor);
+            if (isRead && !isDirectory)
                 CheckFile(file);
-            else
-                AddWarning(file, 1, CrontabReader.IgnoredFileNameReason);
+            else if (!isLeftover)
+                AddWarning(
+                    file,
+                    1,
+                    isDirectory
+                        ? "a subdirectory is not read; name it as an argument"
+                        : CrontabReader.IgnoredFileNameReason
+                );
         }
     }
 
@@ -109,10 +116,15 @@ internal sealed class FileCheck(string? fileKind, Terminal terminal)
             var text = InputFile.Decode(content, name);
             var documents = JobFile.Parse(text, name);
             var lines = JobFile.IsJson(text, name) ? FieldLines.FromJson(text) : FieldLines.FromYaml(text);
+            var hasDkronJob = false;
             foreach (var (index, document) in documents.Index())
             {
                 var place = $"{name}:{lines.GetLineNumber(index, "name")}";
-                var problems = ValidateDocument(document.Json, place, out var job);
+                var problems = ValidateDocument(document.Json, place, out var job).ToList();
+                var isDkronJob = problems.Contains(JobDocument.DkronJobProblem);
+                if (isDkronJob && hasDkronJob)
+                    continue;
+                hasDkronJob |= isDkronJob;
                 foreach (var problem in problems)
                     AddError(name, lines.GetLineNumber(index, problem.Field), problem.ToString());
                 if (job is null)
@@ -133,9 +145,15 @@ internal sealed class FileCheck(string? fileKind, Terminal terminal)
     {
         job = null;
         if (document.ValueKind != JsonValueKind.Object)
-            return [new Problem("", "not a job document; expected an object with 'name', 'schedule' and 'work'")];
+            return
+            [
+                new Problem(
+                    "",
+                    $"not a job document; expected an object with 'name', 'schedule' and 'work', not {JsonText.DescribeKind(document)}"
+                ),
+            ];
         // An export can also contain calendars.
-        if (document.TryGetProperty("calendar", out var calendar))
+        if (JsonText.FindMember(document, "calendar") is { } calendar)
             return CalendarDocument.TryRead(calendar, null, out _, out var wrong)
                 ? []
                 : wrong.Select(one => one with { Field = $"calendar.{one.Field}" });

@@ -13,6 +13,12 @@ public static class JobDocument
 
     private static readonly TextRule PauseTextRule = new(2048, AllowsEmpty: true);
 
+    /// <summary>Replaces the problems of a job in Dkron's format, which would have one for nearly every field.</summary>
+    public static readonly Problem DkronJobProblem = new(
+        "",
+        "the job is in Dkron's format; copy such jobs with 'dcron migrate dkron --from URL', or send each to POST /v1/jobs"
+    );
+
     /// <summary>The options for writing any job document. The relaxed encoder keeps <c>&amp;&amp;</c> and <c>é</c>
     /// readable, so the output is not safe to embed in HTML.</summary>
     public static readonly JsonWriterOptions WriterOptions = new()
@@ -37,7 +43,7 @@ public static class JobDocument
         out IReadOnlyList<Problem> problems
     )
     {
-        var read = JsonObjectReader.ReadDocument(root, Example, ReadJob, out problems);
+        var read = ReadDocument(root, ReadJob, out problems);
         definition = problems.Count == 0 ? read : null;
         return definition is not null;
 
@@ -54,7 +60,7 @@ public static class JobDocument
     )
     {
         Pause? pause = null;
-        var read = JsonObjectReader.ReadDocument(root, Example, ReadPauseAndJob, out problems);
+        var read = ReadDocument(root, ReadPauseAndJob, out problems);
         paused = pause;
         definition = problems.Count == 0 ? read : null;
         return definition is not null;
@@ -102,6 +108,20 @@ public static class JobDocument
         }
 
         return Encoding.UTF8.GetString(buffer.WrittenSpan);
+    }
+
+    private static JobDefinition? ReadDocument(
+        JsonElement root,
+        Func<JsonObjectReader, JobDefinition?> read,
+        out IReadOnlyList<Problem> problems
+    )
+    {
+        var job = JsonObjectReader.ReadDocument(root, Example, read, out problems);
+        if (problems.Count > 0 && !Has("work") && (Has("executor_config") || Has("executor")))
+            problems = [DkronJobProblem];
+        return job;
+
+        bool Has(string name) => JsonText.FindMember(root, name) is not null;
     }
 
     private static Pause? ReadPause(JsonObjectReader document)

@@ -252,9 +252,9 @@ public sealed class JsonObjectReader
                 AddProblem(name, "is not a known field; " + (hint?.Invoke(name) ?? Suggest(name)));
 
         string Suggest(string unknown) =>
-            NearestWord.Find(unknown, knownNames) is { } near
-                ? $"did you mean '{near}'?"
-                : $"valid fields: {string.Join(", ", knownNames.Order(StringComparer.Ordinal))}";
+            UnusualSpaces.DescribeFirst(unknown) is { } space ? $"its name contains {space}"
+            : NearestWord.Find(unknown, knownNames) is { } near ? $"did you mean '{near}'?"
+            : $"valid fields: {string.Join(", ", knownNames.Order(StringComparer.Ordinal))}";
     }
 
     private static JsonObjectReader? Open(JsonElement element, string path, ProblemList problems, string example)

@@ -35,6 +35,9 @@ public static class JsonText
         {
             JsonValueKind.Object => "an object",
             JsonValueKind.Array => "an array",
+            // Such a character turns an object, a list or a number into a string in YAML.
+            JsonValueKind.String when UnusualSpaces.DescribeFirst(DecodeString(value)) is { } space =>
+                $"a string with {space}",
             JsonValueKind.String => "a string",
             JsonValueKind.Number => "a number",
             JsonValueKind.True or JsonValueKind.False => "a boolean",

@@ -7,6 +7,9 @@ public static class YamlDocuments
     /// <summary>The default limit on bytes added by alias expansion, for a file with many documents.</summary>
     private const int DefaultMaxAliasBytes = 64 << 20;
 
+    /// <summary>Each line that may explain an error costs two more passes over the text.</summary>
+    private const int MaxSuspectLines = 3;
+
     /// <param name="maxCopiedBytes">The maximum number of bytes that alias expansion may add.</param>
     /// <exception cref="UnreadableYamlException">The text is invalid YAML, or JSON cannot represent it.</exception>
     public static List<JsonElement> Parse(string text, int maxCopiedBytes = DefaultMaxAliasBytes)
@@ -18,14 +21,66 @@ public static class YamlDocuments
                 at - text.AsSpan(0, at).LastIndexOf('\n'),
                 "unexpected NUL character"
             );
+        if (TryRead(text, maxCopiedBytes, out var documents) is not { } failure)
+            return documents;
+        var error = failure.Error;
+        throw FindWhitespaceError(text, maxCopiedBytes, failure)
+            ?? new UnreadableYamlException((int)error.Start.Line, (int)error.Start.Column, DescribeError(error, text));
+    }
+
+    private static ParseFailure? TryRead(string text, int maxCopiedBytes, out List<JsonElement> documents)
+    {
+        var scanner = new Scanner(new StringReader(text));
         try
         {
-            return new YamlToJson(new Parser(new StringReader(text)), maxCopiedBytes).ReadDocuments();
+            documents = new YamlToJson(new Parser(scanner), maxCopiedBytes).ReadDocuments();
+            return null;
         }
         catch (YamlException e)
         {
-            throw new UnreadableYamlException((int)e.Start.Line, (int)e.Start.Column, DescribeError(e, text));
+            documents = [];
+            return new(e, (int)scanner.CurrentPosition.Line);
         }
+    }
+
+    // The library reports wrong whitespace at another line, often the first. The same characters are valid in strings,
+    // so one is blamed only if parsing gets further without it.
+    private static UnreadableYamlException? FindWhitespaceError(string text, int maxCopiedBytes, ParseFailure failure)
+    {
+        if (failure.Error is not (SyntaxErrorException or SemanticErrorException))
+            return null;
+        var lines = text.Split('\n');
+        var suspects = lines.Take(failure.ReachedLine).Index().Where(line => FindWrongWhitespace(line.Item) >= 0);
+        foreach (var (index, line) in suspects.TakeLast(MaxSuspectLines))
+        {
+            var plain = string.Concat(line.Select(c => c == '\t' || UnusualSpaces.Includes(c) ? ' ' : c));
+            var at = FindWrongWhitespace(line);
+            var isIndentation = plain.AsSpan(0, at).IsWhiteSpace();
+            if (!IsRepairedBy(index, plain) && !(isIndentation && IsRepairedBy(index, plain.TrimStart())))
+                continue;
+            var what = UnusualSpaces.DescribeFirst(line.Substring(at, 1)) ?? "a tab; indent with spaces";
+            return new(index + 1, at + 1, $"found {what}");
+        }
+
+        return null;
+
+        bool IsRepairedBy(int index, string replacement)
+        {
+            string[] repaired = [.. lines];
+            repaired[index] = replacement;
+            return TryRead(string.Join('\n', repaired), maxCopiedBytes, out _) is not { } next
+                || next.ReachedLine > failure.ReachedLine
+                || (next.ReachedLine == failure.ReachedLine && next.Error.Message != failure.Error.Message);
+        }
+    }
+
+    private static int FindWrongWhitespace(string line)
+    {
+        var indentation = line.Length - line.AsSpan().TrimStart(" \t-").Length;
+        for (var i = 0; i < line.Length; i++)
+            if ((line[i] == '\t' && i < indentation) || UnusualSpaces.Includes(line[i]))
+                return i;
+        return -1;
     }
 
     // Adds a hint for an unquoted schedule, whose leading * or @ is reserved in YAML.
@@ -40,6 +95,8 @@ public static class YamlDocuments
                 ? $"{message}. A value that begins with @ must be quoted, as in schedule: \"@daily\""
             : message;
     }
+
+    private sealed record ParseFailure(YamlException Error, int ReachedLine);
 }
 
 /// <param name="reason">The error, without a trailing period.</param>
