@@ -1,6 +1,5 @@
 using Dcron.Application.Calendars;
 using Dcron.Core.Yaml;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Api.Tests;
 
@@ -46,6 +45,5 @@ public sealed class FileFormatFuzzSpec
     }
 
     private static bool ParseCalendar(string text) =>
-        IcalDates.Read(text, new DateOnly(2026, 1, 1), new DateOnly(2029, 1, 1), new FakeTimeProvider(), out _)
-            is not null;
+        IcalDates.Read(text, new DateOnly(2026, 1, 1), new DateOnly(2029, 1, 1), out _) is not null;
 }

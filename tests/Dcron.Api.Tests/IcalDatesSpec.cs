@@ -1,6 +1,5 @@
 using CsCheck;
 using Dcron.Application.Calendars;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Api.Tests;
 
@@ -179,20 +178,13 @@ public sealed class IcalDatesSpec
     }
 
     [Fact]
-    public void Enforces_the_timeout_while_expanding_a_series()
+    public void Limits_the_work_of_all_series_together_but_not_of_rules_that_have_ended()
     {
-        var slow = new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromSeconds(1) };
+        const string rule = "DTSTART;VALUE=DATE:19000101\nRRULE:FREQ=DAILY;";
+        static string Repeat(string lines) => CalendarWithEvent(lines, RepeatEvents(300, lines));
 
-        Assert.Null(
-            IcalDates.Read(
-                CalendarWithEvent("DTSTART;VALUE=DATE:20260101\nRRULE:FREQ=DAILY"),
-                From,
-                To,
-                slow,
-                out var problem
-            )
-        );
-        Assert.Contains("takes longer than 5 s", problem!.ToString(), StringComparison.Ordinal);
+        Assert.Contains("too much work", GetParseError(Repeat(rule + "COUNT=10000")), StringComparison.Ordinal);
+        Assert.Empty(Read(Repeat(rule + "UNTIL=19000201")).Dates);
     }
 
     [Fact]
@@ -214,17 +206,11 @@ public sealed class IcalDatesSpec
                 (at, cut, put) =>
                 {
                     var mutilated = file[..at] + put + file[Math.Min(file.Length, at + cut)..];
-                    Assert.NotEqual(
-                        IcalDates.Read(mutilated, From, To, Clock, out var problem) is null,
-                        problem is null
-                    );
+                    Assert.NotEqual(IcalDates.Read(mutilated, From, To, out var problem) is null, problem is null);
                 },
                 iter: 300
             );
     }
-
-    // A frozen clock, so that a busy test machine cannot trigger the parser's timeout.
-    private static readonly FakeTimeProvider Clock = new();
 
     private static string CalendarWithEvent(string lines, string more = "") =>
         $"BEGIN:VCALENDAR\nVERSION:2.0\nPRODID:test\nBEGIN:VEVENT\n{lines}\nUID:1\nEND:VEVENT\n{more}END:VCALENDAR\n";
@@ -233,11 +219,11 @@ public sealed class IcalDatesSpec
         string.Concat(Enumerable.Range(2, count - 1).Select(i => $"BEGIN:VEVENT\nUID:{i}\n{lines}\nEND:VEVENT\n"));
 
     private static IcalDates Read(string file) =>
-        IcalDates.Read(file, From, To, Clock, out var problem) ?? throw new FormatException(problem!.ToString());
+        IcalDates.Read(file, From, To, out var problem) ?? throw new FormatException(problem!.ToString());
 
     private static string GetParseError(string file, DateOnly? to = null)
     {
-        Assert.Null(IcalDates.Read(file, From, to ?? To, Clock, out var problem));
+        Assert.Null(IcalDates.Read(file, From, to ?? To, out var problem));
         return problem!.ToString();
     }
 }

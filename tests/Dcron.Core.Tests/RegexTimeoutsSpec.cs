@@ -8,8 +8,8 @@ public sealed class RegexTimeoutsSpec
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
 
-    // Exempt: users write the expectedBody patterns, and patterns in the node configuration have a timeout of a minute.
-    private static readonly string[] Exempt = ["BodyPatterns.cs", "Expected.cs", "NodeConfigReader.cs"];
+    // Exempt: users write the expectedBody patterns, so their work has no other bound.
+    private static readonly string[] Exempt = ["BodyPatterns.cs"];
 
     [Fact]
     public void No_pattern_has_a_timeout() =>

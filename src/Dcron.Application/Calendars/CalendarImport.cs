@@ -19,7 +19,7 @@ public sealed record CalendarImport(IcalDates ParsedDates, DateOnly From, DateOn
         var to = today.AddYears(years);
         try
         {
-            var days = IcalDates.Read(FileText.Decode(file), from, to, clock, out var problem)
+            var days = IcalDates.Read(FileText.Decode(file), from, to, out var problem)
                 ?? throw RefusalException.ValidationFailed(problem!);
             if (!days.Dates.IsEmpty)
                 return new CalendarImport(days, from, to);

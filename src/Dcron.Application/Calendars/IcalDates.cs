@@ -14,17 +14,20 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
     /// match.</summary>
     private const int MaxUnmatchedIncrements = 1000;
 
-    /// <summary>The most days examined per series. A timeout is not enough, because it cannot be checked before the
-    /// first occurrence is found.</summary>
-    private const int MaxDaysExaminedPerSeries = 500_000;
+    /// <summary>Limits count work instead of time, so that the result does not depend on the machine's load.</summary>
+    private const int MaxDaysExamined = 10_000_000;
 
+    private const int MaxDaysExaminedPerSeries = 500_000;
     private const int MaxOccurrences = 20_000;
-    private static readonly TimeSpan ExpansionTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly Problem TooMuchWorkProblem = CreateLimitExceededProblem(
+        "has recurrence rules that need too much work to expand"
+    );
 
     /// <summary>Reads the days from <paramref name="from"/> up to, but excluding, <paramref name="to"/>. Recurring
     /// events are expanded.</summary>
     /// <returns>Null if the file cannot be read. The out parameter then gives the reason.</returns>
-    public static IcalDates? Read(string text, DateOnly from, DateOnly to, TimeProvider clock, out Problem? problem)
+    public static IcalDates? Read(string text, DateOnly from, DateOnly to, out Problem? problem)
     {
         if (!text.Contains("BEGIN:", StringComparison.OrdinalIgnoreCase))
         {
@@ -46,8 +49,14 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
                     costly.First().LineNumber,
                     "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID"
                 );
+            if (rules.Sum(series => series.Sum(rule => rule.EstimateWork(from.AddYears(-1), to))) > MaxDaysExamined)
+            {
+                problem = TooMuchWorkProblem;
+                return null;
+            }
+
             var calendars = CalendarCollection.Load(normalized.Append("END:VCALENDAR\n").ToString());
-            var read = ExpandRecurrences(calendars, rules, from, to, clock, out problem);
+            var read = ExpandRecurrences(calendars, rules, from, to, out problem);
             return read is null ? null : read with { TimedEventCount = timed };
         }
         catch (IcalException e)
@@ -69,12 +78,11 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
         ILookup<string, IcalRule> rules,
         DateOnly from,
         DateOnly to,
-        TimeProvider clock,
         out Problem? problem
     )
     {
-        var began = clock.GetTimestamp();
-        var days = ImmutableSortedSet.CreateBuilder<DateOnly>();
+        var examined = 0L;
+        var days = new HashSet<DateOnly>();
         var cancelled = 0;
         var occurrences = 0;
         problem = null;
@@ -85,6 +93,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
             foreach (var one in series)
                 seriesCalendar.Events.Add(one);
             cancelled += seriesCalendar.Events.Count(IsCancelled);
+            DateOnly? firstLaterDate = null;
             try
             {
                 var options = new EvaluationOptions { MaxUnmatchedIncrementsLimit = MaxUnmatchedIncrements };
@@ -92,7 +101,11 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
                 foreach (var occurrence in seriesCalendar.GetOccurrences<CalendarEvent>(start, options))
                 {
                     if (occurrence.Period.StartTime.Date >= to)
+                    {
+                        firstLaterDate = occurrence.Period.StartTime.Date;
                         break;
+                    }
+
                     if (occurrence.Source is CalendarEvent source && !IsCancelled(source))
                         AddDays(days, occurrence.Period, from, to);
                     occurrences++;
@@ -108,11 +121,14 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
                 );
             }
 
+            // The search continues past the period until a rule matches or ends, which can take centuries.
+            examined += rules[series.Key ?? ""]
+                .Sum(one => one.EstimateWork(from.AddYears(-1), firstLaterDate ?? one.Until ?? to));
             if ((problem = CheckLimits()) is not null)
                 return null;
         }
 
-        return new IcalDates(days.ToImmutable(), 0, cancelled);
+        return new IcalDates([.. days], 0, cancelled);
 
         Problem? CheckLimits() =>
             occurrences > MaxOccurrences ? CreateLimitExceededProblem($"has more than {MaxOccurrences} recurrences")
@@ -120,12 +136,11 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int TimedEven
                 ? CreateLimitExceededProblem(
                     $"contains more than {CalendarDefinition.MaxDates} days, the limit for one calendar"
                 )
-            : clock.GetElapsedTime(began) > ExpansionTimeout
-                ? CreateLimitExceededProblem($"takes longer than {ExpansionTimeout.TotalSeconds:0} s to expand")
+            : examined > MaxDaysExamined ? TooMuchWorkProblem
             : null;
     }
 
-    private static void AddDays(ImmutableSortedSet<DateOnly>.Builder days, Period period, DateOnly from, DateOnly to)
+    private static void AddDays(HashSet<DateOnly> days, Period period, DateOnly from, DateOnly to)
     {
         var first = period.StartTime.Date;
         var end = period.EffectiveEndTime?.Date ?? first.AddDays(1);

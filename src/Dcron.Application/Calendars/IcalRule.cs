@@ -23,9 +23,27 @@ internal sealed class IcalRule(int line, string value, DateOnly eventStartDate)
 
     public int LineNumber => line;
 
+    public DateOnly? Until =>
+        DateOnly.TryParseExact(
+            FindPartValue("UNTIL"),
+            "yyyyMMdd",
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.None,
+            out var until
+        )
+            ? until
+            : null;
+
+    private int? Count =>
+        int.TryParse(FindPartValue("COUNT"), NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+            ? count
+            : null;
+
     /// <summary>Estimates how many days are examined to find the occurrences between the two dates.</summary>
     public long EstimateDaysExamined(DateOnly from, DateOnly to)
     {
+        if (Until is { } until && until < to)
+            to = until;
         var period = FindPartValue("FREQ") switch
         {
             "YEARLY" => 365,
@@ -34,14 +52,24 @@ internal sealed class IcalRule(int line, string value, DateOnly eventStartDate)
             _ => 1,
         };
         var steps = Math.Max(0, to.DayNumber - eventStartDate.DayNumber) / period;
-        var countText = FindPartValue("COUNT");
-        var hasCount = int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var count);
         if (!parts.Exists(part => part.Name.StartsWith("BY", StringComparison.Ordinal)))
-            return hasCount ? Math.Min(steps, count) : steps;
+            return Math.Min(steps, Count ?? steps);
 
         // With a count, every occurrence since the start has to be found. Without one, earlier periods are skipped.
         return steps
-            + Math.Max(0, to.DayNumber - (hasCount || eventStartDate > from ? eventStartDate : from).DayNumber);
+            + Math.Max(
+                0,
+                to.DayNumber - (Count is not null || eventStartDate > from ? eventStartDate : from).DayNumber
+            );
+    }
+
+    /// <summary>Estimates the total cost, in examined days. An occurrence that COUNT makes the library produce costs
+    /// about five more, and BYSETPOS over all months triples the cost of a day.</summary>
+    public long EstimateWork(DateOnly from, DateOnly to)
+    {
+        var days = EstimateDaysExamined(from, to);
+        var weight = FindPartValue("BYSETPOS") is not null && FindPartValue("BYMONTH") is null ? 3 : 1;
+        return (weight * days) + (5 * Math.Min(days, Count ?? 0));
     }
 
     public override string ToString() => string.Join(';', parts.Select(part => $"{part.Name}={part.Value}"));

@@ -429,10 +429,6 @@ internal sealed partial class NodeConfigReader(
             );
     }
 
-    // The regexes are protected by a timeout instead of the non-backtracking engine, which would have to be compiled at
-    // every startup.
-    private const int RegexTimeoutMilliseconds = 60_000;
-
     private const long MaxOutputLimitBytes = 2 * 1024 * 1024;
 
     /// <summary>The longest failover after a scheduler crash, with the failure detector of dcron.conf.</summary>
@@ -447,16 +443,16 @@ internal sealed partial class NodeConfigReader(
     private static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 
-    [GeneratedRegex("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", RegexOptions.None, RegexTimeoutMilliseconds)]
+    [GeneratedRegex("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex NameRegex();
 
-    [GeneratedRegex("[^a-z0-9._-]", RegexOptions.None, RegexTimeoutMilliseconds)]
+    [GeneratedRegex("[^a-z0-9._-]", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex InvalidNameCharRegex();
 
     [GeneratedRegex(
         @"^akka\.tcp://dcron@[^@:/\s]+:\d{1,5}$|^akka\.tcp://dcron@\[[0-9A-Fa-f:]+\]:\d{1,5}$",
         RegexOptions.ExplicitCapture,
-        RegexTimeoutMilliseconds
+        Timeout.Infinite
     )]
     private static partial Regex SeedAddressRegex();
 }
