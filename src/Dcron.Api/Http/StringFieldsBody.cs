@@ -7,7 +7,7 @@ internal sealed class StringFieldsBody
 
     public ApiProblem? Error { get; private init; }
 
-    /// <summary>Null if the member is absent, and empty if it is JSON null.</summary>
+    /// <summary>Null if the member is absent or JSON null.</summary>
     public string? this[string name] => valuesByName.GetValueOrDefault(name);
 
     public static async Task<StringFieldsBody> ReadAsync(HttpRequest request, params string[] fields)
@@ -26,9 +26,11 @@ internal sealed class StringFieldsBody
 
     private Problem? AddField(string name, JsonElement value)
     {
-        if (value.ValueKind is not (JsonValueKind.String or JsonValueKind.Null))
+        if (value.ValueKind == JsonValueKind.Null)
+            return null;
+        if (value.ValueKind != JsonValueKind.String)
             return new Problem(name, "must be a string");
-        var text = value.ValueKind == JsonValueKind.Null ? "" : JsonText.DecodeString(value);
+        var text = JsonText.DecodeString(value);
         if (text is null)
             return JsonObjectReader.InvalidUnicodeProblem;
         valuesByName[name] = text;
