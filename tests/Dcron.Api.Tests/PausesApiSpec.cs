@@ -1,3 +1,4 @@
+using Dcron.Actors.Scheduler;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 
@@ -42,6 +43,35 @@ public sealed class PausesApiSpec : ApiSpec
             (await Host.SendAsync(HttpMethod.Delete, "/api/pauses/" + PoolId)).Json.GetProperty("change").GetString()
         );
         Assert.Empty(Client.Pauses);
+    }
+
+    [Theory]
+    [InlineData("pauses", """{"label": "a=b", "reason": null, "by": null, "until": null}""", 201, "\"until\":null")]
+    [InlineData("cluster/pause", """{"until": null}""", 201, "\"until\":null")]
+    [InlineData("pauses", """{"label": null}""", 400, "is missing")]
+    public async Task A_null_field_counts_as_omitted(string path, string body, int status, string text)
+    {
+        var answer = await Host.SendAsync(HttpMethod.Post, "/api/" + path, body);
+
+        Assert.Equal(status, answer.Status);
+        Assert.Contains(text, answer.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_label_pause_and_its_dry_run_are_refused_at_the_size_limit()
+    {
+        const string pause = """{"label": "pool=db"}""";
+        await Host.SendAsync(HttpMethod.Post, "/api/pauses", pause);
+        await Host.SendAsync(HttpMethod.Delete, "/api/pauses/" + PoolId);
+        Assert.DoesNotContain(PauseSizeLimit.RefusalReason, await PreviewUndoAsync(), StringComparison.Ordinal);
+
+        Client.Pauses.Add(new PauseRule(new JobLabel("a", "b"), new string('x', 3_500_000), "", FakeClient.Now, null));
+
+        Assert.Contains(PauseSizeLimit.RefusalReason, await PreviewUndoAsync(), StringComparison.Ordinal);
+        Assert.Equal(409, (await Host.SendAsync(HttpMethod.Post, "/api/pauses", pause)).Status);
+
+        async Task<string> PreviewUndoAsync() =>
+            (await Host.SendAsync(HttpMethod.Post, "/api/changes/latest/undo?dryRun=true")).Text;
     }
 
     [Fact]

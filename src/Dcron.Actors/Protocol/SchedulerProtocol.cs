@@ -189,6 +189,10 @@ public sealed record SetPause(JobLabel? Label, string Reason, string By, DateTim
 
     /// <summary>As in <see cref="PauseRule.ByAdministrator"/>.</summary>
     public bool ByAdministrator { get; init; }
+
+    /// <param name="replaced">The label's current rule, whose start time is kept.</param>
+    public PauseRule ToRule(PauseRule? replaced, DateTimeOffset now) =>
+        new(Label, Reason, By, At ?? replaced?.At ?? now, Until) { ByAdministrator = ByAdministrator };
 }
 
 /// <summary>Client to scheduler: end the pause of that name. Answered by <see cref="PauseAnswer"/>.</summary>

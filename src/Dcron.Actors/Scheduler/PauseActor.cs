@@ -1,7 +1,6 @@
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
 
@@ -14,9 +13,6 @@ internal sealed class PauseActor(
     TimeProvider clock
 ) : ClusterStateActor("pauses", term, clock, schedulerFactsSource: scheduler)
 {
-    /// <summary>The scheduler's status message carries all pauses, and needs room for its other fields.</summary>
-    private const int MaxTotalRuleBytes = MessageSize.MaxBytes - MessageSize.TargetBatchBytes;
-
     private readonly IActorRef scheduler = scheduler;
     private readonly PartitionAckTracker partitionAcknowledgements = new(partitions.Count);
     private PauseRules rules = PauseRules.None;
@@ -85,26 +81,14 @@ internal sealed class PauseActor(
     private void HandleSetPause(SetPause asked, IActorRef asker)
     {
         var known = rules.Find(PauseRule.GetId(asked.Label));
-        var at = asked.At ?? known?.At ?? Clock.Now();
-        var rule = new PauseRule(asked.Label, asked.Reason, asked.By, at, asked.Until)
-        {
-            ByAdministrator = asked.ByAdministrator,
-        };
+        var rule = asked.ToRule(known, Clock.Now());
         if (rule == known)
             AnswerWhenApplied(asker, JobChange.None, rule);
-        else if (!FitsSizeLimit(rule))
-            asker.Tell(TooLargeRefusal);
+        else if (!PauseSizeLimit.Allows(rules, rule))
+            asker.Tell(new JobReply.Refused(PauseSizeLimit.RefusalReason));
         else
             PersistChange(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
     }
-
-    private static JobReply.Refused TooLargeRefusal =>
-        new($"Label pauses would exceed {MaxTotalRuleBytes} bytes in total. Resume some of them first.");
-
-    // The pause of all jobs is the emergency stop, so it is never refused.
-    private bool FitsSizeLimit(PauseRule rule) =>
-        rule.Label is null
-        || MessageSize.OfMessage(rules.With(rule)) <= Math.Max(MaxTotalRuleBytes, MessageSize.OfMessage(rules));
 
     private void HandleLiftPause(LiftPause asked)
     {

@@ -26,7 +26,8 @@ internal static class PausesApi
             )
             .WithBody("PauseOfLabel")
             .Returns(200, "Pause")
-            .Returns(201, "Pause", "The pause was created.");
+            .Returns(201, "Pause", "The pause was created.")
+            .ReturnsProblems(ProblemKind.Refused);
         api.MapDelete("/pauses/{id}", RemovePauseAsync)
             .Needs(Right.Operate)
             .Describe("liftPause", "Removes a pause and resumes the jobs that it covered.")

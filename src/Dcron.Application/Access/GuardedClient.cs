@@ -155,7 +155,7 @@ public sealed class GuardedClient(
             right,
             change,
             () => sender.PauseJobsAsync(signed, cancel),
-            SimulatePause,
+            dry => dry.SimulatePauseAsync(signed, cancel),
             cancel
         );
     }
@@ -169,7 +169,7 @@ public sealed class GuardedClient(
             right,
             change,
             () => sender.RemovePauseAsync(id, cancel),
-            SimulatePause,
+            SimulateResume,
             cancel
         );
     }
@@ -262,7 +262,7 @@ public sealed class GuardedClient(
 
     // A dry run of a pause or a drain always reports success. It does not simulate the scheduler's limit on the total
     // size of label pauses.
-    private static Task<PauseAnswer> SimulatePause(SchedulerSimulation _) =>
+    private static Task<PauseAnswer> SimulateResume(SchedulerSimulation _) =>
         Task.FromResult(new PauseAnswer(JobChange.Updated, null, []));
 
     private static Task<DrainAnswer> SimulateDrain(SchedulerSimulation _) =>

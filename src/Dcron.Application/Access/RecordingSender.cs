@@ -1,3 +1,6 @@
+using Dcron.Actors.Scheduler;
+using Dcron.Application.Errors;
+
 namespace Dcron.Application.Access;
 
 /// <summary>Sends the commands that <see cref="GuardedClient"/> has authorized, and records them for undo.</summary>
@@ -48,9 +51,13 @@ internal sealed class RecordingSender(IDcronClient unguardedClient, ChangeRecord
         );
     }
 
-    public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)
+    public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) =>
+        await RecordPauseAsync(pause, cancel)
+        ?? throw new RefusalException(ProblemKind.Refused, PauseSizeLimit.RefusalReason);
+
+    private async Task<PauseAnswer?> RecordPauseAsync(SetPause pause, CancellationToken cancel)
     {
-        var send = () => unguardedClient.PauseJobsAsync(pause, cancel);
+        var send = () => SendPauseAsync(pause, cancel);
         if (recorder is null)
             return await send();
         var before = new PauseRules(0, await unguardedClient.ListPausesAsync(cancel)).Find(
@@ -58,7 +65,20 @@ internal sealed class RecordingSender(IDcronClient unguardedClient, ChangeRecord
         );
         var after = new Pause(default, pause.Reason) { By = pause.By, Until = pause.Until };
         var steps = RecordedStep.ForLabelPause(pause.Label, PauseConversions.FromRule(before), after);
-        return await recorder.RecordAsync(steps, send, answer => answer.Change == JobChange.None ? [] : steps);
+        return await recorder.RecordAsync(steps, send, answer => answer is { Change: not JobChange.None } ? steps : []);
+    }
+
+    // Null at the size limit. The client reports that as an outage, which would invite retries that cannot succeed.
+    private async Task<PauseAnswer?> SendPauseAsync(SetPause pause, CancellationToken cancel)
+    {
+        try
+        {
+            return await unguardedClient.PauseJobsAsync(pause, cancel);
+        }
+        catch (SchedulerUnavailableException e) when (e.Message == PauseSizeLimit.RefusalReason)
+        {
+            return null;
+        }
     }
 
     public async Task<PauseAnswer> RemovePauseAsync(string id, CancellationToken cancel)

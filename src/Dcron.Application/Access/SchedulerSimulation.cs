@@ -1,3 +1,6 @@
+using Dcron.Actors.Scheduler;
+using Dcron.Application.Errors;
+
 namespace Dcron.Application.Access;
 
 /// <summary>Simulates the scheduler for one dry run: it applies the scheduler's rules and changes nothing. Later
@@ -18,10 +21,7 @@ internal sealed class SchedulerSimulation(IDcronClient unguardedClient, IJobProj
         var context = new PlanningContext(now, TimeSpan.Zero, TimeSpan.Zero, [])
         {
             Calendars = wanted?.Calendars.Any() == true ? await GetCalendarsAsync(cancel) : CalendarCatalogue.Empty,
-            PauseRules =
-                command is JobCommand.Resume
-                    ? new(0, await GetCachedOrReadAsync(ref pauses, () => unguardedClient.ListPausesAsync(cancel)))
-                    : PauseRules.None,
+            PauseRules = command is JobCommand.Resume ? await GetPausesAsync(cancel) : PauseRules.None,
             QuarantineReason = present?.QuarantineReason,
         };
         var graph =
@@ -62,6 +62,18 @@ internal sealed class SchedulerSimulation(IDcronClient unguardedClient, IJobProj
                 calendars = Task.FromResult(known.WithChanges(0, [put], []));
         return decision.Reply ?? new CalendarReply.Accepted(decision.Change, []);
     }
+
+    public async Task<PauseAnswer> SimulatePauseAsync(SetPause pause, CancellationToken cancel)
+    {
+        var rules = await GetPausesAsync(cancel);
+        var rule = pause.ToRule(rules.Find(PauseRule.GetId(pause.Label)), now);
+        return PauseSizeLimit.Allows(rules, rule)
+            ? new PauseAnswer(JobChange.Updated, rule, [])
+            : throw new RefusalException(ProblemKind.Refused, PauseSizeLimit.RefusalReason);
+    }
+
+    private async Task<PauseRules> GetPausesAsync(CancellationToken cancel) =>
+        new(0, await GetCachedOrReadAsync(ref pauses, () => unguardedClient.ListPausesAsync(cancel)));
 
     private static ImmutableArray<JobId> GetUpstreamJobs(JobDefinition job) =>
         job.Schedule is AfterSchedule after ? after.Jobs : [];

@@ -5,6 +5,7 @@ using System.Threading.Channels;
 using Akka.Persistence.Etcd.Housekeeping;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
 using Dcron.Application.Access;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
@@ -461,6 +462,8 @@ internal sealed class FakeClient : IDcronClient
         RespondAsync(() =>
         {
             var rule = new PauseRule(pause.Label, pause.Reason, pause.By, Now, pause.Until);
+            if (!PauseSizeLimit.Allows(new PauseRules(0, [.. Pauses]), rule))
+                throw new SchedulerUnavailableException(PauseSizeLimit.RefusalReason);
             var change = Pauses.RemoveAll(p => p.Id == rule.Id) > 0 ? JobChange.Updated : JobChange.Created;
             Pauses.Add(rule);
             return new PauseAnswer(change, rule, [.. Unreached]);
