@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -149,6 +150,14 @@ public sealed class FindingsApiSpec : ApiSpec
 
         Assert.Matches(Cases[name].Row, doctor.Out);
         Assert.Equal((Cases[name].ExitCode, Cases[name].ExitCode), (doctor.ExitCode, status.ExitCode));
+        var compatible = await RunCliAsync("doctor --compat 0.3 -o json");
+        Assert.Distinct(
+            JsonElement.Parse(compatible.Out).EnumerateArray().Select(row => $"{row.GetProperty("check")}")
+        );
+        Assert.Equal(
+            (doctor.ExitCode, status.ExitCode),
+            (compatible.ExitCode, (await RunCliAsync("status --compat 0.3")).ExitCode)
+        );
         var report = (await Host.GetAsync("/api/findings")).Json;
         Assert.Matches($"^status +{report.GetProperty("status")}\n", status.Out);
         Assert.All(report.GetProperty("findings").EnumerateArray(), finding =>
@@ -157,6 +166,28 @@ public sealed class FindingsApiSpec : ApiSpec
                 status.Out.Contains($"{finding.GetProperty("cause")}".TrimEnd('.'), StringComparison.Ordinal)
             )
         );
+    }
+
+    [Fact]
+    public async Task Blocked_jobs_have_a_row_each_by_default_and_one_row_for_scripts_of_release_0_3()
+    {
+        Client.Nodes = [CreateNode("a")];
+        Client.Stalls = [];
+        Cases["many jobs"].Arrange(Client);
+        Cases["upstream"].Arrange(Client);
+
+        Assert.Matches(@"(\ntargets +warning .*){11}", (await RunCliAsync("doctor")).Out);
+        Assert.Matches(
+            "\ntargets +warning +j10: .*; j19: .* and 2 more",
+            (await RunCliAsync("doctor --compat 0.3")).Out
+        );
+        var status = JsonElement.Parse((await RunCliAsync("status --compat 0.3 -o json")).Out);
+        var rows = status
+            .GetProperty("problems")
+            .EnumerateArray()
+            .ToDictionary(row => $"{row.GetProperty("check")}", row => $"{row.GetProperty("finding")}");
+        Assert.Equal("18 blocked or unreported", rows["jobs"]);
+        Assert.Empty(rows.Keys.Intersect(["targets", "parents"]));
     }
 
     [Fact]
@@ -261,5 +292,5 @@ public sealed class FindingsApiSpec : ApiSpec
     }
 
     private Task<CliRun> RunCliAsync(string command) =>
-        CliRun.RunAsync([command], endpointVariable: Host.Http.BaseAddress!.ToString());
+        CliRun.RunAsync(command.Split(' '), endpointVariable: Host.Http.BaseAddress!.ToString());
 }

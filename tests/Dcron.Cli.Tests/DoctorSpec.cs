@@ -22,6 +22,22 @@ public sealed class DoctorSpec
         );
     }
 
+    [Fact]
+    public async Task For_release_0_3_a_check_has_its_worst_status_and_failed_runs_have_no_row()
+    {
+        const string Findings = """
+            {"findings":[{"check":"work","severity":"warning","subject":"job/a","cause":"hung","remedy":"Kill it."},
+            {"check":"jobs","severity":"warning","subject":"job/b","cause":"exit code 1"},
+            {"check":"work","severity":"critical","subject":"job/c","cause":"refused","remedy":"Edit it."}]}
+            """;
+        await using var server = await FakeServer.StartAsync(_ => (200, Findings));
+
+        var run = await server.RunAsync("doctor", "--compat", "0.3");
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Matches(@"\nendpoint .*\nwork +fail +c: refused; a: hung\. Edit it\.\n$", run.Out);
+    }
+
     [Theory]
     [InlineData(404, "versions +warning +this node runs an earlier release")]
     [InlineData(404, "nodes +fail +no node has the executor role.*\nrestore +fail +Jobs may be missing")]

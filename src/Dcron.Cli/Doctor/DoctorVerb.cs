@@ -6,16 +6,20 @@ namespace Dcron.Cli.Doctor;
 
 internal static class DoctorVerb
 {
-    public static Verb Build(GlobalOptions options) =>
-        new(
+    public static Verb Build(GlobalOptions options)
+    {
+        var compat = CompatibleRows.CreateOption();
+        return new Verb(
             "doctor",
             "Runs all health checks of the cluster, its nodes, jobs and notification channels. "
                 + "If a check fails, it prints the cause and the next step first, and exits with 1.",
             "dcron doctor --endpoint http://10.0.0.5:8080",
             options,
-            async (_, session, cancel) =>
+            async (parsed, session, cancel) =>
             {
                 var (rows, root) = await ServerFindings.FetchWithEndpointCheckAsync(session, cancel);
+                if (parsed.GetValue(compat) is not null)
+                    rows = CompatibleRows.ForDoctor(rows);
                 var named = rows.Where(row => row.Status != CheckRow.OkStatus).Select(row => row.CheckName).Distinct();
                 session.Print(
                     json => CheckRow.WriteJsonArray(json, rows),
@@ -28,7 +32,11 @@ internal static class DoctorVerb
                 if (failed > 0)
                     throw Failure.CreateRefused($"{DisplayText.Pluralize(failed, "check")} failed", []);
             }
-        );
+        )
+        {
+            compat,
+        };
+    }
 
     private static void PrintFindings(Terminal terminal, List<CheckRow> rows, CheckRow? root)
     {

@@ -11,31 +11,46 @@ internal static class StatusVerb
     private const string UnhealthyStatus = "unhealthy";
     private const int MaxQueueItems = 100;
 
-    public static Verb Build(GlobalOptions options) =>
-        new(
+    public static Verb Build(GlobalOptions options)
+    {
+        var compat = CompatibleRows.CreateOption();
+        return new Verb(
             "status",
             "Shows whether the cluster is healthy and due work is starting. Exits with 0 if healthy or degraded, 1 if unhealthy, 3 if unreachable.",
             "dcron status",
             options,
-            async (_, session, cancel) =>
+            async (parsed, session, cancel) =>
             {
-                var report = await FetchReportAsync(session, cancel);
+                var report = await FetchReportAsync(session, parsed.GetValue(compat) is not null, cancel);
                 session.Print(json => WriteJson(json, report), [report.Status], () => Print(session.Terminal, report));
                 if (report.Status == UnhealthyStatus)
                     throw Failure.CreateRefused("The cluster is unhealthy. Run 'dcron doctor' for all checks.", []);
             }
-        );
+        )
+        {
+            compat,
+        };
+    }
 
-    private static async Task<Report> FetchReportAsync(Session session, CancellationToken cancel)
+    private static async Task<Report> FetchReportAsync(Session session, bool isCompatible, CancellationToken cancel)
     {
         var api = session.Api;
         var findings = (await ServerFindings.FetchWithEndpointCheckAsync(session, cancel)).Rows;
         if (findings is [{ CheckName: "endpoint", Status: CheckRow.FailStatus } unreachable])
             throw Failure.CreateUnreachable(unreachable.Cause);
+        if (isCompatible)
+            findings = CompatibleRows.ForStatus(findings);
         if (findings.Exists(finding => finding is { CheckName: "scheduler", Status: CheckRow.FailStatus }))
             return new(api.Connection.Endpoint, findings, null, null);
 
         var cluster = (await FetchOrAddWarningAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
+        if (isCompatible)
+        {
+            var count = () => api.CountJobsAsync(new JobFilter { Blocked = true }, cancel);
+            if (await FetchOrAddWarningAsync(CompatibleRows.JobsCheckName, count, findings) is > 0 and var blocked)
+                findings.Add(CompatibleRows.CreateBlockedJobsRow(blocked));
+        }
+
         var alerts = await FetchOrAddWarningAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings);
         var firing = alerts?.Value.OpenCount;
         var queue = await FetchOrAddWarningAsync("queue", () => api.GetQueueAsync(MaxQueueItems, cancel), findings);
@@ -52,8 +67,8 @@ internal static class StatusVerb
         }
         catch (Failure failure)
         {
-            // An older release without the alerts or queue API returns 404.
-            if (failure.HttpStatus != 404)
+            // An older release without the alerts or queue API returns 404, and one without a job filter 400.
+            if (failure.HttpStatus is not (400 or 404))
                 findings.Add(CheckRow.Create(check, "no-response", "warning", failure.Message));
             return default;
         }
