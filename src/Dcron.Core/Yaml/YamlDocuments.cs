@@ -56,7 +56,8 @@ public static class YamlDocuments
             var plain = string.Concat(line.Select(c => c == '\t' || UnusualSpaces.Includes(c) ? ' ' : c));
             var at = FindWrongWhitespace(line);
             var isIndentation = plain.AsSpan(0, at).IsWhiteSpace();
-            if (!IsRepairedBy(index, plain) && !(isIndentation && IsRepairedBy(index, plain.TrimStart())))
+            // Removing the indentation of a valid line also changes the error, so that must repair the whole text.
+            if (!IsProgress(ReadWith(index, plain)) && !(isIndentation && ReadWith(index, plain.TrimStart()) is null))
                 continue;
             var what = UnusualSpaces.DescribeFirst(line.Substring(at, 1)) ?? "a tab; indent with spaces";
             return new(index + 1, at + 1, $"found {what}");
@@ -64,14 +65,17 @@ public static class YamlDocuments
 
         return null;
 
-        bool IsRepairedBy(int index, string replacement)
+        ParseFailure? ReadWith(int index, string replacement)
         {
             string[] repaired = [.. lines];
             repaired[index] = replacement;
-            return TryRead(string.Join('\n', repaired), maxCopiedBytes, out _) is not { } next
-                || next.ReachedLine > failure.ReachedLine
-                || (next.ReachedLine == failure.ReachedLine && next.Error.Message != failure.Error.Message);
+            return TryRead(string.Join('\n', repaired), maxCopiedBytes, out _);
         }
+
+        bool IsProgress(ParseFailure? next) =>
+            next is null
+            || next.ReachedLine > failure.ReachedLine
+            || (next.ReachedLine == failure.ReachedLine && next.Error.Message != failure.Error.Message);
     }
 
     private static int FindWrongWhitespace(string line)
