@@ -307,7 +307,10 @@ public sealed class MembershipCoordinator(
         if (!unseen.IsEmpty && gossip.AllUseMembershipTable)
             return list.WithChange(CreateChange(ListChangeKind.TakenOut, ListChange.LostContactReason, unseen, at));
 
-        ImmutableArray<ListedNode> gone = [.. list.Members.Where(HasLeft)];
+        // When Akka's cluster stops on this node, it reports all members as removed, one at a time.
+        var isStopping =
+            isLeaving || gossip.Find(self.Process) is { Status: GossipMemberStatus.Leaving or GossipMemberStatus.Down };
+        ImmutableArray<ListedNode> gone = isStopping ? [] : [.. list.Members.Where(HasLeft)];
         ImmutableArray<ListedNode> come = [.. gossip.Nodes.Where(n => ShouldAddToTable(n, list)).Select(n => n.Node)];
         if (gone.IsEmpty && come.IsEmpty)
         {

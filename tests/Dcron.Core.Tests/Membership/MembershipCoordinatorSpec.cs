@@ -334,6 +334,23 @@ public sealed class MembershipCoordinatorSpec
         Assert.Null(story.RunUntilStep(3));
     }
 
+    [Theory]
+    [InlineData(GossipMemberStatus.Up, true)]
+    [InlineData(GossipMemberStatus.Leaving, true)]
+    [InlineData(GossipMemberStatus.Leaving, false)]
+    [InlineData(GossipMemberStatus.Down, false)]
+    public void A_stopping_node_keeps_the_members_that_vanish_from_its_gossip(GossipMemberStatus own, bool isLeaving)
+    {
+        var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A, B) };
+        Assert.Null(story.SetHeartbeat(B, moves: true).RunUntilStep(1));
+
+        if (isLeaving)
+            story.Coordinator.BeginLeaving();
+        story.Gossip = new GossipView([GossipWith(A).Nodes[0] with { Status = own }], []);
+
+        Assert.Null(story.RunUntilStep(1));
+    }
+
     private static MembershipStory CreateMember(params ImmutableArray<ListedNode> nodes) =>
         CreateMember(nodes, TableWith(nodes));
 
