@@ -68,8 +68,9 @@ public static class PostgreSqlStartup
         return store with { ConnectionString = WithApplicationName(store.ConnectionString) };
     }
 
+    // Behind PgBouncer, resetting a session would erase its name. Dcron keeps no session state that needs a reset.
     private static string WithApplicationName(string connectionString) =>
-        $"Application Name={ApplicationName};{connectionString}";
+        $"Application Name={ApplicationName};No Reset On Close=true;{connectionString}";
 
     private static StorageOptions WithSetting(StorageOptions config, string key, string value)
     {

@@ -60,6 +60,7 @@ public sealed class AbandonedTransactionMonitorSpec(SharedPostgres postgres)
         var told = new NpgsqlConnectionStringBuilder(config.Hocon.GetString($"{Journal}.connection-string"));
 
         Assert.Equal(("ä+<\\&", "dcrond-a"), (told.Password, told.ApplicationName));
+        Assert.True(told.NoResetOnClose);
     }
 
     private static StorageOptions LoadStorageOptions(string database)
