@@ -82,7 +82,6 @@ done
 for name in $(grep -ohP 'probe \K[a-z-]+' "$crontabs"/*.cron); do
   case $flavor:$name in
     *:expired | *:denied | cronie:homeless | cronie:forbidden-home) check "neither runs the job: $name" neither "spring/job-$name" ;;
-    cronie:variables) check "as documented, only cronie trims a quoted value: $name" diff -auZ {cron,dcrond}-"spring/job-$name" ;;
     *) check "same user, groups, environment, limits, umask, directory and input: $name" same "spring/job-$name" ;;
   esac
 done

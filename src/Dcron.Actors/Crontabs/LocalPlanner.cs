@@ -195,8 +195,14 @@ internal sealed class LocalPlanner
 
     private void HandleScan(PartitionRound round, WatchedCrontabs scan)
     {
+        // apt stops cron some time before it starts the node. An outdated state cannot prove that this node has not
+        // caught up already.
+        var catchesUp = !hasReceivedScan && savedBootId != LocalState.OutdatedBootId;
+        var inChargeSince = catchesUp ? Instants.Earlier(scan.CronStoppedAt ?? Now, Now) : Now;
         if (!hasReceivedScan)
-            ApplyToAllJobs(round, decision => HandleMissedDueTimes(decision, scan.HasCronDaemonRunSinceLastLock));
+            ApplyToAllJobs(round, decision =>
+                HandleMissedDueTimes(decision, scan.HasCronDaemonRunSinceLastLock, inChargeSince)
+            );
         hasReceivedScan = true;
         var lines = scan.Lines.Select(line => line.SanitizedJob).ToLookup(job => job.IsLocal);
         var inherited = FindInheritedPauses([.. lines[true], .. lines[false]], scan.InactiveLines);
@@ -213,7 +219,11 @@ internal sealed class LocalPlanner
         foreach (var id in gone)
             round.DeleteJob(id);
         foreach (var job in lines[true])
-            round.SaveCrontabLineJob(WithIsLocal(job, false), Now, inherited.GetValueOrDefault(job.Name));
+            round.SaveCrontabLineJob(
+                WithIsLocal(job, false),
+                partition.Jobs.Find(job.Name) is null ? inChargeSince : Now,
+                inherited.GetValueOrDefault(job.Name)
+            );
         foreach (var id in scan.RebootJobsToStart)
             round.RunRebootJob(id);
 
@@ -244,10 +254,10 @@ internal sealed class LocalPlanner
             .ToDictionary(pair => pair.Key, pair => before[pair.Value].Pause!);
     }
 
-    private void HandleMissedDueTimes(Decision decision, bool cronHasRun)
+    private void HandleMissedDueTimes(Decision decision, bool cronHasRun, DateTimeOffset inChargeSince)
     {
         if (cronHasRun)
-            LocalJobs.SkipOverdueDueTimes(decision, "cron was in charge of this line");
+            LocalJobs.SkipOverdueDueTimes(decision, "cron was in charge of this line", inChargeSince);
         else if (savedBootId == LocalState.OutdatedBootId)
             LocalJobs.SkipUnrecordedDueTimes(decision);
         else if (savedBootId != bootId)

@@ -59,9 +59,9 @@ internal sealed class LocalPlannerActor : UntypedActor
     protected override void PostRestart(Exception reason)
     {
         crontabs.PlannerProblem = "The planner of this node's crontabs has failed. See the node's log";
-        // Omit the @reboot lines, which may have run already.
+        // Omit the @reboot lines and the due times since cron stopped, which may have run already.
         if ((latestScan = crontabs.LatestScan) is not null)
-            inbox.Add(latestScan with { RebootJobsToStart = [] });
+            inbox.Add(latestScan with { RebootJobsToStart = [], CronStoppedAt = null });
         timer.WakeAt(clock.Now().AddSeconds(1));
     }
 

@@ -50,7 +50,8 @@ public static class CrontabReader
         ReadOnlySpan<byte> content,
         bool isRoots,
         bool isSystem = false,
-        bool isStandalone = false
+        bool isStandalone = false,
+        CronFlavor? flavor = null
     )
     {
         var file = new WatchedFile("/crontab", "node")
@@ -58,6 +59,7 @@ public static class CrontabReader
             OwnerAccount = isSystem ? null : "user",
             IsOwnedByRoot = isRoots,
             IsStandalone = isStandalone,
+            Flavor = flavor ?? CronFlavor.Debian,
         };
         var reading = ReadWatched(content, file, WatchedFileState.None, user => !user.Contains('/'));
         return [.. reading.Notes.Concat(reading.Hints).OrderBy(note => note.LineNumber)];

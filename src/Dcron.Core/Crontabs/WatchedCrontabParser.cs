@@ -7,7 +7,7 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Crontabs;
 
 /// <summary>Parses a watched crontab once. It shares the import's parsers, but never guesses: each line is interpreted
-/// as Debian's cron would.</summary>
+/// as the file's cron flavor would.</summary>
 internal sealed class WatchedCrontabParser(
     WatchedFile file,
     WatchedFileState previousState,
@@ -26,6 +26,7 @@ internal sealed class WatchedCrontabParser(
     private readonly List<CrontabNote> notes = [];
     private readonly List<string> invalidLines = [];
     private readonly List<CrontabNote> hints = [];
+    private readonly List<CrontabNote> differences = [];
     private ImmutableSortedDictionary<string, string> variables = ImmutableSortedDictionary<string, string>.Empty;
     private string? zone = file.TimeZone;
     private bool wouldCronRejectFile;
@@ -38,6 +39,8 @@ internal sealed class WatchedCrontabParser(
     private CrontabComments CommentReader => field ??= new(file, AddNote);
 
     private bool EnforcesCronSyntax => !file.IsStandalone;
+
+    private bool EnforcesDebianSyntax => EnforcesCronSyntax && !file.Flavor.HasCronieSyntax;
 
     private int MaxJobs => file.IsOwnedByRoot ? WatchedCrontabs.MaxLinesPerNode : WatchedFile.MaxJobsPerUser;
 
@@ -126,6 +129,14 @@ internal sealed class WatchedCrontabParser(
             directives = directives with { RunsOncePerCluster = false };
         }
 
+        AddDifferences(CronDifferences.CheckJobLine(line, entry, file));
+        if (
+            directives.RunsOncePerCluster
+            || directives.Timeout is not null
+            || directives.Retries > 0
+            || directives.GetOverlapPolicy(CrontabFlags.None) != OverlapPolicy.Allow
+        )
+            AddDifferences(["the '# dcron:' comment above this line takes effect"]);
         entries.Add(new WatchedEntry(lineNumber, [entry], BuildWork(entry), zone, directives, name));
         return true;
     }
@@ -134,7 +145,7 @@ internal sealed class WatchedCrontabParser(
     {
         if (wrong is not null)
             ReportFileRejectingError($"bad minute: invalid variable: {wrong}");
-        else if (EnforcesCronSyntax && written.Length == 0)
+        else if (EnforcesDebianSyntax && written.Length == 0)
             ReportFileRejectingError("bad minute: an empty value needs quotes, as in MAILTO=\"\"");
         if (name.Contains('='))
         {
@@ -142,19 +153,26 @@ internal sealed class WatchedCrontabParser(
             return;
         }
 
-        // cron also trims inside the quotes, and then removes a second pair.
-        value = value.TrimEnd(' ', '\t');
-        if (value is ['"', .., '"'] or ['\'', .., '\''])
-            value = value[1..^1];
+        if (file.IsStandalone || !file.Flavor.HasCronieSyntax)
+        {
+            // Debian's cron also trims inside the quotes, and then removes a second pair.
+            value = value.TrimEnd(' ', '\t');
+            if (value is ['"', .., '"'] or ['\'', .., '\''])
+                value = value[1..^1];
+        }
+
         // Keep a malformed value as written: without the variable, "rm -r $DIR/*" would do more harm.
         if (name.Length > 0)
             variables = variables.SetItem(name, wrong is null ? value : written);
         if (!file.IsOwnedByRoot && value.Contains(SecretReferences.Prefix, StringComparison.Ordinal))
             Warn("the secret reference is passed as plain text: only root's crontabs can use secrets");
-        foreach (var mistake in CrontabMistakes.CheckVariable(name, value))
+        var isMailVariable = name is CrontabLineEnvironment.MailToVariable or "MAILFROM";
+        var expanded = isMailVariable ? MailVariables.Expand(value, file.Flavor) : value;
+        foreach (var mistake in CrontabMistakes.CheckVariable(name, expanded))
             AddHint(mistake);
         var setsSender = name == "MAILFROM" && value.Length > 0 && !file.IsStandalone;
-        if (setsSender && !CrontabLineEnvironment.IsMailAddress(value))
+        AddDifferences(CronDifferences.CheckVariable(name, value, file));
+        if (setsSender && !MailVariables.IsAddress(value, file.Flavor))
             AddHint("MAILFROM must be a plain address without a name or brackets, so mail is sent from root");
         if (name == "TZ")
             tzVariableLineNumber = lineNumber;
@@ -177,7 +195,13 @@ internal sealed class WatchedCrontabParser(
         if (entry.Schedule.Length > ScheduleParser.MaxTextLength)
             return ReportUnsupportedLine($"the schedule is longer than {ScheduleParser.MaxTextLength} characters");
         if (entry.TimeFields is { } fields)
-            return WatchedCrontabTimes.ToScheduleText(fields, PlaceholderJobName, EnforcesCronSyntax, Report, Hint)
+            return WatchedCrontabTimes.ToScheduleText(
+                WatchedCrontabTimes.ApplyFlavor(fields, file.Flavor),
+                PlaceholderJobName,
+                EnforcesCronSyntax,
+                Report,
+                Hint
+            )
                 is not null;
         var word = entry.Schedule.Split(' ')[0];
         var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);
@@ -213,7 +237,7 @@ internal sealed class WatchedCrontabParser(
             );
         if (entry is { User: null, Command: ['*', ..] })
             return ReportFileRejectingError("bad command: a command cannot start with *");
-        if (EnforcesCronSyntax && Encoding.UTF8.GetByteCount(entry.Command) > MaxCommandBytes)
+        if (EnforcesDebianSyntax && Encoding.UTF8.GetByteCount(entry.Command) > MaxCommandBytes)
             return ReportFileRejectingError(
                 $"command too long: cron allows {MaxCommandBytes} bytes; move it to a script"
             );
@@ -322,7 +346,11 @@ internal sealed class WatchedCrontabParser(
         known.AddRange(kept.Take(MaxJobs - known.Count).Select(old => old with { IsBroken = true }));
         var next = new WatchedFileState(previousState.WasValid || lines.Count > 0, broken, known);
         var orderedNotes = notes.Distinct().OrderBy(note => note.LineNumber);
-        return new([.. lines], [.. orderedNotes], next, IsFileIgnored: false) { Hints = [.. hints.Distinct()] };
+        return new([.. lines], [.. orderedNotes], next, IsFileIgnored: false)
+        {
+            Hints = [.. hints.Distinct()],
+            DifferencesFromCron = [.. differences],
+        };
     }
 
     // The job must be a valid document, because the trash and earlier revisions are read from documents.
@@ -353,6 +381,11 @@ internal sealed class WatchedCrontabParser(
         (file.IsStandalone ? notes : hints).Add(new CrontabNote(line, CrontabSeverity.Warning, message, ""));
 
     private void AddHint(string message) => AddHint(lineNumber, message);
+
+    private void AddDifferences(IEnumerable<string> messages) =>
+        differences.AddRange(
+            messages.Select(message => new CrontabNote(lineNumber, CrontabSeverity.Warning, message, ""))
+        );
 
     private void Warn(string message) => AddNote(lineNumber, CrontabSeverity.Warning, message);
 

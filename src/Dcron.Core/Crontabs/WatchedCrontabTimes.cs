@@ -1,4 +1,5 @@
 using Dcron.Core.Schedules;
+using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
@@ -44,6 +45,24 @@ internal static partial class WatchedCrontabTimes
         return normalized.Contains("")
             ? ManualSchedule.Keyword
             : CrontabTimes.ToScheduleText(normalized, job, (_, warning) => hints?.Invoke(warning));
+    }
+
+    /// <summary>For cronie, writes Sunday at the end of a range as 7, so that <c>mon-sun</c> is not reversed.</summary>
+    public static string[] ApplyFlavor(string[] fields, CronFlavor flavor)
+    {
+        return flavor.HasCronieSyntax
+            ? [.. fields[..4], string.Join(',', fields[4].Split(',').Select(Rewrite))]
+            : fields;
+
+        static string Rewrite(string item)
+        {
+            var groups = CronItemPattern().Match(item).Groups;
+            var from = CrontabTimes.ParseValue(groups["from"].Value, 4);
+            var last = groups["to"];
+            return from > 0 && CrontabTimes.ParseValue(last.Value, 4) == 0
+                ? $"{from}-7{item[(last.Index + last.Length)..]}"
+                : item;
+        }
     }
 
     private static bool IsValidField(string field, int index, JobId job)

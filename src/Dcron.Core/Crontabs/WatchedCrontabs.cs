@@ -33,6 +33,9 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
     /// <summary>A cron daemon has run since this node last held cron's lock, so it may have started recent due
     /// times.</summary>
     public bool HasCronDaemonRunSinceLastLock { get; init; }
+
+    /// <summary>When that daemon stopped, if known. Nobody has started the due times after it.</summary>
+    public DateTimeOffset? CronStoppedAt { get; init; }
 }
 
 /// <summary>One line of a watched crontab.</summary>

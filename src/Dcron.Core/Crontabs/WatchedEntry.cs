@@ -62,7 +62,12 @@ internal sealed record WatchedEntry(
             .Select(entry =>
                 entry.TimeFields is null
                     ? entry.Schedule
-                    : WatchedCrontabTimes.ToScheduleText(entry.TimeFields, name, !file.IsStandalone, (_, _) => { })
+                    : WatchedCrontabTimes.ToScheduleText(
+                        WatchedCrontabTimes.ApplyFlavor(entry.TimeFields, file.Flavor),
+                        name,
+                        !file.IsStandalone,
+                        (_, _) => { }
+                    )
             )
             .Where(part => part != ManualSchedule.Keyword)
             .DefaultIfEmpty(ManualSchedule.Keyword);

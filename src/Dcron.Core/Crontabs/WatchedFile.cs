@@ -48,6 +48,9 @@ public sealed record WatchedParseResult(
     /// <summary>Probable mistakes in lines that run exactly as under cron. They are logged, but do not count as node
     /// problems.</summary>
     public ImmutableArray<CrontabNote> Hints { get; init; } = [];
+
+    /// <summary>Lines that Dcron accepts, but runs differently from the flavor's daemon.</summary>
+    public ImmutableArray<CrontabNote> DifferencesFromCron { get; init; } = [];
 }
 
 /// <summary>The state that a node stores per file, so that jobs keep their names across edits and restarts.</summary>

@@ -13,10 +13,11 @@ public static class LocalJobs
     private static readonly TimeSpan MaxClockJumpForCatchUp = TimeSpan.FromHours(3);
 
     /// <summary>Skips all due times up to now, including those that are less than a minute late.</summary>
-    public static void SkipOverdueDueTimes(Decision decision, string cause)
+    /// <param name="through">Skips only up to this earlier time.</param>
+    public static void SkipOverdueDueTimes(Decision decision, string cause, DateTimeOffset? through = null)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            SkipThroughNow(decision, Misfires.FormatSkipReason(job.Definition.Misfire, cause));
+            SkipThrough(decision, through ?? decision.Now, Misfires.FormatSkipReason(job.Definition.Misfire, cause));
     }
 
     /// <summary>Skips all due times up to now as unrecorded. The saved state may be outdated, so an earlier process may
@@ -24,11 +25,11 @@ public static class LocalJobs
     public static void SkipUnrecordedDueTimes(Decision decision)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            SkipThroughNow(decision, StoredReason.FormatUnrecorded(job.Definition.Crontab!.Nodes[0]));
+            SkipThrough(decision, decision.Now, StoredReason.FormatUnrecorded(job.Definition.Crontab!.Nodes[0]));
     }
 
-    private static void SkipThroughNow(Decision decision, string reason) =>
-        Planning.SkipDueTimesThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: true);
+    private static void SkipThrough(Decision decision, DateTimeOffset through, string reason) =>
+        Planning.SkipDueTimesThrough(decision, JobState.TruncateToSecond(through), reason, unintended: true);
 
     /// <summary>Ends an attempt as lost. It is used for attempts that were still open in an outdated saved
     /// state.</summary>

@@ -30,6 +30,10 @@ public sealed record CronFlavor(string Name, string DisplayName, ImmutableArray<
         IgnoresWholeFileOnSyntaxError = false,
         AllowsAllUsersByDefault = false,
         HidesSpoolHeader = false,
+        HasCronieSyntax = true,
+        HasCronieFileRules = true,
+        HasCronieCrontabOptions = true,
+        ExpandsMailVariables = true,
     };
 
     public static readonly CronFlavor Suse = Cronie with
@@ -82,6 +86,19 @@ public sealed record CronFlavor(string Name, string DisplayName, ImmutableArray<
 
     /// <summary>Whether the <c>crontab</c> command expects and hides three header lines in a user's file.</summary>
     public bool HidesSpoolHeader { get; private init; } = true;
+
+    /// <summary>An empty value needs no quotes, a command may be long, and a range may end on Sunday. The daemon also
+    /// knows <c>CRON_TZ</c>, <c>RANDOM_DELAY</c>, <c>~</c> and <c>-n</c>.</summary>
+    public bool HasCronieSyntax { get; private init; }
+
+    /// <summary>Any crontab may be a symbolic link or readable by all, and none may be executable.</summary>
+    public bool HasCronieFileRules { get; private init; }
+
+    /// <summary>The <c>crontab</c> command has <c>-T</c>, and reads a pipe without <c>-</c>.</summary>
+    public bool HasCronieCrontabOptions { get; private init; }
+
+    /// <summary>Whether <c>$NAME</c> is expanded in <c>MAILTO</c> and <c>MAILFROM</c>.</summary>
+    public bool ExpandsMailVariables { get; private init; }
 
     /// <summary>Matches <c>ID</c> first, then <c>ID_LIKE</c>. An unknown system gets Debian's flavor.</summary>
     /// <param name="osRelease">The text of <c>/etc/os-release</c>.</param>

@@ -17,15 +17,21 @@ internal sealed class CrontabHost : IAsyncDisposable
 
     private readonly IHost host;
     private readonly SpoolServer? spoolServer;
+    private readonly NodeConfig config;
 
-    private CrontabHost(IHost host, NodeCrontabs crontabs, SpoolServer? spool)
+    private CrontabHost(IHost host, NodeConfig config, NodeCrontabs crontabs, SpoolServer? spool)
     {
         this.host = host;
+        this.config = config;
         Crontabs = crontabs;
         spoolServer = spool;
     }
 
     public NodeCrontabs Crontabs { get; }
+
+    // As when cron itself stops, running lines then continue on their own.
+    private bool IsReturningToCron =>
+        config.Crontabs.SpoolDirectory is not null && File.Exists(CronHandoverFiles.CronReturns);
 
     /// <summary>Returns null if the node watches no crontabs.</summary>
     public static async Task<CrontabHost?> StartAsync(NodeConfig config, Reloader reloader, ILogger log)
@@ -61,7 +67,7 @@ internal sealed class CrontabHost : IAsyncDisposable
             );
         var host = builder.Build();
         await host.StartAsync();
-        var started = new CrontabHost(host, crontabs, SpoolServer.Start(config.Crontabs, log, clock));
+        var started = new CrontabHost(host, config, crontabs, SpoolServer.Start(config.Crontabs, log, clock));
         var paths = config
             .Crontabs.SystemPaths.Append(config.Crontabs.SpoolDirectory)
             .Append(config.Crontabs.StandaloneCrontabPath)
@@ -82,7 +88,7 @@ internal sealed class CrontabHost : IAsyncDisposable
     public Task DrainAsync(bool isRestart, TimeSpan timeLeft) =>
         ExecutorShutdown.ShutDownWithTimeoutAsync(
             host.Services.GetRequiredService<ActorSystem>(),
-            isRestart,
+            isRestart || IsReturningToCron,
             timeLeft > MinDrainTimeout ? timeLeft : MinDrainTimeout,
             TimeProvider.System
         );
@@ -93,6 +99,8 @@ internal sealed class CrontabHost : IAsyncDisposable
         if (spoolServer is not null)
             await spoolServer.DisposeAsync();
         host.Dispose();
+        if (IsReturningToCron)
+            CrontabHosting.ReleaseLocalShims(config.ActorSettings, config.CrontabStateFolder);
         Crontabs.Dispose();
     }
 }

@@ -35,7 +35,7 @@ internal sealed record CrontabArguments
     public bool IsDryRun { get; private init; }
 
     /// <exception cref="CrontabException"/>
-    public static CrontabArguments Parse(string[] args)
+    public static CrontabArguments Parse(string[] args, CronFlavor flavor, bool isInputRedirected)
     {
         var parsed = new CrontabArguments();
         var rest = new Queue<string>(args);
@@ -43,15 +43,18 @@ internal sealed record CrontabArguments
         while (rest.TryDequeue(out var word) && word != "--")
         {
             if (word is ['-', _, ..])
-                parsed = parsed.WithOptions(word[1..], rest);
+                parsed = parsed.WithOptions(word[1..], rest, flavor);
             else
                 files.Add(word);
         }
 
         files.AddRange(rest);
+        if (parsed.OperationLetter == 'T')
+            parsed = parsed with { OperationLetter = null, IsDryRun = true };
         return (parsed.OperationLetter, files) switch
         {
             (null, [var file, ..]) => parsed with { InputFile = file },
+            (null, _) when flavor.HasCronieCrontabOptions && isInputRedirected => parsed,
             (null, _) when args.Length > 0 => throw CreateUsageError("file name must be specified for replace"),
             (_, [_, ..]) => throw CreateUsageError("no arguments permitted after this option"),
             ('h', _) => throw new CrontabException(Usage),
@@ -59,7 +62,7 @@ internal sealed record CrontabArguments
         };
     }
 
-    private CrontabArguments WithOptions(string letters, Queue<string> rest)
+    private CrontabArguments WithOptions(string letters, Queue<string> rest, CronFlavor flavor)
     {
         var parsed = this;
         for (var i = 0; i < letters.Length; i++)
@@ -70,18 +73,22 @@ internal sealed record CrontabArguments
             {
                 'i' => parsed with { AsksBeforeRemoving = true },
                 'n' => parsed with { IsDryRun = true },
-                'e' or 'l' or 'r' or 'h' when parsed.OperationLetter is null => parsed with
+                'T' when !flavor.HasCronieCrontabOptions => throw CreateInvalidOptionError('T'),
+                'e' or 'l' or 'r' or 'h' or 'T' when parsed.OperationLetter is null => parsed with
                 {
                     OperationLetter = letters[i],
                 },
-                'e' or 'l' or 'r' or 'h' => throw CreateUsageError("only one operation permitted"),
+                'e' or 'l' or 'r' or 'h' or 'T' => throw CreateUsageError("only one operation permitted"),
                 'u' => throw CreateUsageError("unrecognized option", "crontab: option requires an argument -- 'u'\n"),
-                var other => throw CreateUsageError("unrecognized option", $"crontab: invalid option -- '{other}'\n"),
+                var other => throw CreateInvalidOptionError(other),
             };
         }
 
         return parsed;
     }
+
+    private static CrontabException CreateInvalidOptionError(char letter) =>
+        CreateUsageError("unrecognized option", $"crontab: invalid option -- '{letter}'\n");
 
     private static CrontabException CreateUsageError(string problem, string before = "") =>
         new($"{before}crontab: usage error: {problem}\n{Usage}");

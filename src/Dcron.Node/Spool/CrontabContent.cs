@@ -50,13 +50,19 @@ internal static class CrontabContent
     }
 
     /// <summary>Returns why the crontab cannot be installed, worded as in cron, or null if it is valid.</summary>
-    public static string? WhyInvalid(byte[] content, string source, Account owner, Action<string>? warn = null)
+    public static string? WhyInvalid(
+        byte[] content,
+        string source,
+        Account owner,
+        CronFlavor flavor,
+        Action<string>? warn = null
+    )
     {
         if (content.Length > MaxBytesWithoutHeader)
             return $"crontab is too long; maximum number of bytes is {MaxBytesWithoutHeader}.";
         if (content.AsSpan().Count((byte)'\n') > MaxLines)
             return $"crontab is too long; maximum number of lines is {MaxLines}.";
-        var notes = CrontabReader.Validate(content, isRoots: owner.Uid == 0);
+        var notes = CrontabReader.Validate(content, isRoots: owner.Uid == 0, flavor: flavor);
         if (notes.FirstOrDefault(note => note.Severity == CrontabSeverity.Error) is { } error)
         {
             return error.Message.StartsWith("missing newline", StringComparison.Ordinal)

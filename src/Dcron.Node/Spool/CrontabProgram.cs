@@ -7,6 +7,7 @@ internal sealed class CrontabProgram(
     CrontabArguments arguments,
     Account caller,
     Account owner,
+    CronFlavor flavor,
     SpoolAccess sendSpoolRequest
 )
 {
@@ -29,7 +30,8 @@ internal sealed class CrontabProgram(
         {
             var caller = Account.FindNodeUser()
                 ?? throw new CrontabException("crontab: your UID isn't in the passwd file.\nbailing out.");
-            var arguments = CrontabArguments.Parse(args);
+            var cron = SystemCron.Detect();
+            var arguments = CrontabArguments.Parse(args, cron.Flavor, Console.IsInputRedirected);
             var owner = arguments.User is not { } user
                 ? caller
                 : Account.Find(user) ?? throw new CrontabException($"crontab:  user `{user}' unknown");
@@ -39,9 +41,9 @@ internal sealed class CrontabProgram(
                 throw new CrontabException("must be privileged to use -u");
             SpoolAccess spool =
                 caller.Uid == 0
-                    ? request => Task.FromResult(OpenSpool(SystemCron.Detect()).HandleRequest(owner, request))
+                    ? request => Task.FromResult(OpenSpool(cron).HandleRequest(owner, request))
                     : new SpoolClient(SpoolServer.SocketPath, TimeProvider.System).SendAsync;
-            await new CrontabProgram(arguments, caller, owner, spool).RunOperationAsync();
+            await new CrontabProgram(arguments, caller, owner, cron.Flavor, spool).RunOperationAsync();
             return 0;
         }
         catch (Exception e) when (e is CrontabException or IOException or UnauthorizedAccessException)
@@ -52,7 +54,7 @@ internal sealed class CrontabProgram(
     }
 
     private static SpoolFolder OpenSpool(SystemCron cron) =>
-        new(TimeProvider.System, cron.SpoolDirectory) { WritesHeader = cron.Flavor.HidesSpoolHeader };
+        new(TimeProvider.System, cron.SpoolDirectory) { Flavor = cron.Flavor };
 
     private Task RunOperationAsync() =>
         arguments.OperationLetter switch
@@ -99,7 +101,7 @@ internal sealed class CrontabProgram(
 
         var file = arguments.InputFile;
         var content = file == "-" ? CrontabContent.Read(Terminal.StdinDescriptor) : ReadFile(file);
-        if (CrontabContent.WhyInvalid(content, file, owner, Terminal.WriteErrorLine) is { } problem)
+        if (CrontabContent.WhyInvalid(content, file, owner, flavor, Terminal.WriteErrorLine) is { } problem)
             throw new CrontabException(problem);
         var reply = access.Code == SpoolCode.Ok || arguments.IsDryRun ? await InstallAsync(content) : access;
         if (reply.Code == SpoolCode.Ok)
@@ -142,7 +144,9 @@ internal sealed class CrontabProgram(
             if (editorFailure is not null)
                 throw new CrontabException($"{editorFailure}\n{draft.SavedEditsMessage}");
             Terminal.WriteErrorLine("crontab: installing new crontab");
-            if (CrontabContent.WhyInvalid(edited, draft.Path, owner, Terminal.WriteErrorLine) is not { } problem)
+            if (
+                CrontabContent.WhyInvalid(edited, draft.Path, owner, flavor, Terminal.WriteErrorLine) is not { } problem
+            )
             {
                 var reply = await InstallAsync(edited);
                 if (reply.Code != SpoolCode.Ok && CreateException(reply) is var failure)

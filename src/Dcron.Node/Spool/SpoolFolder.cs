@@ -9,11 +9,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
 {
     public const UnixFileMode OwnerOnlyFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <inheritdoc cref="CronFlavor.AllowsAllUsersByDefault"/>
-    public bool AllowsAllUsersByDefault { get; init; } = true;
-
-    /// <inheritdoc cref="CronFlavor.HidesSpoolHeader"/>
-    public bool WritesHeader { get; init; } = true;
+    public CronFlavor Flavor { get; init; } = CronFlavor.Debian;
 
     /// <summary>Performs blocking file I/O.</summary>
     public SpoolMessage HandleRequest(Account owner, SpoolMessage request)
@@ -48,7 +44,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
             return true;
         if (IsListedIn("cron.allow", user) is { } allowed)
             return allowed;
-        return IsListedIn("cron.deny", user) is { } denied ? !denied : AllowsAllUsersByDefault;
+        return IsListedIn("cron.deny", user) is { } denied ? !denied : Flavor.AllowsAllUsersByDefault;
     }
 
     // Returns null if the file does not exist. An unreadable file throws, which denies all users.
@@ -81,7 +77,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
 
     private SpoolMessage Replace(string path, Account owner, byte[] content)
     {
-        if (CrontabContent.WhyInvalid(content, "-", owner) is { } problem)
+        if (CrontabContent.WhyInvalid(content, "-", owner, Flavor) is { } problem)
             return new(SpoolCode.Failed, problem);
 
         // Both cron and the watcher ignore a name that starts with a dot.
@@ -101,7 +97,7 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string acce
                 throw new IOException(
                     $"cannot make {owner.Name} the owner of a file in {folder}. Check the user's disk quota."
                 );
-            file.Write(WritesHeader ? CrontabContent.WithHeader(content, clock.GetLocalNow()) : content);
+            file.Write(Flavor.HidesSpoolHeader ? CrontabContent.WithHeader(content, clock.GetLocalNow()) : content);
             AtomicFile.Commit(file, temporary, path);
             return new(SpoolCode.Ok);
         }

@@ -45,11 +45,7 @@ internal sealed class SpoolServer : IAsyncDisposable
             return null;
         if (spool != CronFlavor.Debian.SpoolDirectory && spool != settings.Flavor.SpoolDirectory)
             return null;
-        var folder = new SpoolFolder(clock, spool)
-        {
-            AllowsAllUsersByDefault = settings.Flavor.AllowsAllUsersByDefault,
-            WritesHeader = settings.Flavor.HidesSpoolHeader,
-        };
+        var folder = new SpoolFolder(clock, spool) { Flavor = settings.Flavor };
         return Start(SocketPath, folder, log, clock);
     }
 

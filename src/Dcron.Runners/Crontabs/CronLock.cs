@@ -11,12 +11,17 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     private const int LockExclusiveNonBlocking = 2 | 4; // LOCK_EX | LOCK_NB
 
     private readonly string path = Path.Join(machine.RootDirectory, flavor.LockFile);
+    private readonly string cronReturnsPath = Path.Join(machine.RootDirectory, CronHandoverFiles.CronReturns);
     private SafeFileHandle? lockHandle;
+    private bool hasConsumedHandoverFiles;
     private bool cronHasRun;
 
     public bool IsHeld => lockHandle is not null;
 
     public bool IsCronRunning { get; private set; }
+
+    /// <inheritdoc cref="WatchedCrontabs.CronStoppedAt"/>
+    public DateTimeOffset? CronStoppedAt { get; private set; }
 
     public string? LockError { get; private set; }
 
@@ -26,6 +31,16 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     {
         try
         {
+            if (!hasConsumedHandoverFiles)
+                ConsumeHandoverFiles();
+            if (File.Exists(cronReturnsPath))
+            {
+                Dispose();
+                LockError =
+                    $"{cronReturnsPath}: cron is being restored, so Dcron does not run cron's own crontabs. To cancel that, delete this file";
+                return;
+            }
+
             // cron's init script deletes the file, and a lock on a deleted file has no effect.
             var present = FileStatus.ForPath(path);
             if (lockHandle is null || !FileStatus.ForHandle(lockHandle).IsSameFile(present))
@@ -41,6 +56,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
             Dispose();
             IsCronRunning = e.HResult == EWouldBlock;
             cronHasRun |= IsCronRunning;
+            CronStoppedAt = null;
             LockError = IsCronRunning
                 ? $"{path}: a cron daemon is running (or another node holds its lock), so Dcron does not run cron's own crontabs. Stop and disable cron"
                 : $"{path}: cannot take cron's lock, so Dcron does not run cron's own crontabs. Run the node as root, or watch other paths. {e.Message}";
@@ -81,6 +97,20 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     {
         lockHandle?.Dispose();
         lockHandle = null;
+    }
+
+    private void ConsumeHandoverFiles()
+    {
+        hasConsumedHandoverFiles = true;
+        if (File.Exists(cronReturnsPath))
+            File.Delete(cronReturnsPath);
+        var stopped = new FileInfo(Path.Join(machine.RootDirectory, CronHandoverFiles.CronStopped));
+        if (!stopped.Exists)
+            return;
+        // A newer lock file means that cron or a node has run since.
+        if (File.GetLastWriteTimeUtc(path) <= stopped.LastWriteTimeUtc)
+            CronStoppedAt = new DateTimeOffset(stopped.LastWriteTimeUtc);
+        stopped.Delete();
     }
 
     private void Acquire(bool isNew)

@@ -37,9 +37,10 @@ internal sealed record CrontabSnapshot(FileStatus? EntryStatus, FileStatus? Targ
     /// <exception cref="IOException"/>
     public bool IsCurrent(string path) => StatEntryAndTarget(path) == (EntryStatus, TargetStatus);
 
-    /// <summary>Returns why the file must not run under the rules of Debian's cron, or null if it may run.</summary>
+    /// <summary>Returns why the file must not run under cron's rules, or null if it may run.</summary>
     /// <param name="account">The uid of a spool file's user.</param>
-    public string? WhyNotRunnable(WatchedFile file, uint? account, CrontabMachine machine)
+    /// <param name="isReadByCronDaemon">Other paths have Debian's rules in every flavor.</param>
+    public string? WhyNotRunnable(WatchedFile file, uint? account, bool isReadByCronDaemon, CrontabMachine machine)
     {
         if (EntryStatus is null || TargetStatus is null)
             return "it is a broken symbolic link; repair or remove it";
@@ -49,11 +50,19 @@ internal sealed record CrontabSnapshot(FileStatus? EntryStatus, FileStatus? Targ
             return $"it is larger than {WatchedFile.MaxFileBytes / 1024} KiB";
         if (file.IsStandalone)
             return null;
+        if (TargetStatus.OwnerUid != account && !machine.CountsAsRoot(TargetStatus.OwnerUid))
+            return $"wrong file owner; run chown {file.OwnerAccount ?? "root"} on it";
 
-        if (file.OwnerAccount is null)
+        if (file.Flavor.HasCronieFileRules && isReadByCronDaemon)
         {
-            if (!machine.CountsAsRoot(TargetStatus.OwnerUid))
-                return "wrong file owner; run chown root on it";
+            const UnixFileMode optional = UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+            if ((TargetStatus.Permissions & ~optional) != UnixFileMode.UserRead)
+                return $"cronie ignores a file of mode {Convert.ToString((int)TargetStatus.Permissions, 8)}; run chmod {(file.OwnerAccount is null ? "644" : "600")} on it";
+            if (file.OwnerAccount is null)
+                return null;
+        }
+        else if (file.OwnerAccount is null)
+        {
             if (!machine.CountsAsRoot(EntryStatus.OwnerUid))
                 return "wrong symbolic link owner; run chown -h root on it";
             if ((TargetStatus.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != UnixFileMode.None)
@@ -63,8 +72,6 @@ internal sealed record CrontabSnapshot(FileStatus? EntryStatus, FileStatus? Targ
         {
             if (EntryStatus.IsLink)
                 return "a user's crontab cannot be a symbolic link; install it with the crontab command";
-            if (TargetStatus.OwnerUid != account && !machine.CountsAsRoot(TargetStatus.OwnerUid))
-                return $"wrong file owner; run chown {file.OwnerAccount} on it";
             if (TargetStatus.Permissions != (UnixFileMode.UserRead | UnixFileMode.UserWrite))
                 return "insecure mode; run chmod 600 on it";
         }

@@ -22,6 +22,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
     private MachineTimeZone? zone;
     private CronLock? cronLock;
     private long scanCount;
+    private int maxProblemsPerFile = 10;
     private bool hasCheckedRebootMarker;
     private List<string> lastProblems = [];
     private WatchedCrontabs? lastScanResult;
@@ -42,12 +43,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
         var listErrors = new Dictionary<string, string>();
         var wereMisnamed = misnamedFiles.ToList();
         misnamedFiles.Clear();
-        if (settings.StandaloneCrontabPath is { } single)
-            DiscoverCrontabs(single, PathKind.Standalone, listed, listErrors);
-        foreach (var path in settings.SystemPaths)
-            DiscoverCrontabs(path, PathKind.System, listed, listErrors);
-        if (settings.SpoolDirectory is { } spool)
-            DiscoverCrontabs(spool, PathKind.Spool, listed, listErrors);
+        DiscoverAllCrontabs(listed, listErrors);
         cronLock?.Refresh();
 
         var hasChanged =
@@ -72,9 +68,45 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
             return null;
         lastProblems = problems;
         var before = lastScanResult;
-        var result = BuildResult(problems, booted) with { HasCronDaemonRunSinceLastLock = cronHasRun };
+        var result = BuildResult(problems, booted) with
+        {
+            HasCronDaemonRunSinceLastLock = cronHasRun,
+            CronStoppedAt = cronHasRun ? cronLock!.CronStoppedAt : null,
+        };
         lastScanResult = result;
         return before is null || ShouldReport(result, before) ? result : null;
+    }
+
+    /// <summary>Lists every file and line that has a problem, or would run differently than under cron. Call it instead
+    /// of <see cref="Scan"/>: it takes no lock and writes nothing.</summary>
+    public async Task<IReadOnlyList<string>> PreviewAsync(CancellationToken cancel)
+    {
+        maxProblemsPerFile = int.MaxValue;
+        zone = new MachineTimeZone(Machine, clock);
+        zone.Refresh();
+        var listErrors = new Dictionary<string, string>();
+        DiscoverAllCrontabs([], listErrors);
+        RefreshFiles(zone.Id, isFirstScan: true);
+        while (!files.Values.All(file => file.HasSnapshotOrError) && scanCount++ < MaxScansBeforeFirstResult)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
+            RefreshFiles(zone.Id, isFirstScan: false);
+        }
+
+        List<string> found =
+        [
+            .. listErrors.Values,
+            .. misnamedFiles.Select(path => $"{path}: the file does not run: {CrontabReader.IgnoredFileNameReason}"),
+            .. files.Values.SelectMany(file =>
+                file.HasSnapshotOrError
+                    ? file.Problems.Concat(file.DifferencesFromCron)
+                    : [$"{file.File.Path}: the file keeps changing, so it was not checked"]
+            ),
+        ];
+        if (zone.Problem is { } problem)
+            found.Add(problem);
+        _ = WatchedQuota.SelectLinesWithinQuota(files.Values.Select(file => (file.File, file.Lines)), found);
+        return found;
     }
 
     public void Dispose() => cronLock?.Dispose();
@@ -109,6 +141,16 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
         return true;
     }
 
+    private void DiscoverAllCrontabs(HashSet<string> listed, Dictionary<string, string> errors)
+    {
+        if (settings.StandaloneCrontabPath is { } single)
+            DiscoverCrontabs(single, PathKind.Standalone, listed, errors);
+        foreach (var path in settings.SystemPaths)
+            DiscoverCrontabs(path, PathKind.System, listed, errors);
+        if (settings.SpoolDirectory is { } spool)
+            DiscoverCrontabs(spool, PathKind.Spool, listed, errors);
+    }
+
     private void DiscoverCrontabs(string root, PathKind kind, HashSet<string> listed, Dictionary<string, string> errors)
     {
         // Stored files are tracked even if their directory is unreadable, so that their jobs are not deleted.
@@ -141,6 +183,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
             files[path] = new TrackedCrontab(CreateWatchedFile(path, kind), memory, Machine, clock)
             {
                 IsReadByCronDaemon = isCronPath == true,
+                MaxProblems = maxProblemsPerFile,
             };
         }
     }

@@ -8,8 +8,6 @@ internal sealed class TrackedCrontab(
     TimeProvider clock
 )
 {
-    private const int MaxProblems = 10;
-
     // With one scan per second, DebounceDelay ends at the next scan and PartialFileDebounceDelay at the third scan.
     private static readonly TimeSpan DebounceDelay = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan PartialFileDebounceDelay = TimeSpan.FromSeconds(2.5);
@@ -40,6 +38,11 @@ internal sealed class TrackedCrontab(
     public bool AreLinesKnown { get; private set; }
 
     public required bool IsReadByCronDaemon { get; init; }
+
+    public required int MaxProblems { get; init; }
+
+    /// <inheritdoc cref="WatchedParseResult.DifferencesFromCron"/>
+    public IEnumerable<string> DifferencesFromCron { get; private set; } = [];
 
     public IEnumerable<string> Problems => readError is null ? problems : problems.Prepend(readError);
 
@@ -118,6 +121,7 @@ internal sealed class TrackedCrontab(
         AreLinesKnown = false;
         AddedLines = [];
         Hints = [];
+        DifferencesFromCron = [];
         // Deleting a file removes its jobs, but a missing directory does not. That is more likely a lost mount or a
         // failed deployment.
         isDirectoryMissing =
@@ -155,7 +159,7 @@ internal sealed class TrackedCrontab(
             File = File with { IsOwnedByRoot = machine.CountsAsRoot(uid) };
         }
 
-        if (snapshot.WhyNotRunnable(File, lastUid, machine) is { } refusal)
+        if (snapshot.WhyNotRunnable(File, lastUid, IsReadByCronDaemon, machine) is { } refusal)
         {
             Lines = [];
             problems = [$"{File.Path}: the file does not run: {refusal}"];
@@ -171,6 +175,7 @@ internal sealed class TrackedCrontab(
         AreLinesKnown = !(reading.IsFileIgnored && uidByAccount.ContainsValue(null));
         problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(FormatNote)];
         Hints = [.. reading.Hints.Take(MaxProblems).Select(FormatNote)];
+        DifferencesFromCron = reading.DifferencesFromCron.Select(FormatNote);
         if (reading.IsFileIgnored)
             problems[0] += ". As under cron, no line of this file runs until its errors are fixed";
         if (reading.Notes.Length > MaxProblems)

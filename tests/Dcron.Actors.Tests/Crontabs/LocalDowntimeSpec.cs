@@ -66,6 +66,26 @@ public sealed class LocalDowntimeSpec : IDisposable
         Assert.Equal(vpn.Job.Name, Assert.Single(planner.UnfinishedRuns).Job);
     }
 
+    [Theory]
+    [InlineData(null, 30)]
+    [InlineData("boot", 30)]
+    [InlineData(LocalState.OutdatedBootId, 40)]
+    public void Only_due_times_after_cron_stopped_remain_to_be_run(string? savedBoot, int firstDueSecond)
+    {
+        var start = DateTimeOffset.UnixEpoch.AddYears(50);
+        var scan = new WatchedCrontabs([Tick.ToWatchedLine("a")], []) { HasCronDaemonRunSinceLastLock = true };
+        var earlier = new LocalPlanner(SimulatedScheduler.Settings, saved: null, "boot", start, NoLogger.Instance);
+        earlier.RunRound([scan], start);
+        var saved = savedBoot is null ? null : earlier.State with { Boot = savedBoot };
+        var now = start.AddSeconds(35);
+        var planner = new LocalPlanner(SimulatedScheduler.Settings, saved, "boot", now, NoLogger.Instance);
+
+        planner.RunRound([scan with { CronStoppedAt = start.AddSeconds(21) }], now);
+
+        var job = Assert.Single(planner.State.Jobs);
+        Assert.Equal(start.AddSeconds(firstDueSecond), job.Open.IsEmpty ? job.NextDue : job.Open[0].Id.Due);
+    }
+
     [Fact]
     public void After_a_long_drain_only_the_last_minutes_due_times_run()
     {

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.Versioning;
 using System.Text;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Work;
 using Dcron.Node.Spool;
 using Dcron.Runners.Platform;
 using Microsoft.Extensions.Time.Testing;
@@ -34,9 +35,29 @@ public sealed class SpoolServerSpec : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
+    public void Like_cronie_saves_an_empty_value_and_accepts_its_options()
+    {
+        var spool = new SpoolFolder(clock, folder, accessRulesDirectory: folder) { Flavor = CronFlavor.Cronie };
+        File.WriteAllText(Path.Combine(folder, "cron.deny"), "");
+
+        Assert.Equal(
+            SpoolCode.Ok,
+            spool.HandleRequest(currentUser, new(SpoolCode.Replace, "MAILTO=\n"u8.ToArray())).Code
+        );
+        Assert.True(Parse("-u app", CronFlavor.Cronie) is { InputFile: "-", IsDryRun: false });
+        Assert.True(Parse("-T file", CronFlavor.Cronie) is { InputFile: "file", IsDryRun: true });
+        Assert.Throws<CrontabException>(() => Parse("-T -r", CronFlavor.Cronie));
+        Assert.Throws<CrontabException>(() => Parse("-u app", CronFlavor.Cronie, isPiped: false));
+        Assert.Throws<CrontabException>(() => Parse("-u app", CronFlavor.Debian));
+
+        static CrontabArguments Parse(string line, CronFlavor flavor, bool isPiped = true) =>
+            CrontabArguments.Parse(line.Split(' '), flavor, isPiped);
+    }
+
+    [Fact]
     public void Like_cronie_allows_only_root_if_neither_cron_allow_nor_cron_deny_exists()
     {
-        var spool = new SpoolFolder(clock, folder, accessRulesDirectory: folder) { AllowsAllUsersByDefault = false };
+        var spool = new SpoolFolder(clock, folder, accessRulesDirectory: folder) { Flavor = CronFlavor.Cronie };
         var user = currentUser with { Name = "ada" };
         Assert.Equal(SpoolCode.NotAllowed, spool.HandleRequest(user, new(SpoolCode.CheckAccess)).Code);
 

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Dcron.Runners.Crontabs;
 
 namespace Dcron.Runners.Tests.Crontabs;
 
@@ -36,6 +37,53 @@ public sealed class CronHandoverSpec : IDisposable
         machine.Stop();
         StartCron().Dispose();
         Assert.True(machine.Start() is { HasCronDaemonRunSinceLastLock: true, RebootJobsToStart: [] });
+    }
+
+    [Fact]
+    public void Releases_the_lock_on_request_until_the_request_is_deleted_or_the_node_restarts()
+    {
+        machine.Start();
+        var request = machine.Write(CronHandoverFiles.CronReturns, "");
+        Assert.Equal("app", machine.Settle());
+        machine.AssertProblem("cron is being restored");
+        StartCron().Dispose();
+
+        File.Delete(request);
+        Assert.Equal("app, system", machine.Settle());
+        machine.Write(CronHandoverFiles.CronReturns, "");
+        Assert.Equal(2, machine.Start().Lines.Length);
+    }
+
+    [Theory]
+    [InlineData(-1, true)]
+    [InlineData(1, false)]
+    public void Reports_once_when_cron_stopped_unless_it_started_again(int startedAfterSeconds, bool isReported)
+    {
+        var stopped = machine.Clock.GetUtcNow();
+        StartCron().Dispose();
+        File.SetLastWriteTimeUtc(machine.PathOf("run/crond.pid"), stopped.UtcDateTime.AddSeconds(startedAfterSeconds));
+        File.SetLastWriteTimeUtc(machine.Write(CronHandoverFiles.CronStopped, ""), stopped.UtcDateTime);
+
+        Assert.Equal(isReported ? stopped : null, machine.Start().CronStoppedAt);
+        Assert.Null(machine.Start().CronStoppedAt);
+    }
+
+    [Fact]
+    public async Task A_preview_lists_every_finding_and_writes_nothing()
+    {
+        machine.Write("etc/cron.d/broken", string.Concat(Enumerable.Repeat("broken\n", 12)));
+        var spool = machine.Write("var/spool/cron/crontabs/alice", "@daily a\n@every 1h b\n");
+        using var watcher = new CrontabWatcher(machine.Settings, "web1", machine.PathOf("state"), machine.Clock)
+        {
+            Machine = machine.Facts,
+        };
+
+        var found = await watcher.PreviewAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(13, found.Count);
+        Assert.StartsWith($"{spool}:2: the whole file starts running", found[^1], StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(machine.PathOf("run")));
+        Assert.False(Path.Exists(machine.PathOf("state")));
     }
 
     [Fact]

@@ -90,6 +90,28 @@ public sealed class CrontabWatcherSpec : IDisposable
         Assert.True(File.Exists(machine.PathOf("run/cron.reboot")));
     }
 
+    [Theory]
+    [InlineData(UserCrontab, "chmod 644 $f", null)]
+    [InlineData(UserCrontab, "mv $f real; ln -s $PWD/real $f", null)]
+    [InlineData(UserCrontab, "chmod 664 $f", "mode 664; run chmod 600")]
+    [InlineData(UserCrontab, "ln $f second", "hard link")]
+    [InlineData("etc/cron.d/a", "ln $f second", null)]
+    [InlineData("etc/cron.d/a", "chmod 755 $f", "mode 755; run chmod 644")]
+    [InlineData("app/a", "chmod 755 $f", null)]
+    public async Task Applies_the_file_rules_of_cronie_to_its_own_paths(string path, string change, string? problem)
+    {
+        machine.Settings = machine.Settings with { Flavor = CronFlavor.Cronie };
+        machine.Write(path, "@daily root a\n");
+        machine.Start();
+
+        await ShellAsync($"f={path}; {change}");
+
+        var scan = machine.Start();
+        Assert.Equal(problem is null ? (1, 0) : (0, 1), (scan.Lines.Length, scan.InactiveLines.Length));
+        if (problem is not null)
+            machine.AssertProblem(problem);
+    }
+
     [Fact]
     public void Does_not_repeat_reboot_lines_that_another_cron_flavor_ran()
     {

@@ -67,6 +67,16 @@ public sealed class CronMailSpec : IDisposable
     }
 
     [Theory]
+    [InlineData("MAILTO=$USER@example.org", "To")]
+    [InlineData("MAILFROM=${USER}$PATH@example.org", "From")]
+    public async Task Like_cronie_expands_variables_in_addresses(string variable, string header)
+    {
+        cronLaunch = cronLaunch with { Flavor = CronFlavor.Cronie };
+        await RunAsync("echo report", variable);
+        Assert.Contains($"\n{header}: root@example.org\n", Mail, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("false", "MAILTO=ops", false, false)]
     [InlineData("echo report", "MAILTO=", false, false)]
     [InlineData("echo report", "MAILTO=ops", true, false)]

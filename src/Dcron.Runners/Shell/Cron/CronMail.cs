@@ -24,7 +24,9 @@ internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
     {
         if (run.CronLaunch is not { SendmailProgram: { Length: > 0 } program } cron || OperatingSystem.IsWindows())
             return null;
-        var to = work.Environment.GetValueOrDefault("MAILTO");
+        var to = work.Environment.TryGetValue("MAILTO", out var written)
+            ? MailVariables.Expand(written, cron.Flavor)
+            : null;
         if (to?.Trim() is "")
             return null;
 
@@ -70,9 +72,10 @@ internal sealed record CronMail(bool MailsOnlyFailures, long MaxOutputBytes)
 
     private static string FormatHeaders(ShellWork work, string to, Account account, CronFlavor flavor)
     {
+        var from = MailVariables.Expand(Variable("MAILFROM") ?? "", flavor);
         string[] headers =
         [
-            $"From: {(Variable("MAILFROM") is { } from && CrontabLineEnvironment.IsMailAddress(from) ? from : "root (Cron Daemon)")}",
+            $"From: {(CrontabLineEnvironment.IsMailAddress(from) ? from : "root (Cron Daemon)")}",
             $"To: {to}",
             $"Subject: Cron <{account.Name}@{Dns.GetHostName().Split('.')[0]}> {work.Command}",
             "MIME-Version: 1.0",
