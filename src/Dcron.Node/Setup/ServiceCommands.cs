@@ -41,6 +41,10 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
                 replaceCronOption,
                 skipConfirmationOption
             ),
+            CreateSubcommand(
+                "check",
+                "Linux: list the crontab files and lines that would run differently than under cron"
+            ),
             CreateSubcommand("start", "Windows: start the service and wait until its ports and store are open"),
             CreateSubcommand("stop", "Windows: stop the service and wait until the node has drained"),
             CreateSubcommand("status", "Windows: show whether the service is running; exit code 69 if not"),
@@ -62,7 +66,9 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
                 try
                 {
                     var output = parsed.InvocationConfiguration.Output;
-                    if (OperatingSystem.IsWindows())
+                    if (verb == "check")
+                        await CheckCrontabsAsync(output, cancel);
+                    else if (OperatingSystem.IsWindows())
                         await output.WriteLineAsync(await RunOnWindowsAsync(verb, parsed, cancel));
                     else if (OperatingSystem.IsLinux() && (verb is "install" or "uninstall"))
                         await RunOnLinuxAsync(verb, parsed, cancel);
@@ -81,6 +87,18 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             }
         );
         return command;
+    }
+
+    private Task CheckCrontabsAsync(TextWriter output, CancellationToken cancel)
+    {
+        if (!OperatingSystem.IsLinux())
+            throw UsageError("This command is available only on Linux. Use 'dcron check' instead.");
+        if (!Environment.IsPrivilegedProcess)
+            throw new StartException(
+                NodeExitCode.Refused,
+                "Only root can read all crontabs. Run the command with sudo."
+            );
+        return CronPreview.PrintAsync(output, clock, cancel);
     }
 
     [SupportedOSPlatform("linux")]
@@ -107,6 +125,8 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             verb == "install"
                 ? await service.PlanInstallAsync(AppContext.BaseDirectory, replacesCron, PlanNodeSetup(parsed, machine))
                 : service.PlanUninstall();
+        if (verb == "install" && (replacesCron || ServiceUnit.Read(ServiceUnit.FilePath) is { ReplacesCron: true }))
+            await CronPreview.PrintAsync(output, clock, cancel);
         await plan.PrintAsync(output);
         var mustConfirm = !parsed.GetValue(skipConfirmationOption);
         if (mustConfirm && (Console.IsInputRedirected || Terminal.AskYesNo("Continue? (y/n) ") != true))
@@ -120,9 +140,14 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     {
         const string dataDir = ServiceUnit.DataDir,
             shared = "/etc/dcron/node.conf";
+        // Recognizes a repetition of the command that set up the node, as after a failure in a later step.
+        const string digestFile = dataDir + "/.service-arguments";
+        var contents = options.GetConfigFiles(parsed).Select(file => File.Exists(file) ? File.ReadAllText(file) : file);
+        var arguments = string.Join('\0', contents.Concat(parsed.GetValue(options.SetOption) ?? []));
+        var digest = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(arguments)));
         if (NodeConfigFile.ExistsIn(dataDir))
         {
-            if (options.GetConfigFiles(parsed) is [] && parsed.GetValue(options.SetOption) is null or [])
+            if (arguments.Length == 0 || (File.Exists(digestFile) && File.ReadAllText(digestFile) == digest))
                 return null;
             var remedy = $"Put the settings into {NodeConfigFile.GetPath(dataDir)}.";
             throw UsageError($"A node is already set up, so --config and --set would have no effect. {remedy}");
@@ -138,7 +163,11 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         };
         return new ServiceChange(
             $"Set up a node in {dataDir} that listens on localhost and requires a token, and give root's dcron that token",
-            cancel => InitVerb.RunAsync(call, store: null, cancel)
+            async cancel =>
+            {
+                await InitVerb.RunAsync(call, store: null, cancel);
+                PrivateFile.Write(digestFile, digest);
+            }
         );
     }
 

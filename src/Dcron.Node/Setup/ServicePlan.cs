@@ -14,7 +14,7 @@ internal sealed record ServiceChange(string Description, Func<CancellationToken,
 internal sealed record ServicePlan(
     IReadOnlyList<ServiceChange> Changes,
     string ConfirmationNotice,
-    string SuccessMessage
+    Func<string> GetSuccessMessage
 )
 {
     public async Task PrintAsync(TextWriter output)
@@ -43,6 +43,6 @@ internal sealed record ServicePlan(
             }
         }
 
-        await output.WriteLineAsync($"\n{SuccessMessage}");
+        await output.WriteLineAsync($"\n{GetSuccessMessage()}");
     }
 }

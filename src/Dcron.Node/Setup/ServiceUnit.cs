@@ -5,6 +5,8 @@ namespace Dcron.Node.Setup;
 /// <param name="StoppedCronUnits">The masked units that were running.</param>
 internal sealed record ServiceUnit(bool ReplacesCron, string[] MaskedCronUnits, string[] StoppedCronUnits)
 {
+    public const string Name = "dcrond.service";
+    public const string FilePath = "/etc/systemd/system/" + Name;
     public const string DataDir = "/var/lib/dcron";
 
     private const string DcronSectionHeader = "[X-Dcron]";

@@ -7,7 +7,7 @@ namespace Dcron.Node.Setup;
 [SupportedOSPlatform("linux")]
 internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    public DateTimeOffset Now => clock.GetUtcNow();
 
     public string FileSystemRoot => fileSystemRoot;
 
@@ -30,12 +30,23 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
         return shown.Split('\n').Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
     }
 
-    /// <summary>Waits until the clock is not near a minute boundary, because neither cron nor Dcron runs the jobs that
-    /// are due during the handover.</summary>
-    public async Task WaitForSafeCronHandoverTimeAsync(CancellationToken cancel)
+    /// <returns>False after the timeout.</returns>
+    public async Task<bool> WaitUntilAsync(Func<bool> condition, int timeoutSeconds, CancellationToken cancel)
     {
-        while (clock.GetUtcNow().Second is < 3 or > 50)
-            await Task.Delay(PollInterval, clock, cancel);
+        for (var waited = 0; !condition(); waited++)
+        {
+            if (waited == timeoutSeconds)
+                return false;
+            await WaitOneSecondAsync(cancel);
+        }
+
+        return true;
+    }
+
+    public async Task RunSystemctlAsync(CancellationToken cancel, params string[][] calls)
+    {
+        foreach (var arguments in calls)
+            await RunCommandAsync(["systemctl", .. arguments], cancel);
     }
 
     /// <returns>The command's standard output.</returns>
@@ -83,7 +94,7 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
             }
             catch (IOException) when (triesLeft > 0)
             {
-                await Task.Delay(PollInterval, clock, cancel);
+                await WaitOneSecondAsync(cancel);
             }
         }
     }
@@ -92,9 +103,19 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
     /// because the crontabs may have no jobs.</summary>
     public async Task WaitForCrontabJobsAsync(string cli, CancellationToken cancel)
     {
-        for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--)
-            await Task.Delay(PollInterval, clock, cancel);
+        try
+        {
+            for (var triesLeft = 10; HasToken && triesLeft > 0 && await ListJobsAsync(cli, cancel) is ""; triesLeft--)
+                await WaitOneSecondAsync(cancel);
+        }
+        catch (IOException)
+        {
+            // The lines run even if the API is slow.
+        }
     }
+
+    protected virtual Task WaitOneSecondAsync(CancellationToken cancel) =>
+        Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
 
     private Task<string> ListJobsAsync(string cli, CancellationToken cancel) =>
         RunCommandAsync([ResolvePath(cli), "job", "list", "--output", "name", "--timeout", "5s"], cancel);

@@ -1,3 +1,5 @@
+using static Dcron.Node.Setup.InstalledPrograms;
+
 namespace Dcron.Node.Setup;
 
 /// <summary>Plans the installation of an unpacked archive as a systemd service, and its removal. It changes no file of
@@ -5,15 +7,16 @@ namespace Dcron.Node.Setup;
 [SupportedOSPlatform("linux")]
 internal sealed class SystemdService(SystemdMachine machine)
 {
-    private const string UnitName = "dcrond.service",
-        UnitFile = "/etc/systemd/system/" + UnitName;
-    private const string InstallDirectory = "/opt/dcron",
-        CurrentVersionLink = InstallDirectory + "/dcrond",
-        BinDirectory = "/usr/local/bin";
+    private const string UnitName = ServiceUnit.Name,
+        UnitFile = ServiceUnit.FilePath;
 
-    private const UnixFileMode WorldReadableMode = (UnixFileMode)0b111_101_101;
+    // Once the unit is deleted, this file shows that the remaining programs are not those of a manual installation.
+    private const string UninstallMarker = InstallDirectory + "/.uninstalling";
 
     private static readonly string[] CronUnits = ["cron.service", "crond.service", "cronie.service"];
+
+    private readonly InstalledPrograms programs = new(machine);
+    private readonly CronHandover handover = new(machine);
 
     /// <summary>Running the plan again completes an interrupted installation or upgrades the programs.</summary>
     /// <param name="setup">The step that sets up the node, or null if it is already set up.</param>
@@ -23,7 +26,10 @@ internal sealed class SystemdService(SystemdMachine machine)
     {
         var installed = ServiceUnit.Read(machine.ResolvePath(UnitFile));
         var defined = installed is null ? await machine.GetUnitPropertiesAsync(UnitName) : null;
-        if (defined?["FragmentPath"].FirstOrDefault() is { Length: > 0 } other)
+        if (
+            defined?["FragmentPath"].FirstOrDefault() is { Length: > 0 } other
+            && (other != UnitFile || File.Exists(machine.ResolvePath(other)))
+        )
             throw CreateConfigurationError(
                 $"{other} already defines the service, from a package or a manual installation. Remove that first."
             );
@@ -31,22 +37,19 @@ internal sealed class SystemdService(SystemdMachine machine)
         var unit = installed ?? new ServiceUnit(ReplacesCron: false, [], []);
         if (replacesCron)
             unit = await AddCronUnitsToMaskAsync(unit);
-        var links = GetSymlinkTargets(unit);
-        var taken = links.Keys.FirstOrDefault(link => Path.Exists(machine.ResolvePath(link)) && !IsDcronSymlink(link));
+        string[] links = [CurrentVersionLink, CliLink, NodeLink];
+        string[] needed = unit.ReplacesCron ? [.. links, CrontabLink] : links;
+        var taken = Array.Find(needed, link => Path.Exists(machine.ResolvePath(link)) && !programs.IsOwnLink(link));
         if (taken is not null)
             throw CreateConfigurationError($"{taken} already exists. Move it away first.");
 
         var cron = SystemCron.Detect(machine.FileSystemRoot);
-        var version = $"{CurrentVersionLink}-{Release.Version}";
         List<ServiceChange> changes = setup is null ? [] : [setup];
-        AddChange($"Write {UnitFile}", () =>
-            File.WriteAllLines(machine.ResolvePath(UnitFile), unit.Render(shipped, cron))
-        );
-        AddChange($"Copy the programs to {version}, and create the links {string.Join(", ", links.Keys)}", () =>
+        AddChange($"Write {UnitFile}", () => WriteUnit(unit.Render(shipped, cron)));
+        AddChange($"Copy the programs to {VersionDirectory}, and create the links {string.Join(", ", links)}", () =>
         {
-            CopyArchiveIfMissing(archive, machine.ResolvePath(version));
-            foreach (var (link, target) in links)
-                ReplaceLink(link, target);
+            programs.CopyMissingFiles(archive);
+            Array.ForEach(links, programs.CreateLink);
         });
         var spool = machine.ResolvePath(cron.SpoolDirectory);
         if (unit.ReplacesCron && !Directory.Exists(spool))
@@ -56,97 +59,54 @@ internal sealed class SystemdService(SystemdMachine machine)
             ? $", which runs /etc/crontab, /etc/cron.d and {cron.SpoolDirectory} as {cron.Flavor.DisplayName} does"
             : "";
         changes.Add(new($"Enable and {(installed is null ? "start" : "restart")} {UnitName}{work}", StartAsync));
-        // Stop cron last, so that it keeps running if the node fails to start. Until cron stops, its lock keeps the
-        // node from running the same lines.
-        changes.AddRange(
-            unit.MaskedCronUnits.Select(name => new ServiceChange(
-                $"Stop and mask {name}; its running jobs continue",
-                async cancel =>
-                {
-                    await machine.WaitForSafeCronHandoverTimeAsync(cancel);
-                    await RunSystemctlAsync(cancel, ["mask", "--now", name]);
-                    await machine.WaitForCrontabJobsAsync($"{CurrentVersionLink}/dcron", cancel);
-                }
-            ))
-        );
+        if (unit.ReplacesCron)
+            changes.AddRange(PlanCronReplacement(unit));
 
+        // The commands have full paths, because sudo does not search /usr/local/bin on RHEL.
         var result = unit.ReplacesCron ? "Dcron now runs this machine's crontabs" : "The Dcron node is running";
-        var success = $"{result}. To see its jobs, run as root: dcron job list";
-        const string undo = "'dcrond service uninstall' undoes this, but keeps the node's data and settings.";
-        return new ServicePlan(changes, undo, success);
+        const string undo = $"'{NodeLink} service uninstall' undoes this, but keeps the node's data and settings.";
+        return new ServicePlan(changes, undo, () => $"{result}. To see its jobs, run as root: {CliLink} job list");
 
         void AddChange(string description, Action make) => changes.Add(ServiceChange.FromAction(description, make));
 
         async Task StartAsync(CancellationToken cancel)
         {
-            await RunSystemctlAsync(cancel, ["daemon-reload"], ["enable", UnitName], ["restart", UnitName]);
-            await machine.WaitForApiAsync($"{CurrentVersionLink}/dcron", cancel);
+            await machine.RunSystemctlAsync(cancel, ["daemon-reload"], ["enable", UnitName], ["restart", UnitName]);
+            await machine.WaitForApiAsync(CliLink, cancel);
         }
     }
 
     /// <exception cref="StartException"><c>service install</c> did not install the service.</exception>
     public ServicePlan PlanUninstall()
     {
-        var unit = ServiceUnit.Read(machine.ResolvePath(UnitFile))
-            ?? throw CreateConfigurationError(
+        var unit = ServiceUnit.Read(machine.ResolvePath(UnitFile));
+        if (
+            unit is null
+            && (File.Exists(machine.ResolvePath(UnitFile)) || !File.Exists(machine.ResolvePath(UninstallMarker)))
+        )
+            throw CreateConfigurationError(
                 "'dcrond service install' has installed no service here. If you installed the deb, remove it with apt."
             );
-        var links = GetSymlinkTargets(unit).Keys.Where(IsDcronSymlink).ToList();
-        List<ServiceChange> changes =
-        [
-            new($"Stop and disable {UnitName}; jobs that outlast dcron.node.drain-timeout are killed", async cancel =>
-            {
-                if (unit.StoppedCronUnits is not [])
-                    await machine.WaitForSafeCronHandoverTimeAsync(cancel);
-                await RunSystemctlAsync(cancel, ["daemon-reload"], ["disable", "--now", UnitName]);
-            }),
-            .. unit.MaskedCronUnits.Select(name =>
-                unit.StoppedCronUnits.Contains(name)
-                    ? new ServiceChange($"Unmask and start {name}", cancel =>
-                        RunSystemctlAsync(cancel, ["unmask", name], ["start", name])
-                    )
-                    : new ServiceChange($"Unmask {name}, which was not running before", cancel =>
-                        RunSystemctlAsync(cancel, ["unmask", name])
-                    )
-            ),
-            new($"Delete {string.Join(", ", [UnitFile, .. links, $"{CurrentVersionLink}-*"])}", async cancel =>
-            {
-                foreach (var path in links.Append(UnitFile))
-                    File.Delete(machine.ResolvePath(path));
-                await RunSystemctlAsync(cancel, ["daemon-reload"]);
-                DeleteInstalledVersions();
-            }),
-        ];
-        var caveat = unit.ReplacesCron
-            ? "cron runs paused lines again, and once lines on every machine. It may ignore a file that has Dcron's own syntax, such as @every."
-            : "The node's jobs stop running.";
-        return new ServicePlan(
-            changes,
-            caveat,
-            $"""
-            The service is removed. Its jobs, history and keys remain in {ServiceUnit.DataDir}, and root's token in {machine.TokenFile}.
-            If an open shell no longer finds the crontab command, run: hash -r
-            """
+        // The links to this command go last, so that it can be repeated after a failure.
+        var links = Array.FindAll([CrontabLink, CliLink, NodeLink, CurrentVersionLink], programs.IsOwnLink);
+        List<ServiceChange> changes = unit is null ? [] : [.. PlanStop(unit)];
+        changes.Add(
+            new($"Delete {string.Join(", ", [UnitFile, .. links, $"{CurrentVersionLink}-*"])}", cancel =>
+                DeleteFilesAsync(links, cancel)
+            )
         );
+        var caveat = unit switch
+        {
+            null => "This completes an earlier uninstallation.",
+            { ReplacesCron: true } =>
+                "cron runs paused lines again, and once lines on every machine. It may ignore a file that has Dcron's own syntax, such as @every.",
+            _ => "The node's jobs stop running.",
+        };
+        return new ServicePlan(changes, caveat, DescribeRemoval);
     }
 
     private static StartException CreateConfigurationError(string message) =>
         new(NodeExitCode.ConfigurationError, message);
-
-    private static Dictionary<string, string> GetSymlinkTargets(ServiceUnit unit)
-    {
-        var links = new Dictionary<string, string>
-        {
-            // An upgrade only repoints this link and leaves the old files in place, because a node and its shims load
-            // libraries for as long as they run.
-            [CurrentVersionLink] = $"{CurrentVersionLink}-{Release.Version}",
-            [$"{BinDirectory}/dcron"] = $"{CurrentVersionLink}/dcron",
-            [$"{BinDirectory}/dcrond"] = $"{CurrentVersionLink}/dcrond",
-        };
-        if (unit.ReplacesCron)
-            links[$"{BinDirectory}/crontab"] = $"{CurrentVersionLink}/dcrond";
-        return links;
-    }
 
     private static string[] ReadShippedUnit(string archive)
     {
@@ -161,38 +121,53 @@ internal sealed class SystemdService(SystemdMachine machine)
         return File.ReadAllLines(Path.Join(archive, UnitName));
     }
 
-    // The service runs from a copy of the archive, because the copy is owned by root, unlike an archive in a home
-    // directory.
-    private static void CopyArchiveIfMissing(string archive, string target)
+    // The unit is the only record of cron's original state, so a full disk must not truncate it.
+    private void WriteUnit(IEnumerable<string> lines)
     {
-        if (Directory.Exists(target))
-            return;
-        var partial = target + ".partial";
-        if (Directory.Exists(partial))
-            Directory.Delete(partial, recursive: true);
-        CreatePublicDirectory(Path.GetDirectoryName(target)!);
-        Copy(new DirectoryInfo(archive), partial);
-        Directory.Move(partial, target);
-
-        static void Copy(DirectoryInfo from, string to)
-        {
-            Directory.CreateDirectory(to);
-            File.SetUnixFileMode(to, RestrictedMode(from));
-            foreach (var file in from.GetFiles())
-                file.CopyTo(Path.Join(to, file.Name)).UnixFileMode = RestrictedMode(file);
-            // Skip the data directory left by a trial run in the archive's directory.
-            foreach (var directory in from.GetDirectories().Where(directory => directory.Name != "data"))
-                Copy(directory, Path.Join(to, directory.Name));
-        }
-
-        static UnixFileMode RestrictedMode(FileSystemInfo entry) => entry.UnixFileMode & WorldReadableMode;
+        var path = machine.ResolvePath(UnitFile);
+        using var file = File.Create(path + ".new");
+        file.Write(Encoding.UTF8.GetBytes(string.Join('\n', lines) + "\n"));
+        AtomicFile.Commit(file, file.Name, path);
     }
 
-    // Sets the mode explicitly, so that root's umask has no effect.
-    private static void CreatePublicDirectory(string directory)
+    // These steps come last, so that cron and its crontab command keep working if the node fails to start. Until cron
+    // stops, its lock keeps the node from running the same lines.
+    private IEnumerable<ServiceChange> PlanCronReplacement(ServiceUnit unit)
     {
-        if (!Directory.Exists(directory))
-            Directory.CreateDirectory(directory).UnixFileMode = WorldReadableMode;
+        foreach (var name in unit.StoppedCronUnits.Union(unit.MaskedCronUnits))
+            yield return new($"Stop and mask {name} in the middle of a minute; its running jobs continue", cancel =>
+                handover.StopCronAsync(name, cancel)
+            );
+        yield return new($"Check that the node has taken over, and create the link {CrontabLink}", async cancel =>
+        {
+            await handover.EnsureNodeHasLockAsync(cancel);
+            programs.CreateLink(CrontabLink);
+            await machine.WaitForCrontabJobsAsync(CliLink, cancel);
+        });
+    }
+
+    // cron starts first, because the node's drain can take minutes.
+    private IEnumerable<ServiceChange> PlanStop(ServiceUnit unit)
+    {
+        foreach (var name in unit.StoppedCronUnits)
+            yield return new($"Unmask and start {name} in the middle of a minute", cancel =>
+                handover.StartCronAsync(name, cancel)
+            );
+        foreach (var name in unit.MaskedCronUnits.Except(unit.StoppedCronUnits))
+            yield return new($"Unmask {name}, which was not running before", cancel =>
+                machine.RunSystemctlAsync(cancel, ["unmask", name])
+            );
+        var jobs = unit.ReplacesCron ? "with adoption on, running per-node crontab lines continue; other jobs" : "jobs";
+        yield return new(
+            $"Stop and disable {UnitName}; {jobs} that outlast dcron.node.drain-timeout are killed",
+            async cancel =>
+            {
+                await machine.RunSystemctlAsync(cancel, ["daemon-reload"]);
+                if (unit.ReplacesCron)
+                    await handover.StopNodeAsync(cancel);
+                await machine.RunSystemctlAsync(cancel, ["disable", "--now", UnitName]);
+            }
+        );
     }
 
     private async Task<ServiceUnit> AddCronUnitsToMaskAsync(ServiceUnit unit)
@@ -202,16 +177,16 @@ internal sealed class SystemdService(SystemdMachine machine)
             var shown = await machine.GetUnitPropertiesAsync(name);
             // The name may be an alias, so use the unit's ID.
             var id = shown["Id"].FirstOrDefault();
-            if (id is null || !shown["LoadState"].Contains("loaded") || unit.MaskedCronUnits.Contains(id))
+            if (id is null || !shown["LoadState"].Contains("loaded"))
                 continue;
             var own = shown["FragmentPath"].FirstOrDefault(path => path.StartsWith("/etc/", StringComparison.Ordinal));
             if (own is not null)
                 throw CreateConfigurationError(
                     $"systemd cannot mask {id}, because {own} exists. Move that file away, and run 'systemctl daemon-reload'."
                 );
-            unit = unit with { MaskedCronUnits = [.. unit.MaskedCronUnits, id] };
+            unit = unit with { MaskedCronUnits = [.. unit.MaskedCronUnits.Union([id])] };
             if (shown["ActiveState"].Contains("active"))
-                unit = unit with { StoppedCronUnits = [.. unit.StoppedCronUnits, id] };
+                unit = unit with { StoppedCronUnits = [.. unit.StoppedCronUnits.Union([id])] };
         }
 
         return unit with
@@ -220,32 +195,32 @@ internal sealed class SystemdService(SystemdMachine machine)
         };
     }
 
-    private bool IsDcronSymlink(string link) =>
-        new FileInfo(machine.ResolvePath(link)).LinkTarget?.StartsWith(CurrentVersionLink, StringComparison.Ordinal)
-        == true;
-
-    private void ReplaceLink(string link, string target)
+    private async Task DeleteFilesAsync(string[] links, CancellationToken cancel)
     {
-        var path = machine.ResolvePath(link);
-        CreatePublicDirectory(Path.GetDirectoryName(path)!);
-        File.Delete(path);
-        File.CreateSymbolicLink(path, target);
-    }
-
-    private void DeleteInstalledVersions()
-    {
-        var programs = new DirectoryInfo(machine.ResolvePath(InstallDirectory));
-        if (!programs.Exists)
+        var directory = new DirectoryInfo(machine.ResolvePath(InstallDirectory));
+        var marker = machine.ResolvePath(UninstallMarker);
+        if (directory.Exists)
+            await File.WriteAllTextAsync(marker, "", cancel);
+        File.Delete(machine.ResolvePath(UnitFile));
+        await machine.RunSystemctlAsync(cancel, ["daemon-reload"]);
+        foreach (var link in links)
+            File.Delete(machine.ResolvePath(link));
+        await programs.DeleteUnusedVersionsAsync(cancel);
+        if (!directory.Exists || programs.FindVersions() is not [])
             return;
-        foreach (var version in programs.GetDirectories("dcrond-*"))
-            version.Delete(recursive: true);
-        if (programs.GetFileSystemInfos() is [])
-            programs.Delete();
+        File.Delete(marker);
+        if (directory.GetFileSystemInfos() is [])
+            directory.Delete();
     }
 
-    private async Task RunSystemctlAsync(CancellationToken cancel, params string[][] calls)
+    private string DescribeRemoval()
     {
-        foreach (var arguments in calls)
-            await machine.RunCommandAsync(["systemctl", .. arguments], cancel);
+        var kept = programs.FindVersions() is [_, ..] versions
+            ? $"\nRunning commands still use {string.Join(" and ", versions)}. Delete that when they have ended."
+            : "";
+        return $"""
+            The service is removed. Its jobs, history and keys remain in {ServiceUnit.DataDir}, and root's token in {machine.TokenFile}.{kept}
+            If an open shell no longer finds the crontab command, run: hash -r
+            """;
     }
 }

@@ -25,6 +25,9 @@ public sealed class ServiceUnitSpec
     [Theory]
     [InlineData("remote-fs.target")]
     [InlineData("nss-user-lookup.target")]
+    [InlineData("autofs.service")]
+    [InlineData("time-sync.target")]
+    [InlineData("systemd-user-sessions.service")]
     public void Starts_after_the_boot_targets_that_jobs_need(string target) =>
         Assert.Contains(target, Settings["After"].SelectMany(line => line.Split(' ')));
 

@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using Dcron.Core.Primitives;
 using Dcron.Node.Setup;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Node.Tests.Setup;
 
@@ -13,7 +12,7 @@ public sealed class SystemdServiceSpec : IDisposable
     private const string Unit = "etc/systemd/system/dcrond.service";
 
     private readonly TestConfigLoader files = new();
-    private readonly FakeMachine machine;
+    private readonly FakeSystemdMachine machine;
 
     public SystemdServiceSpec()
     {
@@ -23,31 +22,30 @@ public sealed class SystemdServiceSpec : IDisposable
             .Write("root/etc/systemd/system/other.service", "")
             .Write("root/usr/local/bin/other", "")
             .Write("root/opt/other", "")
+            .Write("root/proc/1/comm", "")
+            .Write("root/run/crond.pid", "1")
             .Write("root/var/spool/cron/ada", "")
             .Write("archive/dcrond", "")
             .Write("archive/data/journal.db", "")
             .Write("archive/dcrond.service", File.ReadAllText(Repository.PathOf("packaging/dcrond.service")));
         File.SetUnixFileMode($"{files.Folder}/archive/dcrond", (UnixFileMode)0b111_111_111);
-        machine = new FakeMachine($"{files.Folder}/root");
+        machine = new FakeSystemdMachine($"{files.Folder}/root", new());
     }
 
     public void Dispose() => files.Dispose();
 
     [Theory]
-    [InlineData("active", "unmask crond.service, start crond.service")]
-    [InlineData("inactive", "unmask crond.service")]
-    public async Task Install_stops_cron_last_and_uninstall_restores_everything(string state, string restoring)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Install_replaces_cron_and_uninstall_restores_everything(bool isCronRunning)
     {
-        machine.Units["cron.service"] = machine.Units["crond.service"] =
-            $"Id=crond.service\nLoadState=loaded\nActiveState={state}";
+        machine.IsCronRunning = isCronRunning;
         var before = ListFiles();
 
         var plan = await PlanAsync(replacesCron: true);
         Assert.Equal(before, ListFiles());
-        Assert.Equal(
-            "daemon-reload, enable dcrond.service, restart dcrond.service, mask --now crond.service",
-            await ApplyAsync(plan)
-        );
+        await ApplyAsync(plan);
+        Assert.True(machine is { IsCronRunning: false, IsCronMasked: true, IsNodeRunning: true });
 
         var unit = await File.ReadAllTextAsync(machine.ResolvePath(Unit), TestContext.Current.CancellationToken);
         Assert.Contains(
@@ -64,37 +62,84 @@ public sealed class SystemdServiceSpec : IDisposable
         Assert.DoesNotContain("journal.db", ListFiles(), StringComparison.Ordinal);
 
         // An upgrade does not need the option to replace cron again, and must remember cron's original state.
-        machine.Units.Clear();
+        files.Write("archive/connectors/added", "");
         await ApplyAsync(await PlanAsync(replacesCron: false));
         Assert.Equal(
             unit,
             await File.ReadAllTextAsync(machine.ResolvePath(Unit), TestContext.Current.CancellationToken)
         );
 
+        Assert.Contains("connectors/added", ListFiles(), StringComparison.Ordinal);
+
+        await UninstallAsync();
         Assert.Equal(
-            $"daemon-reload, disable --now dcrond.service, {restoring}, daemon-reload",
-            await ApplyAsync(new SystemdService(machine).PlanUninstall())
+            (isCronRunning, false, false),
+            (machine.IsCronRunning, machine.IsCronMasked, machine.IsNodeRunning)
         );
         Assert.Equal(before, ListFiles());
     }
 
     [Fact]
-    public async Task Install_does_not_stop_cron_unless_asked_to_replace_it_and_the_node_starts()
+    public async Task Install_leaves_cron_alone_unless_asked_to_replace_it()
     {
-        machine.Units["crond.service"] = "Id=crond.service\nLoadState=loaded\nActiveState=active";
-        Assert.DoesNotContain(
-            "crond.service",
-            (await ApplyAsync(await PlanAsync(replacesCron: false))).Split(' ', ',')
-        );
-        Assert.False(Path.Exists(machine.ResolvePath("usr/local/bin/crontab")));
+        await ApplyAsync(await PlanAsync(replacesCron: false));
 
-        machine.FailingCommand = "restart";
-        var failure = await Assert.ThrowsAsync<StartException>(async () =>
-            await ApplyAsync(await PlanAsync(replacesCron: true))
-        );
+        Assert.True(machine is { IsCronRunning: true, IsCronMasked: false });
+        Assert.DoesNotContain("bin/crontab", ListFiles(), StringComparison.Ordinal);
+    }
 
-        Assert.StartsWith("Step 3 failed", failure.Message, StringComparison.Ordinal);
-        Assert.Equal("restart dcrond.service", machine.Calls[^1]);
+    [Fact]
+    public async Task After_any_failed_call_the_crontabs_still_run_and_the_command_can_be_repeated()
+    {
+        var before = ListFiles();
+        for (var call = 0; machine.CallsUntilFailure < 0; call++)
+        {
+            machine.CallsUntilFailure = call;
+            await RepeatAfterFailureAsync(InstallAsync);
+            Assert.True(machine is { IsCronRunning: false, IsCronMasked: true, RunsCrontabs: true });
+            await RepeatAfterFailureAsync(UninstallAsync);
+            Assert.True(machine is { IsCronRunning: true, IsCronMasked: false, IsNodeRunning: false });
+            Assert.Equal(before, ListFiles());
+        }
+
+        async Task RepeatAfterFailureAsync(Func<Task> command)
+        {
+            try
+            {
+                await command();
+            }
+            catch (StartException)
+            {
+                Assert.True(machine.RunsCrontabs);
+                await command();
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Install_starts_cron_again_if_the_node_does_not_take_over()
+    {
+        machine.IsNodeHung = true;
+
+        await Assert.ThrowsAsync<StartException>(InstallAsync);
+
+        Assert.True(machine is { IsCronRunning: true, IsCronMasked: false });
+    }
+
+    [Fact]
+    public async Task Uninstall_keeps_the_programs_of_a_running_shim()
+    {
+        await InstallAsync();
+        var program = machine.ResolvePath($"opt/dcron/dcrond-{Release.Version}/dcrond");
+        var process = Directory.CreateDirectory(machine.ResolvePath($"proc/{Environment.ProcessId + 1}"));
+        File.CreateSymbolicLink(Path.Join(process.FullName, "exe"), program);
+
+        await UninstallAsync();
+        Assert.True(File.Exists(program));
+
+        process.Delete(recursive: true);
+        await UninstallAsync();
+        Assert.False(Path.Exists(machine.ResolvePath("opt/dcron")));
     }
 
     [Theory]
@@ -141,12 +186,12 @@ public sealed class SystemdServiceSpec : IDisposable
     private Task<ServicePlan> PlanAsync(bool replacesCron) =>
         new SystemdService(machine).PlanInstallAsync($"{files.Folder}/archive", replacesCron, null);
 
-    private async Task<string> ApplyAsync(ServicePlan plan)
-    {
-        machine.Calls.Clear();
-        await plan.ApplyAsync(TextWriter.Null, TestContext.Current.CancellationToken);
-        return string.Join(", ", machine.Calls);
-    }
+    private async Task InstallAsync() => await ApplyAsync(await PlanAsync(replacesCron: true));
+
+    private Task UninstallAsync() => ApplyAsync(new SystemdService(machine).PlanUninstall());
+
+    private static Task ApplyAsync(ServicePlan plan) =>
+        plan.ApplyAsync(TextWriter.Null, TestContext.Current.CancellationToken);
 
     private string ListFiles() =>
         string.Join(
@@ -155,22 +200,4 @@ public sealed class SystemdServiceSpec : IDisposable
                 .GetFileSystemEntries(machine.FileSystemRoot, "*", SearchOption.AllDirectories)
                 .Order(StringComparer.Ordinal)
         );
-
-    private sealed class FakeMachine(string root)
-        : SystemdMachine(new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddSeconds(10)), root)
-    {
-        public Dictionary<string, string> Units { get; } = [];
-
-        public List<string> Calls { get; } = [];
-
-        public string? FailingCommand { get; set; }
-
-        public override Task<string> RunCommandAsync(string[] command, CancellationToken cancel)
-        {
-            if (command[1] == "show")
-                return Task.FromResult(Units.GetValueOrDefault(command[^1], "LoadState=not-found\nFragmentPath="));
-            Calls.Add(string.Join(' ', command[1..]));
-            return command[1] == FailingCommand ? throw new IOException("it failed") : Task.FromResult("");
-        }
-    }
 }
