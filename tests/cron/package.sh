@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # package.sh FOLDER [command|tools|swap]: tests dcron-cron from this folder of debs against Debian's cron, Ansible, whenever and python-crontab.
 # package.sh FOLDER archive debian|cronie: tests 'dcrond service install --replace-cron' from the archive in that folder, against that cron.
-# The machine is a throwaway root with systemd and no network. The part swap waits for three real minutes to begin.
+# The machine is a throwaway root with systemd and no network. The part swap waits for four real minutes to begin.
 set -euo pipefail
 debs=$(realpath "$1")
 cd "$(dirname "$0")/../.."

@@ -5,7 +5,27 @@ has_lines() { (($(wc -l <"$1") >= $2)); }
 
 next_minute() { until_true has_lines /home/app/minutes $(($(wc -l </home/app/minutes) + 1)); }
 
-no_minute_twice() { ! sort /home/app/minutes | uniq --repeated | grep .; }
+# every_minute_once [COUNT]: the last runs, or all, are in consecutive minutes.
+every_minute_once() { tail -n "${1:-+1}" /home/app/minutes | tee /dev/fd/2 | awk '{ minute = int($1 / 60) } NR > 1 && minute != last + 1 { exit 1 } { last = minute }'; }
+
+no_minute_twice() { ! awk '{ print int($1 / 60) }' /home/app/minutes | sort | uniq --repeated | grep .; }
+
+# 'long-job NAME' runs once, and writes output until it is told to end.
+install_long_job() {
+  mkdir -p /root/long
+  install /dev/fd/0 /usr/bin/long-job <<'END'
+#!/bin/sh
+mkdir "/root/long/$1" 2>/dev/null && cd "/root/long/$1" || exit 0
+until [ -e go ]; do echo waiting || exit; sleep 1; done
+touch ended
+END
+}
+
+# has_begun NAME...
+has_begun() { local name && for name; do until_true test -e "/root/long/$name" || return; done; }
+
+# has_survived NAME...
+has_survived() { local name && for name; do touch "/root/long/$name/go" && until_true test -e "/root/long/$name/ended" || return; done; }
 
 has_booted() { until_true has_lines /root/boots "$1" && ! has_lines /root/boots $(($1 + 1)); }
 
@@ -18,20 +38,44 @@ lists() { [[ $(dcron job list --output name --search "$@" | wc -l) == 1 ]]; }
 installs_cron() {
   mkdir -p /etc/cron.d
   echo '@reboot root echo >>/root/boots' >/etc/cron.d/boots
-  printf '%s\n' '# My own comment' '* * * * * date +\%R >>minutes' >/home/app/crontab
+  install_long_job
+  printf '%s\n' 'MAILTO=""' '* * * * * root long-job cron-job' '@reboot root setsid long-job cron-daemon >/dev/null 2>&1 &' >/etc/cron.d/busy
+  printf '%s\n' '# My own comment' '* * * * * date +\%s >>minutes' >/home/app/crontab
   install --owner app /dev/null /home/app/minutes
   if (($# > 0)); then apt-get install --yes "$@"; else systemctl enable --now cronie; fi && runuser --user app -- crontab /home/app/crontab && has_booted 1
 }
 
+# replaces_cron [APT-OPTION...]
 replaces_cron() {
-  apt-get install --yes /share/dcron-cron.deb | tee /dev/fd/2 | grep 'Dcron now runs' && [[ ! -e /usr/sbin/cron ]] && until_true lists '>>minutes'
+  apt-get install --yes "$@" /share/dcron-cron.deb | tee /dev/fd/2 | grep 'Dcron now runs' && [[ ! -e /usr/sbin/cron ]] && until_true lists '>>minutes'
 }
 
 nothing_is_setgid() { dpkg-statoverride --list /usr/bin/crontab && ! find -L /usr/bin/crontab /usr/lib/dcron -perm /6000 | grep .; }
 
+# A minute begins after apt has removed cron, and before it configures dcron-cron.
+replaces_cron_slowly() {
+  install /dev/fd/0 /root/slow-dpkg <<'END'
+#!/bin/sh
+case $* in *--configure*) [ ! -e /usr/sbin/cron ] && mkdir /root/slowed && sleep $((61 - $(date +%-S))) ;; esac
+exec dpkg "$@"
+END
+  has_begun cron-job cron-daemon && replaces_cron -o Dir::Bin::dpkg=/root/slow-dpkg
+}
+
+has_run_this_minute() { (($(tail -n 1 /home/app/minutes) / 60 == EPOCHSECONDS / 60)); }
+
+has_caught_up() { until_true has_run_this_minute && every_minute_once; }
+
+lists_differences() {
+  echo CRON_TZ=Asia/Tokyo >/etc/cron.d/zone && dcrond service check | tee /dev/fd/2 | grep /etc/cron.d/zone:1 && rm /etc/cron.d/zone
+}
+
 swap_to_dcron() {
+  check 'the differences can be listed while cron runs' lists_differences
   check 'cron runs a minute' next_minute
-  check 'dcron-cron then replaces cron' replaces_cron
+  check 'dcron-cron then replaces cron' replaces_cron_slowly
+  check 'the minute that began during the swap runs' has_caught_up
+  check "cron's running job and its @reboot daemon survive" has_survived cron-job cron-daemon
   check "cron's statoverride makes nothing setgid" nothing_is_setgid
   check "Dcron's crontab reads what cron's wrote" crontab_is_unchanged
   check 'a user installs a crontab' runuser --user app -- crontab /home/app/crontab
@@ -58,8 +102,8 @@ check_offline_boot() {
 }
 
 starts_long_line() {
-  echo '* * * * * root cd /root; mkdir began || exit 0; until [ -e go ]; do echo waiting; sleep 1; done; touch ended' >/etc/cron.d/long
-  until_true lists 'mkdir began' && next_minute && until_true test -e /root/began
+  printf '%s\n' 'MAILTO=""' '* * * * * root long-job dcron-job' '* * * * * root setsid long-job dcron-daemon &' >/etc/cron.d/long
+  until_true lists 'long-job dcron-job' && next_minute && has_begun dcron-job dcron-daemon
 }
 
 restores_cron() {
@@ -71,8 +115,6 @@ restores_cron() {
 
 warns_of_extensions() { [[ $(grep -o 'WARNING: [^ ]* uses syntax' /root/restore.log) == 'WARNING: /etc/cron.d/extended uses syntax' ]]; }
 
-long_line_ends() { touch /root/go && until_true test -e /root/ended; }
-
 has_one_shim() { [[ $(cat /proc/[0-9]*/comm 2>/dev/null | grep --count --line-regexp dcron-shim) == 1 ]]; }
 
 swap_to_cron() {
@@ -81,8 +123,9 @@ swap_to_cron() {
   check 'the removal names the file that cron cannot read' warns_of_extensions
   check "cron's crontab reads what Dcron's wrote" crontab_is_unchanged
   check 'cron runs the next minute' next_minute
-  check 'a running line survives the return to cron' long_line_ends
+  check 'a running line survives the return to cron' has_survived dcron-job dcron-daemon
   check "only the new node's shim remains" until_true has_one_shim
   check 'no minute ran twice' no_minute_twice
+  check 'the return lost no minute' every_minute_once 2
   check '@reboot is not repeated by cron' has_booted 2
 }
