@@ -36,6 +36,9 @@ public sealed partial class JobPage
     [SupplyParameterFromQuery]
     private long? Revision { get; set; }
 
+    [SupplyParameterFromQuery]
+    private string? Before { get; set; }
+
     /// <summary>The time that the Why tab explains.</summary>
     [SupplyParameterFromQuery(Name = "at")]
     private string? AskedAt { get; set; }
