@@ -24,13 +24,6 @@ public sealed partial class DraftField
     private string text = "";
     private string? lastDocumentText;
 
-    // Input that is not yet written to the document.
-    private string? pendingText;
-
-    private readonly EventCallback<ChangeEventArgs> onInput;
-
-    public DraftField() => onInput = Keystrokes.CreateCallback(HandleInput);
-
     [Parameter, EditorRequired]
     public JobDraft Draft { get; set; } = null!;
 
@@ -75,36 +68,21 @@ public sealed partial class DraftField
     [Parameter]
     public EventCallback Changed { get; set; }
 
+    private int? Lines =>
+        Kind == FieldKind.Pairs || VisibleLineCount > 1
+            ? Math.Clamp(text.AsSpan().Count('\n') + 1, VisibleLineCount, 12)
+            : null;
+
     protected override void OnParametersSet()
     {
         var now = ReadFromDraft();
-        if (now == lastDocumentText)
-            return;
-        text = lastDocumentText = now;
-        pendingText = null;
-        Draft.ClearPendingWrite(FieldPath);
+        if (now != lastDocumentText)
+            text = lastDocumentText = now;
     }
 
-    // The input is written to the document after the debounce interval, or on a flush.
-    internal void HandleInput(string typed)
+    private Task WriteAsync(string typed)
     {
-        pendingText = typed;
-        Draft.SetPendingWrite(FieldPath, () => WriteToDraft(typed));
-    }
-
-    private Task WritePendingTextAsync() => pendingText is null ? Task.CompletedTask : WriteAndNotifyAsync(pendingText);
-
-    private Task WriteAndNotifyAsync(string? typed)
-    {
-        WriteToDraft(typed);
-        return Changed.InvokeAsync();
-    }
-
-    private void WriteToDraft(string? typed)
-    {
-        Draft.ClearPendingWrite(FieldPath);
-        text = typed ?? "";
-        pendingText = null;
+        text = typed;
         const StringSplitOptions trimmed = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
         switch (Kind)
         {
@@ -127,6 +105,7 @@ public sealed partial class DraftField
 
         Draft.MarkTouched(FieldPath);
         lastDocumentText = ReadFromDraft();
+        return Changed.InvokeAsync();
     }
 
     private string ReadFromDraft() =>

@@ -16,7 +16,6 @@ public sealed class JobDraft
     private readonly JobId? existingJobName;
     private readonly Func<JobId, bool>? isNameTaken;
     private readonly HashSet<string> touchedPaths = [];
-    private readonly Dictionary<string, Action> pendingWrites = [];
     private JsonObject document;
     private bool isAllTouched;
     private string? nameFromCrontabLine;
@@ -186,20 +185,6 @@ public sealed class JobDraft
         }
 
         Validate();
-    }
-
-    /// <summary>Registers input that is still waiting for the debounce interval.</summary>
-    /// <param name="write">Writes the input to the document.</param>
-    public void SetPendingWrite(string path, Action write) => pendingWrites[path] = write;
-
-    public void ClearPendingWrite(string path) => pendingWrites.Remove(path);
-
-    /// <summary>Writes all pending input. Call it before using the document.</summary>
-    public void FlushPendingWrites()
-    {
-        foreach (var write in pendingWrites.Values.ToList())
-            write();
-        pendingWrites.Clear();
     }
 
     /// <summary>Marks a field as edited, so that its validation errors are shown.</summary>

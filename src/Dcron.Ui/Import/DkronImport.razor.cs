@@ -42,6 +42,7 @@ public sealed partial class DkronImport
         var parameters = new DialogParameters<ImportDialog> { { d => d.Run, run } };
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy jobs", parameters);
         await dialog.Result;
-        Navigation.NavigateInScope("jobs");
+        // The copies have their own labels, so the selected label could hide them.
+        Navigation.NavigateTo("jobs");
     }
 }

@@ -1,22 +1,13 @@
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
+using Dcron.Ui.Pausing;
 
 namespace Dcron.Ui.Jobs;
 
 /// <summary>Confirms a bulk action, runs it and shows the result for each job.</summary>
 public sealed partial class BulkDialog
 {
-    private static readonly (int Hours, string Words)[] PauseDurations =
-    [
-        (0, "Until resumed"),
-        (1, "1 hour"),
-        (4, "4 hours"),
-        (24, "1 day"),
-        (168, "1 week"),
-    ];
-
-    private string reason = "";
-    private int pauseHours;
+    private PauseForm pause = null!;
 
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Default;
@@ -29,17 +20,14 @@ public sealed partial class BulkDialog
 
     private IReadOnlyList<JobId> JobNameList => [.. Jobs.Select(job => job.Definition.Name)];
 
-    private DateTimeOffset? PausedUntil =>
-        pauseHours == 0
-            ? null
-            : DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().AddHours(pauseHours).ToUnixTimeSeconds());
-
     private Proposal ProposedChange =>
         Kind switch
         {
-            BulkKind.Pause => Proposal.Pause(Jobs, reason.Trim(), Viewer.Name, PausedUntil),
+            BulkKind.Pause => Proposal.Pause(Jobs, pause.Reason.Trim(), Viewer.Name, pause.Until),
             BulkKind.Resume => Proposal.Resume(Jobs),
             BulkKind.Delete => Proposal.Delete(Jobs),
             _ => throw new InvalidOperationException($"{Kind} has a dialog of its own."),
         };
+
+    protected override void OnInitialized() => pause = new PauseForm(Clock, Viewer.TimeZone);
 }

@@ -11,6 +11,7 @@ namespace Dcron.Ui.Pages;
 public sealed partial class EditorPage
 {
     private JobDraft? draft;
+    private (string? Name, string? From, long? Revision) draftSource;
     private JobView? baseJobVersion;
     private JobView? latestJobVersion;
     private bool isJobDeleted;
@@ -73,8 +74,15 @@ public sealed partial class EditorPage
 
     protected override async Task OnParametersSetAsync()
     {
-        if (draft is not null)
+        if (draft is not null && draftSource == (Name, From, Revision))
             return;
+
+        // Blazor reuses the page between "Edit" and "New job".
+        draftSource = (Name, From, Revision);
+        draft = null;
+        baseJobVersion = latestJobVersion = null;
+        isJobDeleted = false;
+        missingJobName = null;
         crontabSource = null;
         if ((Name ?? From) is not { Length: > 0 } wanted)
         {
@@ -175,7 +183,6 @@ public sealed partial class EditorPage
     // Applies the user's changes to the latest version. The user still has to review and save the result.
     private void RebaseDraft()
     {
-        draft!.FlushPendingWrites();
         var mine = DocumentChanges.Between(JobDraft.ToJsonObject(baseJobVersion!.Definition), draft!.Document);
         StartEditing(latestJobVersion!);
         draft = new JobDraft(DocumentChanges.Apply(draft!.Document, mine), latestJobVersion!.Definition.Name);
@@ -194,8 +201,7 @@ public sealed partial class EditorPage
         // A second click may arrive before the button is disabled.
         if (isSaving || isSaved)
             return;
-        draft!.FlushPendingWrites();
-        draft.MarkAllTouched();
+        draft!.MarkAllTouched();
         lastSaveError = null;
         if (draft.Definition is not { } job)
         {
@@ -262,8 +268,7 @@ public sealed partial class EditorPage
 
     private async Task ConfirmLeaveAsync(LocationChangingContext change)
     {
-        draft?.FlushPendingWrites();
-        if (!IsDirty)
+        if (!IsDirty || Navigation.ChangesOnlyLabel(change.TargetLocation))
             return;
         const string title = "Leave without saving?";
         const string warning = "Your changes will be lost.";

@@ -17,10 +17,22 @@ internal static class LabelScope
         navigation.GetSelectedLabel() is not { } label
         || (jobs.Find(job) is { } view && label.IsSetOn(view.Definition));
 
-    public static void NavigateInScope(this NavigationManager navigation, string address) =>
+    public static bool ChangesOnlyLabel(this NavigationManager navigation, string address)
+    {
+        var noLabel = new Dictionary<string, object?> { ["label"] = null };
+        var target = navigation.ToAbsoluteUri(address).AbsoluteUri;
+        return navigation.GetUriWithQueryParameters(target, noLabel) == navigation.GetUriWithQueryParameters(noLabel);
+    }
+
+    public static void NavigateInScope(
+        this NavigationManager navigation,
+        string address,
+        NavigationOptions options = default
+    ) =>
         navigation.NavigateTo(
             navigation.GetSelectedLabel() is { } label
                 ? QueryHelpers.AddQueryString(address, "label", label.ToString())
-                : address
+                : address,
+            options
         );
 }

@@ -21,6 +21,9 @@ public sealed partial class RunDialog
     private bool useOriginalDueTime;
     private bool isStarting;
 
+    // A job that allows overlap needs forcing only after a refusal, such as by the runaway guard.
+    private bool wasRefused;
+
     [CascadingParameter]
     private IMudDialogInstance Dialog { get; set; } = null!;
 
@@ -39,6 +42,15 @@ public sealed partial class RunDialog
 
     private bool MaySetOverrides =>
         Job.Definition is { Work: ShellWork, Crontab: null } && CallerContext.HasPermission(Right.Edit);
+
+    private string OverlapEffect =>
+        (ignoresOverlapPolicy ? OverlapPolicy.Allow : Job.Definition.Overlap) switch
+        {
+            OverlapPolicy.Allow => "another copy starts alongside it",
+            OverlapPolicy.Skip => "this run is refused (overlap: skip)",
+            OverlapPolicy.Replace => "it is killed, and this run replaces it (overlap: replace)",
+            _ => "this run waits for it to finish (overlap: queue)",
+        };
 
     protected override void OnInitialized()
     {
@@ -95,6 +107,7 @@ public sealed partial class RunDialog
             };
             var reply = await Client.SendAsync(run, CancellationToken.None);
             errorMessage = JobReplies.GetError(reply);
+            wasRefused |= reply is JobReply.Refused;
             if (reply is not JobReply.RunAccepted accepted)
                 return;
             Dialog.Close();

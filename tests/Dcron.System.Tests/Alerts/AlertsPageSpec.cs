@@ -34,7 +34,7 @@ public sealed class AlertsPageSpec(UiCluster ui)
         Assert.Contains("Downstream: wages-pay", failed.TextBody);
         await ui.Mail.WaitForMailAsync(Owner, "wages-pay did not run");
 
-        await using var page = await ui.OpenAsync("alerts", node: ui.Cluster.Nodes[2]);
+        await using var page = await ui.OpenAsync("alerts?label=team%3Dwages", node: ui.Cluster.Nodes[2]);
         await Assertions
             .Expect(page.FindByRole(AriaRole.Region, "Deliveries"))
             .ToContainTextAsync("rejected for gone@example.org (550 mailbox unavailable)");

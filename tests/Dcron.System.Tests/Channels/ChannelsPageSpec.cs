@@ -31,8 +31,10 @@ public sealed class ChannelsPageSpec
             await using var page = await browser.OpenAsync(node.Http.BaseAddress!.ToString(), () => node.Log);
             await page.LoadAsync("");
             await Assertions
-                .Expect(page.Page.Locator(".first h2"))
+                .Expect(page.Page.Locator(".getting-started h2"))
                 .ToHaveTextAsync(["Add your jobs", "Get notified", "Add nodes"]);
+            await page.WaitForTextAsync("Failover also needs etcd or PostgreSQL");
+            await page.TakeScreenshotAsync("getting-started");
             await page.AssertAccessibleAsync();
             await page.FindByRole(AriaRole.Link, "Set up alerts").ClickAsync();
             await page.WaitForTextAsync("Where alerts are sent");

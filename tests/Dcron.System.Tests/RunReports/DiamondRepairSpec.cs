@@ -156,6 +156,22 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Reruns_only_the_latest_due_time()
+    {
+        var dueTimes = await RunFailingWorkflowAsync("latest", times: 2);
+        await File.WriteAllTextAsync(FixMarkerPath, "");
+        await using var page = await ui.OpenAsync("night?when=1h&label=team%3Dlatest");
+
+        await page.FindByRole(AriaRole.Button, "Rerun failed steps").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Run only the latest").ClickAsync();
+
+        await UntilReportedAsync("8 scheduled, 5 succeeded, 2 failed, 1 did not run");
+        Assert.All(await File.ReadAllLinesAsync(RunLogPath), line =>
+            Assert.StartsWith(dueTimes[1], line.Replace("-", "").Replace(":", ""))
+        );
+    }
+
+    [Fact]
     public async Task On_a_phone_the_failure_causes_and_the_first_repair_action_are_visible_without_scrolling()
     {
         string[] causes =

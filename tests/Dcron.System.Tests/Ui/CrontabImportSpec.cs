@@ -22,6 +22,8 @@ public sealed class CrontabImportSpec(UiCluster ui)
         await page.FindByRole(AriaRole.Textbox, "Crontab (output of crontab -l)").FillAsync(Line);
 
         await page.WaitForTextAsync("Updates the existing job");
+        await page.Page.GetByLabel("Run as").FillAsync("deploy");
+        await page.WaitForTextAsync($"Already imported without a user, as {former}");
         (await node.Http.DeleteAsync($"/api/jobs/{former}")).EnsureSuccessStatusCode();
     }
 

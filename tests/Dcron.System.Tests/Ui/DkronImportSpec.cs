@@ -31,10 +31,10 @@ public sealed class DkronImportSpec(UiCluster ui)
             Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
         }
 
-        await using var page = await ui.OpenAsync("import");
+        await using var page = await ui.OpenAsync("import?label=team%3Dops");
         await page.Page.GetByLabel("Dkron URL").FillAsync("http://127.0.0.1:1");
         await page.FindByRole(AriaRole.Button, "Preview jobs").ClickAsync();
-        await Assertions.Expect(page.Page.Locator(".mud-input-error").First).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.Locator("[aria-invalid=true]").First).ToBeVisibleAsync();
         await page.Page.GetByLabel("Dkron URL").FillAsync(old.Process.Http.BaseAddress!.ToString());
         await page.FindByRole(AriaRole.Button, "Preview jobs").ClickAsync();
         await Assertions

@@ -154,6 +154,7 @@ public sealed class EditorPageSpec(UiCluster ui)
         await Assertions.Expect(preview.GetByText("61 * * * * never")).ToBeVisibleAsync();
         await page.ReloadAsync();
         await Assertions.Expect(preview.GetByText("by-crontab")).ToBeVisibleAsync();
+        await Field(page, "Time zone of the source host").FillAsync("UTC");
         await page.TakeScreenshotAsync("import-preview");
         await page.FindByRole(AriaRole.Button, "Import 1 job").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("1 job done")).ToBeVisibleAsync();

@@ -19,6 +19,23 @@ public sealed class NodesPageSpec(UiCluster ui)
     }
 
     [Fact]
+    public async Task Hands_over_scheduling()
+    {
+        var old = await ui.Cluster.GetActiveSchedulerAsync();
+        var other = ui.Cluster.Nodes.First(node => node != old);
+        var logged = old.Log.Length;
+        await using var page = await ui.OpenAsync("nodes?label=team%3Dops", node: other);
+
+        await page.FindByRole(AriaRole.Button, "Hand over scheduling").ClickAsync();
+        await page.Page.GetByRole(AriaRole.Button, new() { Name = "Hand over", Exact = true }).ClickAsync();
+
+        await TrueAsync("the node has rejoined", () => old.Log[logged..].Contains("dcron is ready"), () => old.Log);
+        await old.UntilReadyAsync();
+        await ui.Cluster.UntilAllUpAsync();
+        Assert.NotSame(old, await ui.Cluster.GetActiveSchedulerAsync());
+    }
+
+    [Fact]
     public async Task Drains_and_undrains_a_node()
     {
         await using var page = await ui.OpenAsync("nodes");

@@ -111,20 +111,6 @@ public sealed class JobDraftSpec
     }
 
     [Fact]
-    public void Flushing_pending_writes_applies_only_the_latest_input_of_each_field()
-    {
-        var draft = JobDraft.ForNewJob();
-        draft.SetPendingWrite("name", () => draft.Set("name", "back"));
-        draft.SetPendingWrite("name", () => draft.Set("name", "backup"));
-        draft.SetPendingWrite("description", () => draft.Set("description", "Night"));
-        draft.ClearPendingWrite("description");
-
-        draft.FlushPendingWrites();
-
-        Assert.Equal(("backup", ""), (draft.GetText("name"), draft.GetText("description")));
-    }
-
-    [Fact]
     public void Uses_the_crontab_line_name_until_the_user_sets_one()
     {
         var draft = JobDraft.ForNewJob();

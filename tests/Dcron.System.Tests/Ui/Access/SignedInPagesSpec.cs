@@ -114,6 +114,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
 
     private async Task InviteAndRevokeANodeAsync(UiPage page)
     {
+        await page.ChooseLabelAsync("team=web");
         await page.FindByRole(AriaRole.Link, "Nodes").ClickAsync();
         await ClickAsync(page, "Invite a node");
         await page.FindByRole(AriaRole.Checkbox, "scheduler").CheckAsync();

@@ -170,7 +170,8 @@ public sealed class ManualActionsSpec(UiCluster ui)
         await page.FillAndSubmitAsync("For example team", "archive");
         await page.WaitForTextAsync("'archive' is not a valid label");
         await page.Page.GetByLabel("For example team").FillAsync("pool=archive");
-        await page.Page.GetByLabel("Until").FillAsync("2099-01-01T12:00");
+        await page.Page.GetByLabel("Duration").SelectOptionAsync("Until a date");
+        await page.Page.GetByLabel("End time").FillAsync("2099-01-01T12:00");
         await Expect(page.FindByRole(AriaRole.Region, "In the next 24 hours")).ToContainTextAsync("to-archive");
         await page.AssertAllLayoutsAsync("pause");
         await page.FillAndSubmitAsync("Reason", "It is being moved");
