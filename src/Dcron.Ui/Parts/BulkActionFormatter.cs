@@ -22,11 +22,11 @@ internal static class BulkActionFormatter
         (kind, count) switch
         {
             (BulkKind.Run, 1) =>
-                "The job runs once, in addition to its schedule. If it is already running, its overlap policy applies: "
-                    + "by default, another copy starts.",
+                "The job runs once, in addition to its schedule. If it is already running, its overlap policy "
+                    + "applies: by default, another copy starts.",
             (BulkKind.Run, _) =>
-                "Each job runs once, in addition to its schedule. If it is already running, its overlap policy applies: "
-                    + "by default, another copy starts.",
+                "Each job runs once, in addition to its schedule. If it is already running, its overlap policy "
+                    + "applies: by default, another copy starts.",
             (BulkKind.Pause, 1) => "The job is not scheduled until you resume it. Running executions continue.",
             (BulkKind.Pause, _) => "These jobs are not scheduled until you resume them. Running executions continue.",
             (BulkKind.Resume, _) =>

@@ -16,18 +16,18 @@
     const title = e.closest('.mud-dialog')?.querySelector('.mud-dialog-title').textContent;
     const place = title ?? (e.closest('.bar, .rail, .sections') ? 'frame' : routeOf(location));
     if (!e.matches('a[href]:not(.skip)')) {
-      const key = generic(`${place}: ${e.closest('.year, .weekdays, .suggested')?.className ?? name}`);
+      const key = generic(`${place}: ${e.closest('.year, .weekdays, .suggested, .chip')?.className ?? name}`);
       if (e.matches('.zone')) return { name, key: 'zone', target: 'zone', kind: 'document' };
       return { name, key, target: key, kind: 'button' };
     }
     const url = urlOf(e);
-    const query = [...url.searchParams].map(([key, value]) => ['tab', 'state', 'outcome'].includes(key) ? value : key);
+    const query = [...url.searchParams].map(([key, value]) => ['tab', 'state'].includes(key) ? value : key);
     const shape = `${routeOf(url).replace(/^\/api\/executions.*/, 'output')}?${query.pop() ?? ''}`;
     const kind = e.matches('[download]') ? 'download' : e.matches('[target]') ? 'popup'
       : pathOf(url) === 'docs' ? 'document' : 'link';
     // Each job and execution is visited, because its controls depend on its state.
     const target = `${pathOf(url).split('.')[0]}?${tabOf(url)}`;
-    const label = e.matches('.mud-button-root, .windows a') ? generic(name) + shape : shape;
+    const label = e.matches('.mud-button-root, :is(.windows, .counts, .tallies) a') ? generic(name) : shape;
     return { name, key: `${place} > ${label}`, target, kind };
   }
 
