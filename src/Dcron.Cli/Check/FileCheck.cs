@@ -105,7 +105,8 @@ internal sealed class FileCheck(string? fileKind, Terminal terminal)
             ? isInCronD || CrontabReader.LooksLikeSystemCrontab(Encoding.UTF8.GetString(content))
             : fileKind == SystemCrontabKind;
         var isStandalone = fileKind == ContainerCrontabKind;
-        foreach (var note in CrontabReader.Validate(content, isRoots: true, isSystem, isStandalone: isStandalone))
+        var flavor = SystemCron.Detect().Flavor;
+        foreach (var note in CrontabReader.Validate(content, isRoots: true, isSystem, isStandalone, flavor))
             Problems.Add(new(name, note.LineNumber, note.Severity == CrontabSeverity.Error, note.Message));
     }
 

@@ -74,6 +74,10 @@ internal sealed class WatchedCrontabParser(
 
     private bool ReadLine(string line, ReadOnlySpan<byte> bytes, bool isTerminated)
     {
+        if (EnforcesCronSyntax && !isTerminated && line.Contains('\r'))
+            return ReportFileRejectingError(
+                "missing newline before EOF: a carriage return does not end a line; convert the file with mac2unix"
+            );
         if (EnforcesCronSyntax && !isTerminated)
             return ReportFileRejectingError("missing newline before EOF: end the last line with a line break");
         if (line[0] == '\uFEFF')
@@ -168,7 +172,7 @@ internal sealed class WatchedCrontabParser(
             Warn("the secret reference is passed as plain text: only root's crontabs can use secrets");
         var isMailVariable = name is CrontabLineEnvironment.MailToVariable or "MAILFROM";
         var expanded = isMailVariable ? MailVariables.Expand(value, file.Flavor) : value;
-        foreach (var mistake in CrontabMistakes.CheckVariable(name, expanded))
+        foreach (var mistake in CrontabMistakes.CheckVariable(name, expanded, isQuoted: written is ['"' or '\'', ..]))
             AddHint(mistake);
         var setsSender = name == "MAILFROM" && value.Length > 0 && !file.IsStandalone;
         AddDifferences(CronDifferences.CheckVariable(name, value, file));

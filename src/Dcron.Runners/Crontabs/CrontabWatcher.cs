@@ -198,24 +198,9 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
             .EnumerateFileSystemEntries(directory)
             .ToLookup(path => IsCrontabName(Path.GetFileName(path), kind));
         if (kind == PathKind.System && !settings.Flavor.AllowsAnyCronDFileName)
-            misnamedFiles.UnionWith(entries[false].Where(path => !IsBackupOrTemporaryFile(Path.GetFileName(path))));
+            misnamedFiles.UnionWith(entries[false].Where(path => !LeftoverFiles.IsLeftover(Path.GetFileName(path))));
         return entries[true];
     }
-
-    // Editors and package managers leave such files behind, and rely on cron to ignore them.
-    private static bool IsBackupOrTemporaryFile(string name) =>
-        name is ['.' or '#', ..] or [.., '~']
-        || name.Any(char.IsControl)
-        || Path.GetExtension(name).Split('-')[0]
-            is ".dpkg"
-                or ".ucf"
-                or ".rpmnew"
-                or ".rpmsave"
-                or ".bak"
-                or ".old"
-                or ".orig"
-                or ".disabled"
-                or ".tmp";
 
     private bool IsCrontabName(string name, PathKind kind)
     {
