@@ -54,7 +54,9 @@ public static partial class ConnectionStrings
         // Npgsql's form comes first, because some of its strings, such as "options=-c a=b;host=db", look like keywords.
         try
         {
-            return Validate(ParseNpgsql(text));
+            return Validate(
+                ParseNpgsql(text) ?? throw new FormatException("its syntax, a keyword or a value is not recognized")
+            );
         }
         catch (FormatException)
         {
@@ -64,7 +66,7 @@ public static partial class ConnectionStrings
         }
     }
 
-    private static NpgsqlConnectionStringBuilder ParseNpgsql(string text)
+    private static NpgsqlConnectionStringBuilder? ParseNpgsql(string text)
     {
         try
         {
@@ -72,7 +74,7 @@ public static partial class ConnectionStrings
         }
         catch (Exception e) when (e is ArgumentException or FormatException or KeyNotFoundException)
         {
-            throw new FormatException("its syntax, a keyword or a value is not recognized");
+            return null;
         }
     }
 

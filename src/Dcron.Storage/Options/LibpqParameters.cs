@@ -93,22 +93,31 @@ internal static class LibpqParameters
             throw new FormatException(
                 $"a parameter is unknown. Use only host, port, {string.Join(", ", NpgsqlKeywords.Keys)}"
             );
+        var translated = (key, value) switch
+        {
+            ("ssl", "true") => "require",
+            ("sslmode", _) => value.Replace("-", "", StringComparison.Ordinal),
+            ("require_auth", _) => TranslateAuthenticationMethods(value),
+            ("client_encoding", "auto") => "UTF8",
+            ("keepalives", "1") or ("load_balance_hosts", "random") => "true",
+            ("keepalives", "0") or ("load_balance_hosts", "disable") => "false",
+            _ => value,
+        };
+        if (!TrySet(settings, keyword, translated))
+            throw new FormatException($"the parameter '{key}' has an invalid value");
+    }
+
+    // Drops Npgsql's exception, which quotes the value.
+    private static bool TrySet(NpgsqlConnectionStringBuilder settings, string keyword, string value)
+    {
         try
         {
-            settings[keyword] = (key, value) switch
-            {
-                ("ssl", "true") => "require",
-                ("sslmode", _) => value.Replace("-", "", StringComparison.Ordinal),
-                ("require_auth", _) => TranslateAuthenticationMethods(value),
-                ("client_encoding", "auto") => "UTF8",
-                ("keepalives", "1") or ("load_balance_hosts", "random") => "true",
-                ("keepalives", "0") or ("load_balance_hosts", "disable") => "false",
-                _ => value,
-            };
+            settings[keyword] = value;
+            return true;
         }
         catch (ArgumentException)
         {
-            throw new FormatException($"the parameter '{key}' has an invalid value");
+            return false;
         }
     }
 
