@@ -59,6 +59,8 @@ public sealed class ChangeRun
 
     public Task Completion { get; }
 
+    public bool IsStopped => isStopped;
+
     public int StepCount => results.Length;
 
     /// <summary>The number of steps with a result. Stays below <see cref="StepCount"/> if the run is stopped.</summary>

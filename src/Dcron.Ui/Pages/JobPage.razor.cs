@@ -23,6 +23,7 @@ public sealed partial class JobPage
     private static readonly TimeSpan MaxAuditDelay = TimeSpan.FromSeconds(3);
 
     private JobView? job;
+    private MudMenu? moreMenu;
     private JobProblem? blocker;
     private ImmutableArray<JobId> pausedUpstreamJobs = [];
     private bool hasLoaded;
@@ -123,6 +124,19 @@ public sealed partial class JobPage
 
     private Task ShowRunDialogAsync() =>
         Dialogs.ShowAsync<RunDialog>($"Run {Name}", new DialogParameters<RunDialog> { { d => d.Job, job! } });
+
+    // A menu closes by itself only after its item's handler, which here waits for a dialog.
+    private async Task DeleteOutputAsync()
+    {
+        await moreMenu!.CloseMenuAsync();
+        await DeleteOutputDialog.ShowAsync(Dialogs, Navigation, ParsedJobId, null);
+    }
+
+    private async Task DeleteJobAsync()
+    {
+        await moreMenu!.CloseMenuAsync();
+        await ShowActionDialogAsync(BulkKind.Delete);
+    }
 
     private async Task ShowActionDialogAsync(BulkKind kind)
     {

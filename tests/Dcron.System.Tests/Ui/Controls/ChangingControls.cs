@@ -18,6 +18,7 @@ internal static class ChangingControls
             @"(Run|Pause|Resume|Edit|Delete) \d+ jobs?( now)?|Undo|Undo change",
             nameof(JobControlsSpec.Bulk_actions_change_only_the_listed_jobs)
         ),
+        ("Stop", "Stop", nameof(JobControlsSpec.Stop_leaves_the_remaining_jobs_of_a_bulk_action_alone)),
         ("Restore|Restore job", @"Restore \d+ jobs", nameof(JobControlsSpec.Restores_deleted_jobs)),
         ("Create job|Save", "", nameof(JobControlsSpec.Creates_edits_and_duplicates_a_job)),
         (@"Import \d+ jobs?", "", nameof(JobControlsSpec.Imports_a_crontab_with_its_zone_and_user)),

@@ -113,6 +113,52 @@ public sealed class JobControlsSpec(ProxiedNode node) : ControlsSpec(node)
         await AssertNoJobAsync("\"17m\"");
     }
 
+    [Theory]
+    [InlineData("Run now", "Run 260 jobs now", "Succeeded")]
+    [InlineData("Pause", "Pause 260 jobs", "\"state\":\"paused\"")]
+    public async Task Stop_leaves_the_remaining_jobs_of_a_bulk_action_alone(
+        string action,
+        string confirm,
+        string effect
+    )
+    {
+        // With the team's two jobs, these are four more than a bulk action sends at once.
+        await Node.PostAsync(
+            "jobs:apply",
+            Enumerable
+                .Range(0, 258)
+                .Select(i => new
+                {
+                    name = $"{Team}-{i}",
+                    schedule = "@manually",
+                    labels = new { team = Team },
+                    work = new { kind = "noop" },
+                })
+                .ToList()
+        );
+        await StartAsync(withLabel: true, "jobs");
+        await Expect(Ui.Page.Locator("main")).ToContainTextAsync("All 260");
+        await SelectAllAndClickAsync(action);
+        await Expect(FindButton(".mud-dialog", confirm)).ToBeEnabledAsync();
+
+        await Node.WithSuspendedPartitionsAsync(async () =>
+        {
+            await FindButton(".mud-dialog", confirm).ClickAsync();
+            await FindButton(".mud-dialog", "Stop").ClickAsync();
+            await FindButton(".mud-dialog", "Stopping").WaitForAsync();
+        });
+
+        var summary = await Ui.Page.Locator(".mud-dialog b:has-text('stopped with')").InnerTextAsync();
+        var done = int.Parse(summary.Split(' ')[0]);
+        Assert.EndsWith($"stopped with {260 - done} remaining", summary, StringComparison.Ordinal);
+        await TrueAsync("only the jobs that were sent have changed", async () =>
+            (await Node.GetAsync($"jobs?label=team%3D{Team}&limit=1000"))
+                .GetProperty("items")
+                .EnumerateArray()
+                .Count(job => job.GetRawText().Contains(effect, StringComparison.Ordinal)) == done
+        );
+    }
+
     [Fact]
     public async Task Restores_deleted_jobs()
     {
@@ -252,5 +298,6 @@ public sealed class JobControlsSpec(ProxiedNode node) : ControlsSpec(node)
     {
         await ClickAsync("More");
         await Ui.Page.Locator(".mud-popover-open").GetByText(item, new() { Exact = true }).ClickAsync();
+        await Expect(Ui.Page.Locator(".mud-popover-open .mud-menu-item")).ToHaveCountAsync(0);
     }
 }

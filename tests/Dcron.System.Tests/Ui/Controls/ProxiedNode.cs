@@ -3,10 +3,12 @@ using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Akka.Actor;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
 using Dcron.Node.Setup;
 using Dcron.Testing.Processes;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
 
 namespace Dcron.SystemTests.Ui.Controls;
@@ -80,6 +82,25 @@ public sealed class ProxiedNode : IAsyncLifetime
             answer => answer.Contains(text, StringComparison.Ordinal) == contains
         );
 
+    /// <summary>Keeps every command for a job waiting until the action has ended.</summary>
+    public async Task WithSuspendedPartitionsAsync(Func<Task> action)
+    {
+        var system = node!.Services.GetRequiredService<ActorSystem>();
+        var found = Enumerable
+            .Range(0, system.Settings.Config.GetInt("dcron.scheduler.partitions"))
+            .Select(index => system.ActorSelection($"/user/scheduler/*/actor/partition-{index}").ResolveOne(Patience));
+        var partitions = (await Task.WhenAll(found)).Cast<IInternalActorRef>().ToList();
+        partitions.ForEach(partition => partition.Suspend());
+        try
+        {
+            await action();
+        }
+        finally
+        {
+            partitions.ForEach(partition => partition.Resume());
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var part in new IAsyncDisposable?[] { browser, nginx, node }.OfType<IAsyncDisposable>())
@@ -123,6 +144,7 @@ public sealed class ProxiedNode : IAsyncLifetime
             {GetExample("hocon").Replace("example.org", publicHost, StringComparison.Ordinal)}
             {TestNode.ToleratesPauses}
             dcron.executor.allow.users = ["*"]
+            dcron.client.timeout = 2m
             dcron.node.drain-timeout = 100ms
             """
         );
