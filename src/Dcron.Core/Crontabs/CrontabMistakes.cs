@@ -20,6 +20,9 @@ internal static partial class CrontabMistakes
         var isSetting =
             name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailToVariable;
         var words = value.Split(' ', '\t');
+        // After a number, as in "30 #30 seconds" or "3# times", the sign cannot be part of a title.
+        if (words.Length > 1 && value.Split('#') is [var before, _, ..] && long.TryParse(before, out _))
+            return true;
         return words.Any(word =>
             word switch
             {

@@ -9,11 +9,11 @@ internal static partial class UnescapedPercent
 
     private static readonly string[] InputReaders = (
         "at batch bc cat crontab ed ftp lftp logger lp lpr mail mailx mariadb mongo mongosh msmtp mutt mysql nc ncat "
-        + "nsupdate psql read redis-cli s-nail sendmail sftp socat sqlite3 sqlplus ssmtp tee telnet wall write"
+        + "nsupdate psql read redis-cli s-nail sendmail sftp socat sqlite3 sqlplus ssmtp tee telnet wall write xargs"
     ).Split(' ');
 
     private static readonly string[] ProgramsWithoutInput = (
-        "cd chmod chown cp date df du echo expr find ln ls mkdir mv mysqldump pg_dump ping ping6 printf ps rsync scp "
+        "cd chmod chown cp date df du echo expr find ln ls mkdir mv mysqldump lvcreate lvextend lvresize pg_dump ping ping6 printf ps rsync scp "
         + "seq sleep stat test top touch wget"
     ).Split(' ');
 
@@ -41,20 +41,40 @@ internal static partial class UnescapedPercent
             return true;
         // Only the first program of a pipeline gets the input.
         var receivers = ListSeparatorPattern().Split(text).Select(one => SplitWords(one.Split('|')[0])).ToList();
-        if (receivers.TrueForAll(words => words is [] || ProgramsWithoutInput.Contains(words[0])))
+        if (receivers.TrueForAll(IgnoresInput) || ContinuesWord(text, lastWord, input))
             return true;
         if (receivers[^1] is [_] && !text.Contains('|') && lastWord.Length > 0)
             return false;
-        var isPercentage = lastWord is [.., >= '0' and <= '9'] and not [.., '&', _] && input[0] == ' ';
+        var isPercentage =
+            lastWord is [.., >= '0' and <= '9'] and not [.., '&', _] && input[0] == ' ' && !IsPort(lastWord);
         if (isPercentage || FormatPattern().IsMatch(input))
             return true;
         return !receivers.Exists(ReadsInput) && ContinuesCommand(lastWord, input);
     }
 
+    private static bool IgnoresInput(string[] words) =>
+        words is []
+        || ProgramsWithoutInput.Contains(words[0])
+        || (words is ["cat", [not ('-' or '>'), ..], ..] && !words.Contains("-") && !words.Contains("stdin"));
+
+    private static bool IsPort(string word) => int.TryParse(word, out var number) && number > 100;
+
+    // These shapes are mistakes even if the program reads its input.
+    private static bool ContinuesWord(string command, string lastWord, string input) =>
+        (lastWord.Contains("://", StringComparison.Ordinal) && UrlEscapePattern().IsMatch(input))
+        || (lastWord.Contains('/') && RestOfPathPattern().IsMatch(input))
+        || (
+            lastWord is [] or [.., '/']
+            && input is [not ('y' or 'n' or 'q') and var letter, '\n']
+            && char.IsAsciiLetter(letter)
+        )
+        || UnfinishedOptionPattern().IsMatch(command);
+
     private static bool ReadsInput(string[] words) =>
         words is [var program, ..]
         && (
             (Wrappers.Contains(program) ? words : [program]).Any(word => InputReaders.Contains(word))
+            || words is ["ssh", _]
             || Interpreters.Contains(words.LastOrDefault(word => !word.StartsWith('-')) ?? "")
             || words.Any(word => word is "-" or "@-" || word.EndsWith("stdin", StringComparison.Ordinal))
         );
@@ -112,6 +132,16 @@ internal static partial class UnescapedPercent
     // "+", "--format=", "log-", "log." or a password argument.
     [GeneratedRegex(@"[+=:,_]$|\w[-.]$|^-p.|(?i:pass(word)?=)", Options, Timeout.Infinite)]
     private static partial Regex UnfinishedWordPattern();
+
+    // A password option of a common client, or a mail subject that no recipient follows.
+    [GeneratedRegex(@"\b(redis-cli .*(?<= )-a|smbclient .*-U|mailx? -s) [^ ]+$", Options, Timeout.Infinite)]
+    private static partial Regex UnfinishedOptionPattern();
+
+    [GeneratedRegex("^[2-7][0-9A-Fa-f]", Options, Timeout.Infinite)]
+    private static partial Regex UrlEscapePattern();
+
+    [GeneratedRegex(@"^[\w-]+/[\w/-]+\.\w", Options, Timeout.Infinite)]
+    private static partial Regex RestOfPathPattern();
 
     // In the input, later signs are line breaks. Matches %{name}, %(name), %Y%m, %H:%M and %F.log.
     [GeneratedRegex(

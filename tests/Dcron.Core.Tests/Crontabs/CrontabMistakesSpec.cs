@@ -15,6 +15,8 @@ public sealed class CrontabMistakesSpec
     [InlineData("HOME=/hunter2 # remark\n@daily a", "inline comments are not supported")]
     [InlineData("RETRIES=3 # hunter2\n@daily a", "inline comments are not supported")]
     [InlineData("TOKEN=hunter2\t#rotated\n@daily a", "inline comments are not supported")]
+    [InlineData("DELAY=30 #30 hunter2\n@daily a", "inline comments are not supported")]
+    [InlineData("COUNT=3# hunter2\n@daily a", "inline comments are not supported")]
     [InlineData("PROXY= # hunter2\n@daily a", "inline comments are not supported")]
     [InlineData("COLOR=#fff ## hunter2\n@daily a", "inline comments are not supported")]
     [InlineData("0 0 9 * * 2-6 /opt/hunter2", "seems to have six")]

@@ -5,6 +5,16 @@ namespace Dcron.Core.Tests.Crontabs;
 public sealed class UnescapedPercentSpec
 {
     [Theory]
+    [InlineData("psql postgresql://u:p%40ss@db/x -f /x.sql")]
+    [InlineData("cat /x | ts %T >> /var/log/x")]
+    [InlineData("cat /x | cronolog /var/log/%Y/x.log")]
+    [InlineData("mysql -e status > /b/%F")]
+    [InlineData("mail -s 100%done ops < /tmp/x")]
+    [InlineData("redis-cli -a abc%def save")]
+    [InlineData("/opt/job --pattern %Y")]
+    [InlineData("lvextend -l +100%FREE vg/lv")]
+    [InlineData("smbclient //h/s -c ls -U user%secret")]
+    [InlineData("/opt/50%off/run.sh")]
     [InlineData("find /srv -printf %p")]
     [InlineData("curl -w %{http_code} https://example.org")]
     [InlineData("cd /srv && git log --format=%h")]
@@ -40,6 +50,9 @@ public sealed class UnescapedPercentSpec
     }
 
     [Theory]
+    [InlineData("ssh h%ls /tmp")]
+    [InlineData("xargs rm%/tmp/a")]
+    [InlineData("nc localhost 2003% metric 1")]
     [InlineData("mail -s \"It's late\" ops%Hello,%%it's 100\\% done (really).%")]
     [InlineData("mail -s report ops %I ran it with -v > /tmp/log")]
     [InlineData("/usr/sbin/sendmail -t%To: ops@example.org%%a")]
