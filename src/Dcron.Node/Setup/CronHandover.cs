@@ -50,6 +50,8 @@ internal sealed class CronHandover(SystemdMachine machine)
     public async Task StartCronAsync(string unit, CancellationToken cancel)
     {
         await machine.RunSystemctlAsync(cancel, ["unmask", unit]);
+        if ((await machine.GetUnitPropertiesAsync(unit))["LoadState"].Contains("not-found"))
+            throw new IOException($"{unit} is not installed, so nothing would run the crontabs. Install cron again.");
         var state = await GetStateAsync(unit);
         if (state == "active")
             return;

@@ -23,7 +23,12 @@ internal static class CronPreview
             Flavor = cron.Flavor,
         };
         using var watcher = new CrontabWatcher(settings, "preview", ServiceUnit.DataDir, clock);
-        List<string> found = [.. await watcher.PreviewAsync(cancel), .. FindDaemonSettings()];
+        List<string> found =
+        [
+            .. await watcher.PreviewAsync(cancel),
+            .. FindDaemonSettings(),
+            .. FindServiceOverrides("/"),
+        ];
         await output.WriteLineAsync(
             found.Count == 0
                 ? $"Found no differences from {cron.Flavor.DisplayName} in /etc/crontab, /etc/cron.d and {cron.SpoolDirectory}."
@@ -32,6 +37,15 @@ internal static class CronPreview
         foreach (var finding in found)
             await output.WriteLineAsync($"  {finding}");
     }
+
+    /// <summary>Jobs inherit the umask, priority, limits and variables that these files give cron.</summary>
+    internal static IEnumerable<string> FindServiceOverrides(string root) =>
+        from parent in (string[])["etc/systemd/system", "etc/systemd/system.control"]
+        from unit in (string[])["cron", "crond", "cronie"]
+        let directory = Path.Join(root, parent, $"{unit}.service.d")
+        where Directory.Exists(directory)
+        from path in Directory.GetFiles(directory, "*.conf").Order(StringComparer.Ordinal)
+        select $"{path}: this override of cron's service has no effect; copy what jobs need with 'systemctl edit dcrond'";
 
     // Debian ships READ_ENV, which only its init script reads.
     private static IEnumerable<string> FindDaemonSettings() =>

@@ -127,6 +127,32 @@ public sealed class SystemdServiceSpec : IDisposable
     }
 
     [Fact]
+    public void The_preview_names_the_overrides_of_the_cron_service()
+    {
+        files.Write("root/etc/systemd/system/crond.service.d/override.conf", "[Service]\nUMask=0077\n");
+        files.Write("root/etc/systemd/system/other.service.d/override.conf", "");
+
+        var named = Assert.Single(CronPreview.FindServiceOverrides(machine.FileSystemRoot));
+
+        Assert.Contains("/crond.service.d/override.conf: ", named, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Uninstall_keeps_the_node_running_until_a_removed_cron_is_installed_again()
+    {
+        await InstallAsync();
+        machine.Units["crond.service"] = "LoadState=not-found";
+
+        var refusal = await Assert.ThrowsAsync<StartException>(UninstallAsync);
+        Assert.Contains("Install cron again", refusal.Message, StringComparison.Ordinal);
+        Assert.True(machine.RunsCrontabs);
+
+        machine.Units.Clear();
+        await UninstallAsync();
+        Assert.True(machine is { IsCronRunning: true, IsNodeRunning: false });
+    }
+
+    [Fact]
     public async Task Uninstall_keeps_the_programs_of_a_running_shim()
     {
         await InstallAsync();
