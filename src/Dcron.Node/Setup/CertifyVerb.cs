@@ -102,11 +102,20 @@ internal static class CertifyVerb
             using var key = File.Exists(file)
                 ? TrustException.ReadFile(file, Pem.ReadPrivateKey)
                 : CertificateAuthority.NewKey();
-            var identity = new NodeIdentity(NodeIdentity.ExternalClusterId, node.Split('.')[0], roles);
+            // A renewal without --executor must not let an executor receive tokens.
+            var kept = roles.IsEmpty && File.Exists(file) ? TrustException.ReadFile(file, ReadRoles) : roles;
+            var identity = new NodeIdentity(NodeIdentity.ExternalClusterId, node.Split('.')[0], kept);
             var publicKey = new PublicKey(key);
             using var certificate = authority.Issue(publicKey, identity, [node, .. more], now, CertificateLifetime);
             return Pem.ExportWithKey(certificate, key);
         }
+    }
+
+    private static ImmutableArray<string> ReadRoles(string pem)
+    {
+        var certificates = new X509Certificate2Collection();
+        certificates.ImportFromPem(pem);
+        return certificates is [var own, ..] && NodeIdentity.FromCertificate(own) is { } node ? [.. node.Roles] : [];
     }
 
     private static void ValidateArguments(string folder, string[] nodes, string[] more)

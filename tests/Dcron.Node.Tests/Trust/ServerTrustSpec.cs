@@ -55,6 +55,8 @@ public sealed class ServerTrustSpec
     {
         using var deployment = new Deployment("compose");
         await deployment.CertifyAsync(arguments.Split(' '));
+        // The renewal omits the option.
+        await deployment.CertifyAsync(arguments.Split(' ')[0]);
         var shown = Pem.ReadCertificateWithKey(await File.ReadAllTextAsync(deployment.PathOf("certificates/a.pem")));
         var trust = new ServerTrust(new Uri("https://localhost"), null, NullTerminal);
 
