@@ -90,6 +90,9 @@ internal sealed class JobListViewModel(IJobProjection jobs, JobSummaries summari
         effectiveQuery = Query;
         if (Query.State == FailingStateName)
             effectiveQuery = Query with { State = null, ExtraFilter = job => failing.Contains(job.Definition.Name) };
+        // A paused job can still be running, which its state does not say.
+        else if (Query.State == "running")
+            effectiveQuery = Query with { State = null, ExtraFilter = job => job.IsRunning };
         else if (Query is { Sort: JobSort.Name, Descending: false } && failing.Count > 0)
             effectiveQuery = Query with { PinnedJobs = failing };
         modelAtLastReorder = jobs.Current;

@@ -10,12 +10,11 @@ namespace Dcron.Ui.Now;
 internal sealed record JobSummary(
     JobsHealth Health,
     CurrentActivity Activity,
-    IReadOnlyDictionary<string, int> JobCountByState,
+    int RunningCount,
+    int PausedCount,
     IReadOnlyList<JobView> RecoveredJobs
 )
 {
-    public int PausedCount => JobCountByState.GetValueOrDefault("paused");
-
     public IReadOnlySet<JobId> FailingJobNames { get; } =
         Health.FailingJobs.Select(one => one.Job.Definition.Name).ToHashSet();
 
@@ -75,6 +74,12 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
         );
         var view = CurrentActivity.Create(jobs, label is null ? model.OpenExecutionsOfDeletedJobs : [], now);
         var health = JobsHealth.Evaluate(jobs, blockers);
-        return new JobSummary(health, view, jobs.CountBy(job => job.State).ToDictionary(), [.. recovered]);
+        return new JobSummary(
+            health,
+            view,
+            jobs.Count(job => job.IsRunning),
+            jobs.Count(job => job.State == "paused"),
+            [.. recovered]
+        );
     }
 }

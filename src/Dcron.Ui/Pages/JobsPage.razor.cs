@@ -36,12 +36,11 @@ public sealed partial class JobsPage
         get
         {
             var summary = Summaries.GetSummary(jobList.Query.Label);
-            var running = summary.JobCountByState.GetValueOrDefault("running");
             return
             [
                 (null, summary.Health.TotalCount),
                 (JobListViewModel.FailingStateName, summary.FailingJobNames.Count),
-                ("running", running),
+                ("running", summary.RunningCount),
                 ("paused", summary.PausedCount),
             ];
         }

@@ -113,8 +113,8 @@
   document.addEventListener('click', e => { if (e.target.closest('a.skip:not(.badge)')) setTimeout(() => document.getElementById('main').focus()); });
 
   // The label filter in the URL applies to every page, so links inherit it. A link's own label replaces the filter, and
-  // an empty label clears it.
-  document.addEventListener('click', e => {
+  // an empty label clears it. The middle button and the context menu open a link in a new tab.
+  for (const type of ['click', 'auxclick', 'contextmenu']) document.addEventListener(type, e => {
     const link = e.target.closest('a[href]:not([download], [target])');
     if (link?.origin !== location.origin) return;
     const [written, url] = [link.getAttribute('href'), new URL(link.href)];

@@ -51,6 +51,7 @@ public sealed class JobControlsSpec(ProxiedNode node) : ControlsSpec(node)
         {
             await FindButton(".mud-dialog", "Run").ClickAsync();
             await Ui.WaitForTextAsync("is still running or queued");
+            await Expect(Ui.Page.Locator(".mud-dialog p.wrong")).ToContainTextAsync($"{First}.");
             await force.CheckAsync();
             await Ui.WaitForTextAsync("another copy starts");
         }
@@ -66,6 +67,32 @@ public sealed class JobControlsSpec(ProxiedNode node) : ControlsSpec(node)
             }
         );
         await Node.UntilAsync($"executions?job={First}&outcome=cancelled", First, overlap == "replace");
+    }
+
+    [Fact]
+    public async Task The_running_filter_lists_a_paused_job_that_still_runs()
+    {
+        await StartAsync(withLabel: true, "jobs", "sleep 600");
+        await Node.PostAsync($"jobs/{First}/run");
+        await Node.UntilAsync($"jobs/{First}", "\"state\":\"running\"");
+        await Node.PostAsync($"jobs/{First}/pause");
+        await Ui.FindByRole(AriaRole.Link, "Paused 1").WaitForAsync();
+
+        await Ui.FindByRole(AriaRole.Link, "Running 1").ClickAsync();
+        await Expect(Ui.Page.Locator("tr.job")).ToHaveCountAsync(1);
+        await Expect(Ui.Page.Locator("tr.job")).ToContainTextAsync(First);
+    }
+
+    [Fact]
+    public async Task A_link_that_opens_in_a_new_tab_keeps_the_label()
+    {
+        await StartAsync(withLabel: true, "jobs");
+
+        var tab = await Ui.Page.Context.RunAndWaitForPageAsync(() =>
+            Ui.FindByRole(AriaRole.Link, "Pause many").ClickAsync(new() { Button = MouseButton.Middle })
+        );
+
+        await Expect(tab.Locator("main")).ToContainTextAsync($"Pause team={Team}");
     }
 
     [Fact]
