@@ -54,6 +54,7 @@ public sealed class ConnectionStringsSpec
     [InlineData("hunter", "not recognized")]
     [InlineData("jdbc:postgresql://u:hunter@db/d?ssl=true", "not recognized")]
     [InlineData("postgres://u:1/hunter@db/d", "percent-encoded")]
+    [InlineData("postgres://db:1?password=x@hunter", "percent-encoded")]
     [InlineData("postgres://u:hunter/d", "a port is not a number")]
     [InlineData("postgres://db/d?password=x&hunter", "has no '='")]
     [InlineData("postgres://db/d?sslmode=hunter", "'sslmode' has an invalid value")]

@@ -26,6 +26,9 @@ internal static partial class LibpqSyntax
         // An unencoded slash ends the authority early, and would make the rest of the password the database's name.
         if (Part("database").Contains('@'))
             throw new FormatException("a '/' in the password and an '@' in the database name must be percent-encoded");
+        // In a URL without a path, an '@' in a parameter would make the rest of that value the host.
+        if ($"{Part("user")}:{Part("password")}".Split('?', 2) is [_, var query] && query.Contains('='))
+            throw new FormatException("a '?' in the password and an '@' in a parameter must be percent-encoded");
         var servers = Part("servers").Split(',').Select(SplitPort).ToList();
         List<(string Key, string Value)> parameters =
         [
