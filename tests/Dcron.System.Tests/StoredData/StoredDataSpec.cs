@@ -22,6 +22,7 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
         await using var store = await ArchivedStore.StartAsync(kind, postgres);
         await store.UnpackAsync(Path.Combine(SourceDirectory(), format, kind + ".zip"));
         var stored = await StoredAnswers.ReadAsync(store.ResponsesFile);
+        var interrupted = FindInterruptedExecutions(store);
         var ports = FreePorts.Next(2);
         var hasFormat2 = format != "1";
         var hasFormat3 = format is not ("1" or "2");
@@ -78,7 +79,7 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
             await AssertAllDataPresentAsync(node, stored, names);
             if (hasFormat2)
                 await StoredFeatures.AssertPreservedAsync(node, store);
-            await AssertPendingWorkFinishesAsync(node);
+            await AssertPendingWorkFinishesAsync(node, interrupted);
             if (!hasFormat3)
                 return;
             await StoredFormat3.AssertPreservedAsync(node);
@@ -98,8 +99,17 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
         );
     }
 
+    // The archived start ledger has their start, but no end.
+    private static HashSet<string> FindInterruptedExecutions(ArchivedStore store)
+    {
+        var idsByKind = File.ReadLines(Path.Combine(store.DataDir, StoredJobs.Node + ".starts"))
+            .Select(line => line.Split('\t', '/'))
+            .ToLookup(fields => fields[0], fields => fields.ElementAtOrDefault(1) ?? "");
+        return [.. idsByKind["S"].Except(idsByKind["E"])];
+    }
+
     // Each execution that was unfinished at the kill ends exactly once, even after another restart.
-    private static async Task AssertPendingWorkFinishesAsync(TestNode node)
+    private static async Task AssertPendingWorkFinishesAsync(TestNode node, HashSet<string> interrupted)
     {
         await Until.TrueAsync(
             "all that was open has ended",
@@ -126,7 +136,9 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
         // A run that was planned but never reached the executor has become a misfire.
         Assert.All(dependents, run =>
             Assert.Matches(
-                "^(Succeeded |Skipped misfire: it never reached)",
+                interrupted.Contains($"{run.GetProperty("id")}")
+                    ? "^Lost "
+                    : "^(Succeeded |Skipped misfire: it never reached)",
                 $"{run.GetProperty("outcome")} {run.GetProperty("reason")}"
             )
         );
