@@ -22,7 +22,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
     private MachineTimeZone? zone;
     private CronLock? cronLock;
     private long scanCount;
-    private int maxProblemsPerFile = 10;
+    private int maxProblemsPerFile = TrackedCrontab.DefaultMaxProblems;
     private bool hasCheckedRebootMarker;
     private List<string> lastProblems = [];
     private WatchedCrontabs? lastScanResult;

@@ -8,6 +8,8 @@ internal sealed class TrackedCrontab(
     TimeProvider clock
 )
 {
+    public const int DefaultMaxProblems = 10;
+
     // With one scan per second, DebounceDelay ends at the next scan and PartialFileDebounceDelay at the third scan.
     private static readonly TimeSpan DebounceDelay = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan PartialFileDebounceDelay = TimeSpan.FromSeconds(2.5);
