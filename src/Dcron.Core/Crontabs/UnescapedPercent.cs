@@ -74,7 +74,7 @@ internal static partial class UnescapedPercent
         words is [var program, ..]
         && (
             (Wrappers.Contains(program) ? words : [program]).Any(word => InputReaders.Contains(word))
-            || words is ["ssh", _]
+            || (words is ["ssh", var host] && !host.Contains(':'))
             || Interpreters.Contains(words.LastOrDefault(word => !word.StartsWith('-')) ?? "")
             || words.Any(word => word is "-" or "@-" || word.EndsWith("stdin", StringComparison.Ordinal))
         );
