@@ -57,7 +57,8 @@ internal sealed record CrontabSnapshot(FileStatus? EntryStatus, FileStatus? Targ
         {
             const UnixFileMode optional = UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
             if ((TargetStatus.Permissions & ~optional) != UnixFileMode.UserRead)
-                return $"cronie ignores a file of mode {Convert.ToString((int)TargetStatus.Permissions, 8)}; run chmod {(file.OwnerAccount is null ? "644" : "600")} on it";
+                return $"cronie ignores a file of mode {Convert.ToString((int)TargetStatus.Permissions, 8)}; "
+                    + $"run chmod {(file.OwnerAccount is null ? "644" : "600")} on it";
             if (file.OwnerAccount is null)
                 return null;
         }

@@ -25,7 +25,7 @@ public sealed class ConnectionLimit(Func<int, int> share, Action<int>? onFull = 
     public Slot? TryAdmit(Socket socket, Action? evict = null)
     {
         var fileLimit = GetFileLimit();
-        // The kernel assigns the lowest free descriptor, so a high one proves that few are left, whoever holds them.
+        // The kernel assigns the lowest free descriptor, so a high one proves that few are left in the process.
         var isExhausted = socket.SafeHandle.DangerousGetHandle() >= fileLimit - DescriptorsLeftFree;
         Action? evictOlder = null;
         Slot? slot = null;
