@@ -8,18 +8,6 @@ internal static class CronDifferences
 {
     private const int LastHourOfClockChanges = 3;
 
-    private static readonly string[] CronMacros =
-    [
-        "@reboot",
-        "@yearly",
-        "@annually",
-        "@monthly",
-        "@weekly",
-        "@daily",
-        "@midnight",
-        "@hourly",
-    ];
-
     public static IEnumerable<string> CheckVariable(string name, string value, WatchedFile file)
     {
         if (value.Length == 0)
@@ -66,7 +54,10 @@ internal static class CronDifferences
 
     private static bool IsRejectedByCron(string line, CrontabEntry entry, WatchedFile file)
     {
-        if (entry.TimeFields?.Any(field => field[0] == 'H') ?? !CronMacros.Contains(entry.Schedule))
+        if (
+            entry.TimeFields?.Any(field => field[0] == 'H')
+            ?? !CrontabExportRules.StandardMacros.Contains(entry.Schedule)
+        )
             return true;
         return file.Flavor.HasCronieSyntax
             ? entry.Flags is not (CrontabFlags.None or CrontabFlags.MailOnlyOnFailure)

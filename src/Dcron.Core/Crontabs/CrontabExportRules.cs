@@ -23,7 +23,7 @@ internal static class CrontabExportRules
     ];
 
     /// <summary>The macros that every cron supports.</summary>
-    private static readonly string[] StandardMacros =
+    public static readonly string[] StandardMacros =
     [
         "@reboot",
         "@yearly",
