@@ -143,10 +143,12 @@ public sealed class JobControlsSpec(ProxiedNode node) : ControlsSpec(node)
     [Theory]
     [InlineData("Run now", "Run 260 jobs now", "Succeeded")]
     [InlineData("Pause", "Pause 260 jobs", "\"state\":\"paused\"")]
+    [InlineData("Pause", "Pause 260 jobs", "\"state\":\"paused\"", true)]
     public async Task Stop_leaves_the_remaining_jobs_of_a_bulk_action_alone(
         string action,
         string confirm,
-        string effect
+        string effect,
+        bool isOnChangesPage = false
     )
     {
         // With the team's two jobs, these are four more than a bulk action sends at once.
@@ -168,11 +170,13 @@ public sealed class JobControlsSpec(ProxiedNode node) : ControlsSpec(node)
         await SelectAllAndClickAsync(action);
         await Expect(FindButton(".mud-dialog", confirm)).ToBeEnabledAsync();
 
+        await using var changes = isOnChangesPage ? await Node.OpenAsync("changes") : null;
+        var controls = changes?.Page.Locator("main") ?? Ui.Page.Locator(".mud-dialog");
         await Node.WithSuspendedPartitionsAsync(async () =>
         {
             await FindButton(".mud-dialog", confirm).ClickAsync();
-            await FindButton(".mud-dialog", "Stop").ClickAsync();
-            await FindButton(".mud-dialog", "Stopping").WaitForAsync();
+            await controls.GetByRole(AriaRole.Button, new() { Name = "Stop", Exact = true }).ClickAsync();
+            await controls.GetByRole(AriaRole.Button, new() { Name = "Stopping" }).WaitForAsync();
         });
 
         var summary = await Ui.Page.Locator(".mud-dialog b:has-text('stopped with')").InnerTextAsync();
