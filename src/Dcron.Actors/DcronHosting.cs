@@ -103,7 +103,15 @@ public static class DcronHosting
                 Action<Update> publish = update =>
                     mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
                 var props = Props.Create(() => new WatchdogActor(clock, isSpokesman, publish));
-                system.ActorOf(props, ClusterPeers.WatchdogName);
+                var watchdog = system.ActorOf(props, ClusterPeers.WatchdogName);
+                // A leaving node gets no more heartbeats, which is no reason for an alarm.
+                CoordinatedShutdown
+                    .Get(system)
+                    .AddTask(CoordinatedShutdown.PhaseClusterLeave, "stop-watchdog", () =>
+                    {
+                        system.Stop(watchdog);
+                        return Task.FromResult(Akka.Done.Instance);
+                    });
             }
         );
 
