@@ -231,7 +231,10 @@ internal sealed class LocalPlanner
         {
             if (known.TryGetValue(job.Name, out var line))
                 return line with { Job = job };
-            return new DeclaredLine(job, Now, inherited.GetValueOrDefault(job.Name));
+            return new DeclaredLine(job, inChargeSince, inherited.GetValueOrDefault(job.Name))
+            {
+                IsSinceCronStopped = inChargeSince < Now,
+            };
         }
     }
 

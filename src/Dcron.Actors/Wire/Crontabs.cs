@@ -68,7 +68,10 @@ internal static partial class WireMapper
         };
 
     private static DeclaredLine ToCore(Proto.DeclaredLine line) =>
-        new(line.Job.ToCore(), ToInstant(line.Since), line.Pause?.ToCore());
+        new(line.Job.ToCore(), ToInstant(line.Since), line.Pause?.ToCore())
+        {
+            IsSinceCronStopped = line.IsSinceCronStopped,
+        };
 
     private static DuplicateLine ToCore(Proto.DuplicateLine line) => new(ToJobId(line.Job), ToJobId(line.Of));
 

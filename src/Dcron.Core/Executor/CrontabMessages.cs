@@ -43,7 +43,11 @@ public sealed record CrontabDeclaration(string Host, ImmutableArray<DeclaredLine
 /// <param name="Since">The node reports no due times before this time.</param>
 /// <param name="Pause">The line's pause on the node. A new job inherits it, so that neither an empty store nor a
 /// renamed file resumes the line.</param>
-public sealed record DeclaredLine(JobDefinition Job, DateTimeOffset Since, Pause? Pause = null);
+public sealed record DeclaredLine(JobDefinition Job, DateTimeOffset Since, Pause? Pause = null)
+{
+    /// <summary>True if cron ran the line until <see cref="Since"/>, and nothing has run it after that.</summary>
+    public bool IsSinceCronStopped { get; init; }
+}
 
 /// <summary>Scheduler to executor: the answer to the <see cref="CrontabReport"/> with this number.</summary>
 public sealed record CrontabOrders(long Term, Incarnation To, long Number) : ExecutorMessage

@@ -23,6 +23,24 @@ public sealed class RenamedLinesSpec : IDisposable
     public void Dispose() => world.Dispose();
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_due_time_during_the_swap_with_cron_runs_and_a_rename_does_not_repeat_it(bool isOnce)
+    {
+        var (before, after) = Lines(isOnce, isOnce);
+        world.Run(11);
+        world.CronStoppedAt = world.Now;
+        world.Run(11);
+        var a = world.AddMachine("a", before);
+        world.Run(4);
+        a.WriteCrontab(after);
+        world.Run(8);
+
+        Assert.Equal([20], world.GetStartedSeconds(before.IdOn("a")));
+        Assert.Equal([30], world.GetStartedSeconds(after.IdOn("a")));
+    }
+
+    [Theory]
     [MemberData(nameof(Changes))]
     public void The_new_job_inherits_a_pause_and_can_be_resumed(bool wasOnce, bool isOnce, string node)
     {

@@ -52,11 +52,11 @@ replaces_cron() {
 
 nothing_is_setgid() { dpkg-statoverride --list /usr/bin/crontab && ! find -L /usr/bin/crontab /usr/lib/dcron -perm /6000 | grep .; }
 
-# A minute begins after apt has removed cron, and before it configures dcron-cron.
+# apt stops cron just as a minute begins, when only its log shows whether it has started that minute's lines.
 replaces_cron_slowly() {
   install /dev/fd/0 /root/slow-dpkg <<'END'
 #!/bin/sh
-case $* in *--configure*) [ ! -e /usr/sbin/cron ] && mkdir /root/slowed && sleep $((61 - $(date +%-S))) ;; esac
+case $* in *--remove*) until [ "$(date +%S)" = 00 ]; do sleep 0.05; done ;; esac
 exec dpkg "$@"
 END
   has_begun cron-job cron-daemon && replaces_cron -o Dir::Bin::dpkg=/root/slow-dpkg

@@ -3,6 +3,9 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Synchronizes the jobs of watched crontab lines with their nodes' reports.</summary>
 internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 {
+    // After this time, a missing job no longer proves that its line has not run since cron stopped.
+    private static readonly TimeSpan MaxCronSwapDuration = TimeSpan.FromMinutes(3);
+
     private static readonly TimeSpan DeclarationTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan AbsentNodeRetention = TimeSpan.FromDays(7);
@@ -233,10 +236,15 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             .GetNodesWithLine(onceLine.Name)
             .Select(node => (Node: node, Line: node.LinesInPartition[onceLine.Name]))
             .ToList();
+        var catchesUp = declared.TrueForAll(one =>
+            one.Line.IsSinceCronStopped
+            && one.Line.Since <= round.Now
+            && round.Now - one.Line.Since < MaxCronSwapDuration
+        );
         var since = declared
             .Select(one => one.Line.Since)
             .Where(at => at < round.Now + MisfirePolicy.MisfireThreshold)
-            .Append(round.Now)
+            .Append(catchesUp ? round.Now - MaxCronSwapDuration : round.Now)
             .Max();
         var pauses = declared.Select(one => GetOwnPause(round, one.Node, one.Line));
         round.SaveCrontabLineJob(onceLine, since, pauses.FirstOrDefault(pause => pause is not null));

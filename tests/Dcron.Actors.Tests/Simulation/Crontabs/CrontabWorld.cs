@@ -57,6 +57,8 @@ internal sealed class CrontabWorld : IDisposable
                 .Select(id => (int)(id.Due - Origin).TotalSeconds),
         ];
 
+    public DateTimeOffset? CronStoppedAt { get; set; }
+
     public Machine AddMachine(string name, params Line[] lines) => AddMachine(name, isOnline: true, lines);
 
     public Machine AddMachine(string name, bool isOnline, params Line[] lines)

@@ -228,6 +228,7 @@ internal sealed class Machine(string name, CrontabWorld world)
     {
         var scan = new WatchedCrontabs([.. Lines.Select(line => line.ToWatchedLine(name))], [])
         {
+            CronStoppedAt = world.CronStoppedAt,
             RebootJobsToStart =
             [
                 .. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name)),
