@@ -4,7 +4,7 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors;
 
-/// <summary>Shortens the <see cref="ShutdownDrain"/> of an actor system's executor, for reasons that only the process
+/// <summary>Shortens or extends the <see cref="ShutdownDrain"/> of an actor system's executor, for reasons that only the process
 /// knows.</summary>
 public static class ExecutorShutdown
 {
@@ -28,13 +28,8 @@ public static class ExecutorShutdown
         var executor = SelectExecutor(system);
         Task drained = executor.Ask<WorkStopped>(isRestart ? StopWork.ForRestart : StopWork.Instance);
         await drained.WaitAsync(DrainGracePeriod, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var asked = executor.Ask<NodeAttempts>(new AskAttempts(int.MaxValue), TimeSpan.FromMinutes(1));
-        await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // Exclude per-node lines, which belong to another actor system.
-        var lines = (crontabs?.UnfinishedLocalAttempts ?? []).Select(line => line.Id).ToHashSet();
-        if (!asked.IsCompletedSuccessfully)
-            return;
-        if ((await asked).Items.Any(one => one.State == AttemptState.Running && !lines.Contains(one.Id)))
+        if (await ListRunningAttemptsAsync(executor, crontabs) is not [])
             return;
         _ = CoordinatedShutdown.Get(system).Run(GetShutdownReason(isRestart), CoordinatedShutdown.PhaseServiceUnbind);
     }
@@ -59,6 +54,34 @@ public static class ExecutorShutdown
                 return;
             SelectExecutor(system).Tell(order);
         }
+    }
+
+    /// <summary>Starts the drain, and waits for the attempts that are running now, however long they take.</summary>
+    /// <param name="excluded">The per-node lines, if they can continue without the node.</param>
+    public static async Task WaitForRunningAttemptsAsync(ActorSystem system, NodeCrontabs? excluded, TimeProvider clock)
+    {
+        var executor = SelectExecutor(system);
+        executor.Tell(StopWork.Instance, ActorRefs.Nobody);
+        var awaited = await ListRunningAttemptsAsync(executor, excluded) ?? [];
+        while (awaited.Count > 0)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), clock);
+            awaited = [.. awaited.Intersect(await ListRunningAttemptsAsync(executor, excluded) ?? [])];
+        }
+    }
+
+    /// <returns>Null if the executor does not respond.</returns>
+    private static async Task<List<AttemptId>?> ListRunningAttemptsAsync(
+        ActorSelection executor,
+        NodeCrontabs? excluded
+    )
+    {
+        var asked = executor.Ask<NodeAttempts>(new AskAttempts(int.MaxValue), TimeSpan.FromMinutes(1));
+        await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!asked.IsCompletedSuccessfully)
+            return null;
+        var running = (await asked).Items.Where(one => one.State == AttemptState.Running).Select(one => one.Id);
+        return [.. running.Except((excluded?.UnfinishedLocalAttempts ?? []).Select(line => line.Id))];
     }
 
     private static CoordinatedShutdown.Reason GetShutdownReason(bool isRestart) =>

@@ -1,11 +1,13 @@
 using Akka.Actor;
 using Dcron.Actors;
 using Dcron.Actors.Membership;
+using Dcron.Core.Health;
 using Dcron.Node.Configuration;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hosting;
 using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
+using Dcron.Runners.Crontabs;
 using Dcron.Runners.Shell.Shim;
 using Dcron.Storage;
 using Serilog.Extensions.Logging;
@@ -346,7 +348,7 @@ internal sealed class NodeLifecycle(
         {
             if (config.HasRole(NodeRoles.Executor) && BlocksStartsAtSignal(config))
                 ExecutorShutdown.BlockStarts(system);
-            lifetime.StopApplication();
+            _ = StopAfterUninstallWaitAsync();
         });
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
@@ -363,10 +365,25 @@ internal sealed class NodeLifecycle(
         using var stopTimeout = new CancellationTokenSource(drainTimeout, TimeProvider.System);
         await host.StopAsync(stopTimeout.Token);
         return (shutdown.ShutdownReason, cause.Reason, await revocation);
+
+        // The API stays up during the wait, so that an operator can kill a job that never ends.
+        async Task StopAfterUninstallWaitAsync()
+        {
+            if (config.Crontabs.SpoolDirectory is not null && File.Exists(CronHandoverFiles.Uninstalling))
+                await ExecutorShutdown.WaitForRunningAttemptsAsync(
+                    system,
+                    config.ActorSettings.IsAdoptionEnabled ? crontabs : null,
+                    TimeProvider.System
+                );
+            lifetime.StopApplication();
+        }
     }
 
     private static async Task<bool> IsStoreFailingAsync(IHost host)
     {
+        // An etcd without a quorum does not fail the probe in time.
+        if (host.Services.GetService<StoreHealth>()?.LatestStatus is { IsCritical: true })
+            return true;
         using var timeout = new CancellationTokenSource(StoreProbeTimeout, TimeProvider.System);
         var looking = host.Services.GetRequiredService<OutageProbe>().CheckAsync(timeout.Token);
         await ((Task)looking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

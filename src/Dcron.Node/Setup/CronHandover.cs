@@ -76,12 +76,25 @@ internal sealed class CronHandover(SystemdMachine machine)
         }
     }
 
-    /// <summary>Stops the node, which leaves its running crontab lines behind.</summary>
+    /// <summary>Stops the node, which leaves its per-node lines running and waits for its other attempts.</summary>
     public async Task StopNodeAsync(CancellationToken cancel)
     {
-        await File.WriteAllTextAsync(requestFile, "", cancel);
+        string[] requests = [requestFile, machine.ResolvePath(CronHandoverFiles.Uninstalling)];
+        foreach (var request in requests)
+            await File.WriteAllTextAsync(request, "", cancel);
+        // A signal has no timeout, unlike 'systemctl stop'. A node that still has the lock hangs, and would ignore it.
+        if (
+            await GetStateAsync(ServiceUnit.Name) == "active"
+            && await machine.WaitUntilAsync(() => LockFileSize > 0 || IsLockFree(), LockTimeoutSeconds, cancel)
+        )
+        {
+            await machine.RunSystemctlAsync(cancel, ["kill", "--kill-who=main", ServiceUnit.Name]);
+            while (await GetStateAsync(ServiceUnit.Name) == "active")
+                await machine.WaitOneSecondAsync(cancel);
+        }
+
         await machine.RunSystemctlAsync(cancel, ["stop", ServiceUnit.Name]);
-        File.Delete(requestFile);
+        Array.ForEach(requests, File.Delete);
     }
 
     private async Task<string?> GetStateAsync(string unit) =>

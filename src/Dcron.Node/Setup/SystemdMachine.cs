@@ -114,7 +114,7 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
         }
     }
 
-    protected virtual Task WaitOneSecondAsync(CancellationToken cancel) =>
+    public virtual Task WaitOneSecondAsync(CancellationToken cancel) =>
         Task.Delay(TimeSpan.FromSeconds(1), clock, cancel);
 
     private Task<string> ListJobsAsync(string cli, CancellationToken cancel) =>

@@ -157,17 +157,16 @@ internal sealed class SystemdService(SystemdMachine machine)
             yield return new($"Unmask {name}, which was not running before", cancel =>
                 machine.RunSystemctlAsync(cancel, ["unmask", name])
             );
-        var jobs = unit.ReplacesCron ? "with adoption on, running per-node crontab lines continue; other jobs" : "jobs";
-        yield return new(
-            $"Stop and disable {UnitName}; {jobs} that outlast dcron.node.drain-timeout are killed",
-            async cancel =>
-            {
-                await machine.RunSystemctlAsync(cancel, ["daemon-reload"]);
-                if (unit.ReplacesCron)
-                    await handover.StopNodeAsync(cancel);
-                await machine.RunSystemctlAsync(cancel, ["disable", "--now", UnitName]);
-            }
-        );
+        var jobs = unit.ReplacesCron
+            ? "this waits for running jobs that cannot continue without it ('dcron job kill' ends one)"
+            : "jobs that outlast dcron.node.drain-timeout are killed";
+        yield return new($"Stop and disable {UnitName}; {jobs}", async cancel =>
+        {
+            await machine.RunSystemctlAsync(cancel, ["daemon-reload"]);
+            if (unit.ReplacesCron)
+                await handover.StopNodeAsync(cancel);
+            await machine.RunSystemctlAsync(cancel, ["disable", "--now", UnitName]);
+        });
     }
 
     private async Task<ServiceUnit> AddCronUnitsToMaskAsync(ServiceUnit unit)

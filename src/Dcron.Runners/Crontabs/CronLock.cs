@@ -102,8 +102,9 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     private void ConsumeHandoverFiles()
     {
         hasConsumedHandoverFiles = true;
-        if (File.Exists(cronReturnsPath))
-            File.Delete(cronReturnsPath);
+        string[] requests = [cronReturnsPath, Path.Join(machine.RootDirectory, CronHandoverFiles.Uninstalling)];
+        foreach (var request in requests.Where(File.Exists))
+            File.Delete(request);
         var stopped = new FileInfo(Path.Join(machine.RootDirectory, CronHandoverFiles.CronStopped));
         if (!stopped.Exists)
             return;

@@ -40,7 +40,7 @@ internal sealed class FakeSystemdMachine(string root, FakeTimeProvider clock) : 
         return Task.FromResult("");
     }
 
-    protected override Task WaitOneSecondAsync(CancellationToken cancel)
+    public override Task WaitOneSecondAsync(CancellationToken cancel)
     {
         time.Advance(TimeSpan.FromSeconds(1));
         return Task.CompletedTask;

@@ -29,7 +29,7 @@ keeps_cron_when_a_port_is_taken() {
     systemctl is-active "$unit" && snapshot | diff before -
 }
 
-install_service() { (umask 077 && dcron-*/dcrond service install --replace-cron --yes --set dcron.http.port=8081); }
+install_service() { (umask 077 && dcron-*/dcrond service install --replace-cron --yes --set dcron.http.port=8081 --set dcron.node.drain-timeout=2s); }
 
 # fails_while_broken UNIT COMMAND...
 fails_while_broken() {
@@ -64,7 +64,10 @@ repeats() {
     until_true lists '>>minutes' && ! systemctl is-active "$unit"
 }
 
-uninstalls() { dcrond service uninstall --yes | tee /dev/fd/2 | grep 'still use /opt/dcron' && systemctl is-active "$unit" && systemctl is-enabled "$unit"; }
+# The once line ends only after the drain timeout and the grace period would have killed it.
+ends_once_line_late() { until_true test -e /run/dcron.uninstalling && sleep 20 && touch /root/long/dcron-once/go; }
+
+uninstalls() { ends_once_line_late & dcrond service uninstall --yes | tee /dev/fd/2 | grep 'still use /opt/dcron' && systemctl is-active "$unit" && systemctl is-enabled "$unit"; }
 
 has_no_process() { ! grep -s ^dcron /proc/[0-9]*/comm; }
 
@@ -101,13 +104,15 @@ if [[ $title == cronie ]]; then check 'it has the options of cronie' has_the_opt
 check 'doctor names the flavor, and the files that do not run' until_true names_the_flavor_and_files
 check 'a repetition copies missing files' repeats
 rm -f /ran/*
+printf '%s\n' 'MAILTO=""' '# dcron: once' '* * * * * root long-job dcron-once' >/etc/cron.d/once
 check 'Dcron runs a minute' starts_long_line
 check 'Dcron runs the same lines' runs_the_expected_lines
+check 'a once line is running' has_begun dcron-once
 check 'a cron that does not start leaves Dcron in charge' keeps_the_node_when_cron_fails
 check 'the same command then gives cron back' uninstalls
 check "cron's crontab reads what Dcron's wrote" crontab_is_unchanged
 check "$unit runs the next minute" next_minute
-check 'the jobs and daemons of both have survived' has_survived {cron,dcron}-{job,daemon}
+check 'the jobs and daemons of both have survived' has_survived {cron,dcron}-{job,daemon} dcron-once
 check 'a repetition removes the programs that they used' removes_the_rest
 check 'no minute was lost or repeated' every_minute_once
 check '@reboot ran once' has_booted 1
