@@ -20,7 +20,7 @@ public sealed class HistoryActor : UntypedActor
 
     private readonly IExecutionStore store;
     private readonly TimeProvider clock;
-    private readonly TimeSpan maxAge;
+    private readonly TimeSpan? maxAge;
     private readonly FormatGate? formats;
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly CancellationTokenSource shutdownSource = new();
@@ -41,6 +41,7 @@ public sealed class HistoryActor : UntypedActor
     private bool isTrimming;
     private bool needsMaintenance = true;
     private bool mayHaveExpiredRows;
+    private TrimDeletedJobs? pendingDeletedJobsTrim;
     private bool mayNeedMigration = true;
     private DateTimeOffset? migratedThrough;
     private long rejectedBatchCount;
@@ -50,9 +51,10 @@ public sealed class HistoryActor : UntypedActor
     private (string Reason, DateTimeOffset Since, int Times)? currentWriteFailure;
     private List<WriteQueue.Batch> batchesBeingWritten = [];
 
-    /// <param name="maxAge">The maximum age of a finished record, or zero for no age limit.</param>
+    /// <param name="maxAge">The maximum age of a finished record, zero for no age limit, or null for
+    /// <see cref="DefaultRetention"/>.</param>
     /// <param name="formats">If null, the store is never migrated.</param>
-    public HistoryActor(IExecutionStore store, TimeProvider clock, TimeSpan maxAge, FormatGate? formats)
+    public HistoryActor(IExecutionStore store, TimeProvider clock, TimeSpan? maxAge, FormatGate? formats)
     {
         this.store = store;
         this.clock = clock;
@@ -131,6 +133,9 @@ public sealed class HistoryActor : UntypedActor
                 break;
             case TrimJobs m:
                 trimPlan.RequestTrim(m.Jobs);
+                break;
+            case TrimDeletedJobs m:
+                pendingDeletedJobsTrim = maxAge is null ? m : null;
                 break;
             case AskHistoryHealth:
                 Sender.Tell(GetHealth());
@@ -327,13 +332,19 @@ public sealed class HistoryActor : UntypedActor
         else if (trimPlan.HasQueuedJobs)
         {
             var jobs = trimPlan.DequeueJobBatch(store.JobsPerTrimStep);
-            var trimming = RunOnThreadPool(() => store.TrimAsync(jobs, now, MaxRowsTrimmedPerJob, shutdownToken));
+            var trimming = RunOnThreadPool(() =>
+                maxAge is null
+                    ? DefaultRetention.TrimAsync(store, jobs, now, MaxRowsTrimmedPerJob, shutdownToken)
+                    : store.TrimAsync(jobs, now, MaxRowsTrimmedPerJob, shutdownToken)
+            );
             StartCleanup(CleanupTask.TrimJobs, jobs.Keys, trimming, trimPlan.Requeue);
         }
         else if (mayHaveExpiredRows)
         {
-            var trimming = RunOnThreadPool(() => store.TrimOlderAsync(now - maxAge, RowsPerTrimStep, shutdownToken));
-            StartCleanup(CleanupTask.TrimByAge, [], trimming, rows => mayHaveExpiredRows = rows >= RowsPerTrimStep);
+            var before = now - (maxAge ?? DefaultRetention.ClusterMaxAge);
+            var except = pendingDeletedJobsTrim?.ExistingJobs ?? [];
+            var trimming = RunOnThreadPool(() => store.TrimOlderAsync(before, except, RowsPerTrimStep, shutdownToken));
+            StartCleanup(CleanupTask.TrimByAge, [], trimming, OnAgeTrimStepDone);
         }
         else if (mayNeedMigration && formats is not null)
         {
@@ -341,6 +352,13 @@ public sealed class HistoryActor : UntypedActor
             var migrating = RunOnThreadPool(() => store.ContinueMigrationAsync(formats, shutdownToken));
             StartCleanup(CleanupTask.Migration, [], migrating, OnMigrationStepDone);
         }
+    }
+
+    private void OnAgeTrimStepDone(int deletedRows)
+    {
+        mayHaveExpiredRows = deletedRows >= RowsPerTrimStep;
+        if (!mayHaveExpiredRows)
+            pendingDeletedJobsTrim = null;
     }
 
     private void OnMigrationStepDone(DateTimeOffset? position)
@@ -407,7 +425,7 @@ public sealed class HistoryActor : UntypedActor
         LogEviction();
         LogMigrationProgress();
         mayNeedMigration = true;
-        mayHaveExpiredRows |= maxAge > TimeSpan.Zero;
+        mayHaveExpiredRows |= maxAge > TimeSpan.Zero || pendingDeletedJobsTrim is not null;
         needsMaintenance = true;
         trimPlan.QueueJobsDueForTrim(clock.GetUtcNow(), store.ShouldPostponeTrimming, store.HasPacks);
         StartNextOperation();

@@ -75,6 +75,7 @@ public interface IExecutionStore
     /// Deletes records beyond each job's retention policy, oldest first: at most <paramref name="maxRows"/> rows per
     /// job, and any number of packed results. Returns the jobs with more to delete. Skips have the same count and age
     /// limits as executions. The trimmed range is recorded in <see cref="RecordedRange.TrimmedThrough"/>.
+    /// The default age limit keeps a job's last runs: see <see cref="DefaultRetention"/>.
     /// </summary>
     Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
@@ -87,7 +88,13 @@ public interface IExecutionStore
     /// Deletes up to <paramref name="maxRows"/> rows of any job that ended before <paramref name="before"/>. Returns
     /// the number deleted.
     /// </summary>
-    Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel);
+    /// <param name="except">Jobs whose history is left as it is.</param>
+    Task<int> TrimOlderAsync(
+        DateTimeOffset before,
+        ImmutableHashSet<JobId> except,
+        int maxRows,
+        CancellationToken cancel
+    );
 
     /// <summary>The last time this node evicted history to stay within the size limit, or null.</summary>
     HistoryEviction? LastEviction => null;

@@ -5,6 +5,9 @@ namespace Dcron.Actors.History;
 /// <summary>From the scheduler to its local history: trim these jobs even if they have no new records.</summary>
 internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) : INoSerializationVerificationNeeded;
 
+/// <summary>From the scheduler to its local history: apply the cluster's default age limit to all other jobs.</summary>
+internal sealed record TrimDeletedJobs(ImmutableHashSet<JobId> ExistingJobs) : INoSerializationVerificationNeeded;
+
 /// <summary>Schedules history trimming for jobs with new records. A job is queued once its new records reach a tenth of
 /// its retention count, or an hour after the first of them, so that a job due every second is not trimmed every minute.
 /// For a job with a short maximum age, the delay is a tenth of that age instead of an hour.</summary>

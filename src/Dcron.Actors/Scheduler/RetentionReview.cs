@@ -7,8 +7,8 @@ using Dcron.Actors.Scheduler.Partitions;
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>Makes the history trim idle jobs, because it otherwise learns a job's retention limits only from new
-/// records. A job is reviewed after an edit, and daily while it is idle. Nothing is stored: a review that a failover
-/// interrupts happens the next day.</summary>
+/// records. A job is reviewed after an edit, and daily while it is idle. The history of deleted jobs is trimmed
+/// daily too. Nothing is stored: a review that a failover interrupts happens the next day.</summary>
 internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanTell history, TimeProvider clock)
     : UntypedActor
 {
@@ -18,6 +18,7 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
 
     private readonly WakeTimer timer = new(clock, Context.Self);
     private DateTimeOffset lastReviewAt = clock.Now();
+    private DateTime? deletedJobsReviewedOn;
 
     public static SchedulerFeature Feature { get; } = new("retention", term =>
         {
@@ -29,7 +30,7 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
     /// the day.</summary>
     internal static bool IsReviewDue(JobState job, DateTimeOffset after, DateTimeOffset through)
     {
-        if (job.Deleted || job.Last.IsEmpty)
+        if (!IsReviewed(job))
             return false;
         if (job.UpdatedAt > after && job.Revision > 1)
             return true;
@@ -54,12 +55,33 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
             case TrimJobs { Jobs.Count: > 0 } m:
                 history.Tell(m, Self);
                 break;
-            case TrimJobs:
+            case TrimDeletedJobs m:
+                history.Tell(m, Self);
+                break;
+            case TrimJobs or Status.Failure:
                 break;
             default:
                 Unhandled(message);
                 break;
         }
+    }
+
+    // If a job has never run, any history under its name belongs to a deleted job.
+    private static bool IsReviewed(JobState job) => !job.Deleted && !job.Last.IsEmpty;
+
+    // Fails unless every partition responds, because the jobs of a silent partition would count as deleted.
+    private async Task<TrimDeletedJobs> ListExistingJobsAsync()
+    {
+        var asks = partitions.Select(p =>
+            p.Ask<TrimDeletedJobs>(reply => new PartitionQuery(ListNames, reply), Interval, CancellationToken.None)
+        );
+        return new([.. (await Task.WhenAll(asks)).SelectMany(part => part.ExistingJobs)]);
+
+        static TrimDeletedJobs ListNames(Partition partition, DateTimeOffset now) =>
+            new([
+                .. partition.Jobs.FastPathJobIds,
+                .. partition.Jobs.SlowPathJobs.Where(IsReviewed).Select(job => job.Name),
+            ]);
     }
 
     private void QueryJobsToTrim()
@@ -71,6 +93,9 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
             lastReviewAt = through;
             foreach (var partition in partitions)
                 partition.Tell(new PartitionQuery(Select, Self));
+            if (deletedJobsReviewedOn != through.UtcDateTime.Date)
+                _ = ListExistingJobsAsync().PipeTo(Self);
+            deletedJobsReviewedOn = through.UtcDateTime.Date;
         }
 
         timer.WakeAt(lastReviewAt + Interval);

@@ -13,7 +13,9 @@ public sealed record DcronSettings
     public required TimeSpan LeaseDuration { get; init; }
     public required int MaxRunningAttempts { get; init; }
     public required int OutputLimitBytes { get; init; }
-    public required TimeSpan HistoryMaxAge { get; init; }
+
+    /// <summary>Null for <c>auto</c>.</summary>
+    public required TimeSpan? HistoryMaxAge { get; init; }
     public int HistoryCompressionThreshold { get; init; }
     public TimeSpan DeletedJobRetention { get; init; } = TimeSpan.FromDays(30);
     public required TimeSpan ClientTimeout { get; init; }
@@ -98,7 +100,10 @@ public sealed record DcronSettings
             ReservedSlots = ReadIntOrNullIfAuto(config, "dcron.executor.reserved-slots"),
             RequestRate = config.GetInt("dcron.executor.request-rate"),
             OutputLimitBytes = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
-            HistoryMaxAge = config.GetTimeSpan("dcron.history.max-age"),
+            HistoryMaxAge =
+                config.GetString("dcron.history.max-age") == "auto"
+                    ? null
+                    : config.GetTimeSpan("dcron.history.max-age"),
             HistoryCompressionThreshold = config.GetInt("dcron.history.pack-above"),
             DeletedJobRetention = config.GetTimeSpan("dcron.trash.max-age"),
             ClientTimeout = config.GetTimeSpan("dcron.client.timeout"),

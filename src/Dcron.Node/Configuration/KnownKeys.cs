@@ -8,6 +8,8 @@ namespace Dcron.Node.Configuration;
 /// <c>dcron.node.tags</c>, accepts any key.</summary>
 internal sealed class KnownKeys
 {
+    public static readonly ValueConstraint DurationOrAuto = AlsoAcceptAuto(ValueConstraint.Duration);
+
     // Constraints that the default value does not imply. Plain booleans, durations, integers and lists need no entry.
     private static readonly Dictionary<string, ValueConstraint> Constraints = new()
     {
@@ -22,6 +24,7 @@ internal sealed class KnownKeys
         ["dcron.executor.orphans"] = ValueConstraint.OneOf("kill", "wait", "adopt"),
         ["dcron.audit.mode"] = ValueConstraint.OneOf("auto", "on", "off"),
         ["dcron.alerts.repeat"] = ValueConstraint.AnyString, // A duration or off; AlertSettingsReader checks it.
+        ["dcron.history.max-age"] = DurationOrAuto,
         ["dcron.history.store"] = ValueConstraint.OneOf("auto", "sql", "etcd"),
         ["dcron.history.etcd.max-size"] = ValueConstraint.ByteSize with { Example = "256MiB" },
         ["dcron.history.sql.max-size"] = ValueConstraint.ByteSize with { Example = "10GiB" },

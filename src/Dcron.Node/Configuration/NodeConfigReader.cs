@@ -177,11 +177,9 @@ internal sealed partial class NodeConfigReader(
     // A huge duration means "never". Dates and timers cannot represent it, so cap it.
     private void CapDurations()
     {
+        ValueConstraint?[] durations = [ValueConstraint.Duration, KnownKeys.DurationOrAuto];
         var all = settings.GetDescendants("dcron");
-        foreach (
-            var setting in all.Where(one => knownDcronKeys.FindConstraint(one.Path) == ValueConstraint.Duration)
-                .ToList()
-        )
+        foreach (var setting in all.Where(one => durations.Contains(knownDcronKeys.FindConstraint(one.Path))).ToList())
         {
             var days = setting.Path.EndsWith("timeout", StringComparison.Ordinal) ? MaxTimeoutDays : MaxDurationDays;
             if (Quantity.ParseDuration(setting.FormatValue()) > TimeSpan.FromDays(days))

@@ -219,8 +219,12 @@ public sealed class EtcdExecutionStore : IRowStore
         CancellationToken cancel
     ) => WrapErrorsAsync(() => trimming.TrimAsync(jobs, now, maxRows, cancel));
 
-    public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel) =>
-        WrapErrorsAsync(() => trimming.TrimOlderThanAsync(before, maxRows, cancel));
+    public Task<int> TrimOlderAsync(
+        DateTimeOffset before,
+        ImmutableHashSet<JobId> except,
+        int maxRows,
+        CancellationToken cancel
+    ) => WrapErrorsAsync(() => trimming.TrimOlderThanAsync(before, except, maxRows, cancel));
 
     public Task<IReadOnlyCollection<JobId>> TrimThroughAsync(
         IReadOnlyCollection<ExecutionId> newest,

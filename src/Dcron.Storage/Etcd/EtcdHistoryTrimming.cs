@@ -69,9 +69,14 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return more;
     }
 
-    /// <summary>Deletes rows of all jobs that were due and ended before this time.</summary>
+    /// <summary>Deletes rows of all other jobs that were due and ended before this time.</summary>
     /// <returns>The number of deleted rows.</returns>
-    public async Task<int> TrimOlderThanAsync(DateTimeOffset before, int most, CancellationToken cancel)
+    public async Task<int> TrimOlderThanAsync(
+        DateTimeOffset before,
+        ImmutableHashSet<JobId> except,
+        int most,
+        CancellationToken cancel
+    )
     {
         var toDelete = new List<TrimCandidate>();
         var start = keys.GetIndexRangeStart(before.ToUnixTimeSeconds());
@@ -80,8 +85,11 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         {
             if (toDelete.Count == most)
                 break;
-            if (new EtcdIndexEntry(kv, keys.IndexPrefix.Length).EndUnixMs < before.ToUnixTimeMilliseconds())
-                toDelete.Add(ToCandidate(kv.Key));
+            if (new EtcdIndexEntry(kv, keys.IndexPrefix.Length).EndUnixMs >= before.ToUnixTimeMilliseconds())
+                continue;
+            var row = ToCandidate(kv.Key);
+            if (!except.Contains(JobId.Parse(EtcdHistoryKeys.ParseJobAndDueTime(row.IsSkip, row.KeyPath).Job)))
+                toDelete.Add(row);
         }
 
         await DeleteAsync(toDelete, cancel);
@@ -132,27 +140,33 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         CancellationToken cancel
     )
     {
-        var toDelete = await FindExcessAttemptsAsync(contents, keep.Keep, most, cancel);
+        var executions = await ReadAttemptKeysByExecutionAsync(contents, cancel);
+        var excess = executions.SkipLast(keep.Keep).SelectMany(execution => execution);
+        var toDelete = excess.Take(most).Select(keys.GetPathFromAttemptKey).Select(ToAttemptCandidate).ToList();
         if (toDelete.Count < most && contents.HasSkips)
             toDelete.AddRange(await FindExcessSkipsAsync(contents.Job, keep.Keep, most - toDelete.Count, cancel));
         if (toDelete.Count >= most || keep.MaxAge is not { } age || now - DateTimeOffset.UnixEpoch <= age)
             return toDelete;
 
-        var hasOldAttempts =
-            contents.FirstAttemptKeysPage.Kvs is [var oldest, ..]
-            && EtcdHistoryKeys.ParseExecutionId(keys.GetPathFromAttemptKey(oldest.Key)).Due < now - age;
-        if (hasOldAttempts || contents.HasSkips)
-            toDelete.AddRange(
-                await FindOlderThanAsync(contents.Job, now - age, toDelete, most - toDelete.Count, cancel)
-            );
+        var before = now - age;
+        if (DefaultRetention.KeepsLastRuns(keep))
+        {
+            if (Math.Min(executions.Count, keep.Keep) < DefaultRetention.KeptRuns)
+                return toDelete;
+            before = Instants.Earlier(before, GetDueTime(executions[^DefaultRetention.KeptRuns]));
+        }
+
+        if (contents.HasSkips || (executions is [var oldest, ..] && GetDueTime(oldest) < before))
+            toDelete.AddRange(await FindOlderThanAsync(contents.Job, before, toDelete, most - toDelete.Count, cancel));
         return toDelete;
+
+        DateTimeOffset GetDueTime(IEnumerable<ByteString> attempts) =>
+            EtcdHistoryKeys.ParseExecutionId(keys.GetPathFromAttemptKey(attempts.First())).Due;
     }
 
-    // Selects the attempts of all but the newest executions that the policy keeps.
-    private async Task<List<TrimCandidate>> FindExcessAttemptsAsync(
+    // The oldest execution comes first.
+    private async Task<List<IGrouping<string, ByteString>>> ReadAttemptKeysByExecutionAsync(
         JobHistoryProbe contents,
-        int keep,
-        int most,
         CancellationToken cancel
     )
     {
@@ -166,11 +180,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
                 attempts.Add(kv.Key);
         }
 
-        var excess = attempts
-            .GroupBy(EtcdHistoryKeys.GetExecutionKey)
-            .SkipLast(keep)
-            .SelectMany(execution => execution);
-        return [.. excess.Take(most).Select(keys.GetPathFromAttemptKey).Select(ToAttemptCandidate)];
+        return [.. attempts.GroupBy(EtcdHistoryKeys.GetExecutionKey)];
     }
 
     private async Task<List<TrimCandidate>> FindExcessSkipsAsync(

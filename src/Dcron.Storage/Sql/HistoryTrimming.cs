@@ -53,14 +53,7 @@ internal static class HistoryTrimming
         var name = ("job", (object)job.Value);
 
         // Find the newest execution beyond the retention count. It and all older ones are deleted.
-        var excess = await sql.QueryAsync(
-            $"SELECT DISTINCT due, suffix FROM dcron_attempts WHERE {OfJob(sql)} ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
-            r => (Due: r.GetInt64(0), Suffix: r.GetString(1)),
-            cancel,
-            name,
-            ("keep", keep.Keep)
-        );
-        if (excess is [var (due, suffix)])
+        if (await FindExecutionAsync(sql, job, keep.Keep, cancel) is var (due, suffix))
             deleted += await DeleteThroughExecutionAsync(sql, job, due, suffix, maxRows, cancel);
 
         const string skipSql =
@@ -71,9 +64,8 @@ internal static class HistoryTrimming
         if (excessSkips is [var through])
             deleted += await DeleteSkipsThroughAsync(sql, job.Value, through, maxRows - deleted, cancel);
 
-        if (keep.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age)
+        if (await FindAgeCutoffAsync(sql, contents, keep, now, cancel) is { } before)
         {
-            var before = now - age;
             var instant = ("before", (object)before.ToUnixTimeMilliseconds());
             var dueTime = ("due", (object)before.ToUnixTimeSeconds());
             if (contents.OldestDueUnixSeconds < before.ToUnixTimeSeconds())
@@ -91,6 +83,46 @@ internal static class HistoryTrimming
         }
 
         return deleted;
+    }
+
+    /// <summary>Returns null if age deletes none of the job's records.</summary>
+    private static async Task<DateTimeOffset?> FindAgeCutoffAsync(
+        ReusedCommands sql,
+        JobHistoryProbe contents,
+        HistoryPolicy keep,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
+    {
+        if (keep.MaxAge is not { } age || now - DateTimeOffset.UnixEpoch <= age)
+            return null;
+        var before = now - age;
+        var hasOldAttempts = contents.OldestDueUnixSeconds < before.ToUnixTimeSeconds();
+        if (!hasOldAttempts && !contents.HasSkips)
+            return null;
+        if (!DefaultRetention.KeepsLastRuns(keep))
+            return before;
+        return await FindExecutionAsync(sql, contents.Job, DefaultRetention.KeptRuns - 1, cancel) is var (due, _)
+            ? Instants.Earlier(before, DateTimeOffset.FromUnixTimeSeconds(due))
+            : null;
+    }
+
+    /// <param name="offset">The execution's position, where 0 is the newest.</param>
+    private static async Task<(long Due, string Suffix)?> FindExecutionAsync(
+        ReusedCommands sql,
+        JobId job,
+        int offset,
+        CancellationToken cancel
+    )
+    {
+        var found = await sql.QueryAsync(
+            $"SELECT DISTINCT due, suffix FROM dcron_attempts WHERE {OfJob(sql)} ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
+            r => (Due: r.GetInt64(0), Suffix: r.GetString(1)),
+            cancel,
+            ("job", job.Value),
+            ("keep", offset)
+        );
+        return found is [var execution] ? execution : null;
     }
 
     public static Task<int> DeleteThroughExecutionAsync(
@@ -130,15 +162,19 @@ internal static class HistoryTrimming
     public static async Task<int> TrimOlderThanAsync(
         ReusedCommands sql,
         DateTimeOffset before,
+        ImmutableHashSet<JobId> except,
         int most,
         CancellationToken cancel
     )
     {
         var instant = ("before", (object)before.ToUnixTimeMilliseconds());
         var due = ("due", (object)(before.ToUnixTimeSeconds() + 1));
-        const string oldAttempts = "due < @due AND finished < @before ORDER BY due";
-        var deleted = await DeleteAttemptsAsync(sql, oldAttempts, most, cancel, instant, due);
-        return deleted + await DeleteSkipsAsync(sql, "at < @before ORDER BY at", most - deleted, cancel, instant);
+        var jobs = SqlCommands.JobsParameter(except);
+        var ofOtherJobs = $"job NOT IN (SELECT value FROM {sql.Database.JsonArrayTableSql("@jobs")})";
+        var oldAttempts = $"due < @due AND finished < @before AND {ofOtherJobs} ORDER BY due";
+        var oldSkips = $"at < @before AND {ofOtherJobs} ORDER BY at";
+        var deleted = await DeleteAttemptsAsync(sql, oldAttempts, most, cancel, instant, due, jobs);
+        return deleted + await DeleteSkipsAsync(sql, oldSkips, most - deleted, cancel, instant, jobs);
     }
 
     private static string OfJob(ReusedCommands sql) => sql.Database.JobConditionSql("@job");

@@ -242,9 +242,14 @@ public sealed class SqlExecutionStore : IRowStore
             cancel
         );
 
-    public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel) =>
+    public Task<int> TrimOlderAsync(
+        DateTimeOffset before,
+        ImmutableHashSet<JobId> except,
+        int maxRows,
+        CancellationToken cancel
+    ) =>
         database.WriteWithReusedCommandsAsync(
-            sql => HistoryTrimming.TrimOlderThanAsync(sql, before, maxRows, cancel),
+            sql => HistoryTrimming.TrimOlderThanAsync(sql, before, except, maxRows, cancel),
             cancel
         );
 

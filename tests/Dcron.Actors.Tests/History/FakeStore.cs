@@ -40,6 +40,9 @@ internal sealed class FakeStore : IExecutionStore
     /// <summary>If set, trimming by age fails with this message.</summary>
     public string? OlderTrimFault { get; set; }
 
+    /// <summary>The jobs that the latest trim by age left out.</summary>
+    public ImmutableHashSet<JobId>? ExemptJobs { get; private set; }
+
     public bool HasWrites => writes.Reader.Count > 0;
 
     public Task<Write> NextWriteAsync() => NextAsync(writes);
@@ -124,9 +127,15 @@ internal sealed class FakeStore : IExecutionStore
         return fault is null ? Task.FromResult<IReadOnlyCollection<JobId>>([]) : throw new IOException(fault);
     }
 
-    public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel)
+    public Task<int> TrimOlderAsync(
+        DateTimeOffset before,
+        ImmutableHashSet<JobId> except,
+        int maxRows,
+        CancellationToken cancel
+    )
     {
         var fault = OlderTrimFault;
+        ExemptJobs = except;
         olderTrims.Writer.TryWrite(before);
         return fault is null ? Task.FromResult(0) : throw new IOException(fault);
     }

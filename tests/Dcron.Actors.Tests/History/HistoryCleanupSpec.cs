@@ -64,6 +64,37 @@ public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka
         await AwaitWarningAsync(history, "");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_the_default_cluster_age_exempts_existing_jobs(bool isDefault)
+    {
+        var history = await StartAsync(isDefault);
+        history.Tell(new TrimDeletedJobs([Backup]));
+        await AwaitWarningAsync(history, "");
+
+        clock.Advance(Minute);
+
+        Assert.Equal(Noon.AddDays(-90) + Minute, await store.NextOlderTrimAsync());
+        Assert.Equal(isDefault, store.ExemptJobs!.Contains(Backup));
+    }
+
+    [Fact]
+    public async Task The_default_cluster_age_caps_a_longer_job_age_but_keeps_the_last_runs()
+    {
+        var history = await StartAsync(hasDefaultAge: true);
+        var own = new HistoryPolicy(50, TimeSpan.FromDays(400));
+        history.Tell(new TrimJobs(new Dictionary<JobId, HistoryPolicy> { [Backup] = own }));
+        await AwaitWarningAsync(history, "");
+
+        clock.Advance(Minute);
+
+        Assert.Equal(own, (await store.NextTrimAsync()).Jobs[Backup]);
+        var (capped, now) = await store.NextTrimAsync();
+        Assert.Equal(Noon.AddDays(-90) + Minute, now - capped[Backup].MaxAge);
+        Assert.True(DefaultRetention.KeepsLastRuns(capped[Backup]));
+    }
+
     [Fact]
     public async Task A_migration_continues_at_once_after_a_step_and_a_minute_after_a_failure()
     {
@@ -96,10 +127,11 @@ public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka
         $"History cleanup has been failing since {since:u}, so the history may keep growing. {cause}";
 
     // The reply proves that the actor has started its timer.
-    private async Task<IActorRef> StartAsync()
+    private async Task<IActorRef> StartAsync(bool hasDefaultAge = false)
     {
+        TimeSpan? maxAge = hasDefaultAge ? null : TimeSpan.FromDays(90);
         var formats = new FormatGate(null!, () => [], NullLogger.Instance, clock);
-        var history = Sys.ActorOf(Props.Create(() => new HistoryActor(store, clock, TimeSpan.FromDays(90), formats)));
+        var history = Sys.ActorOf(Props.Create(() => new HistoryActor(store, clock, maxAge, formats)));
         await history.Ask<HistoryHealth>(AskHistoryHealth.Instance, Patience);
         return history;
     }

@@ -15,7 +15,7 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
     private static readonly JobId Name = JobId.Parse("a");
 
     [Fact]
-    public async Task Sends_a_lowered_retention_limit_of_an_idle_job_to_the_history()
+    public async Task Sends_a_lowered_retention_limit_of_an_idle_job_and_the_existing_jobs_to_the_history()
     {
         var partition = await StartAsync();
         ConnectNode1(partition);
@@ -25,6 +25,7 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
             partition,
             new Report.Finished(new AttemptId(run, "n1", 1), new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon))
         );
+        await PutAsync(partition, Job("never-ran", "@manually"));
         var history = CreateTestProbe();
         IActorRef[] partitions = [partition];
         var review = Sys.ActorOf(Props.Create(() => new RetentionReview(partitions, history.Ref, Clock)));
@@ -39,6 +40,11 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
             cancellationToken: TestContext.Current.CancellationToken
         );
         Assert.Equal(new HistoryPolicy(1, null), told.Jobs[Name]);
+        var sweep = await history.ExpectMsgAsync<TrimDeletedJobs>(
+            Until.Patience,
+            cancellationToken: TestContext.Current.CancellationToken
+        );
+        Assert.Equal(Name, Assert.Single(sweep.ExistingJobs));
     }
 
     [Fact]

@@ -345,6 +345,38 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
         Assert.Single((await store.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), Cancel)).Skips);
     }
 
+    [Theory]
+    [InlineData(3, 30, 400, 3)]
+    [InlineData(15, 30, 400, 10)]
+    [InlineData(15, 30, 32, 13)]
+    [InlineData(15, 29, 400, 0)]
+    public async Task Only_the_default_age_keeps_the_last_runs(int runs, int maxAgeDays, int today, int kept)
+    {
+        for (var day = 0; day < runs; day++)
+            await store.WriteAsync(
+                [Attempt(Noon.AddDays(day))],
+                [Skip(Noon.AddDays(day), Noon.AddDays(day + 0.5))],
+                Cancel
+            );
+
+        await TrimAsync(new HistoryPolicy(1_000, TimeSpan.FromDays(maxAgeDays)), Noon.AddDays(today), 100);
+
+        var left = await store.ReadRangeAsync(Backup, Noon.AddDays(-1), Noon.AddDays(today), Cancel);
+        Assert.Equal(Enumerable.Range(runs - kept, kept), left.Executions.Select(run => (run.Id.Due - Noon).Days));
+        Assert.Equal(kept, left.Skips.Length);
+    }
+
+    [Fact]
+    public async Task Trimming_across_jobs_leaves_out_the_exempt_jobs()
+    {
+        var deleted = Attempt(Noon, JobId.Parse("deleted"));
+        await store.WriteAsync([Attempt(Noon), deleted], [Skip(Noon, Noon.AddHours(1))], Cancel);
+
+        Assert.Equal(1, await store.TrimOlderAsync(Noon.AddDays(1), [Backup], 100, Cancel));
+
+        Assert.Null(await store.FindAsync(deleted.Id.Execution, Cancel));
+    }
+
     [Fact]
     public async Task Trims_skips_to_the_retention_count()
     {
@@ -383,9 +415,9 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
             await WriteAsync(Attempt(Noon.AddHours(i), JobId.Parse("job-" + i)));
         await store.WriteAsync([], [Skip(Noon, Noon.AddHours(1))], Cancel);
 
-        Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(3), 2, Cancel));
-        Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(3), 2, Cancel));
-        Assert.Equal(0, await store.TrimOlderAsync(Noon.AddHours(3), 2, Cancel));
+        Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(3), [], 2, Cancel));
+        Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(3), [], 2, Cancel));
+        Assert.Equal(0, await store.TrimOlderAsync(Noon.AddHours(3), [], 2, Cancel));
 
         Assert.Null(await store.FindAsync(ExecutionId.Scheduled(JobId.Parse("job-2"), Noon.AddHours(2)), Cancel));
         Assert.NotNull(await store.FindAsync(ExecutionId.Scheduled(JobId.Parse("job-3"), Noon.AddHours(3)), Cancel));
@@ -810,10 +842,10 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     {
         await WriteAsync(Attempt(Noon, finished: Noon.AddDays(3)), Attempt(Noon.AddMinutes(1)));
 
-        Assert.Equal(1, await store.TrimOlderAsync(Noon.AddDays(1), 10, Cancel));
+        Assert.Equal(1, await store.TrimOlderAsync(Noon.AddDays(1), [], 10, Cancel));
 
         await AssertFoundAsync([0], ExecutionQuery.All);
-        Assert.Equal(1, await store.TrimOlderAsync(Noon.AddDays(4), 10, Cancel));
+        Assert.Equal(1, await store.TrimOlderAsync(Noon.AddDays(4), [], 10, Cancel));
         await AssertFoundAsync([], ExecutionQuery.All);
     }
 

@@ -41,7 +41,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture sh
         await store.WriteAsync([shorter], [], Cancel);
         Assert.Equal("shorter", (await store.FindAsync(written.Id.Execution, Cancel))!.Attempts[0].Output);
 
-        Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(2), 100, Cancel));
+        Assert.Equal(2, await store.TrimOlderAsync(Noon.AddHours(2), [], 100, Cancel));
         Assert.Null(await store.FindAsync(written.Id.Execution, Cancel));
     }
 

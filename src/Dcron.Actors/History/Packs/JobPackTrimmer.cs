@@ -6,9 +6,15 @@ namespace Dcron.Actors.History.Packs;
 /// before the due cutoff and also ended before the end cutoff.</summary>
 internal readonly record struct Retention(int MaxExecutions, long DueCutoffUnixSeconds, long EndCutoffUnixMs)
 {
+    /// <summary>How many of the newest packed executions are exempt from the cutoffs.</summary>
+    public int KeptRuns { get; private init; }
+
     public static Retention FromPolicy(HistoryPolicy policy, DateTimeOffset now) =>
         policy.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age
             ? new(policy.Keep, (now - age).ToUnixTimeSeconds(), (now - age).ToUnixTimeMilliseconds())
+            {
+                KeptRuns = DefaultRetention.KeepsLastRuns(policy) ? DefaultRetention.KeptRuns : 0,
+            }
             : new(policy.Keep, long.MinValue, long.MinValue);
 }
 
@@ -104,11 +110,11 @@ internal sealed class JobPackTrimmer(JobId job, Retention retention)
     /// would reappear when the winning one is deleted.</returns>
     public List<AttemptRecord> DecideRemovals()
     {
+        var dueCutoff = GetDueTimesNewestFirst().Take(retention.KeptRuns).Append(retention.DueCutoffUnixSeconds).Min();
         foreach (var end in decodedByDueTime.Values.SelectMany(execution => execution.GetLatestPerNode()))
         {
             var staysInRows = end.IsTombstone || dueTimesAlsoInRows.Contains(end.DueUnixSeconds);
-            var isOld =
-                end.DueUnixSeconds < retention.DueCutoffUnixSeconds && end.FinishedAtUnixMs < retention.EndCutoffUnixMs;
+            var isOld = end.DueUnixSeconds < dueCutoff && end.FinishedAtUnixMs < retention.EndCutoffUnixMs;
             if (staysInRows || isOld)
                 entriesToRemove.Add((end.DueUnixSeconds, end.Node));
             if (!staysInRows && isOld)

@@ -70,13 +70,19 @@ internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : 
         return unfinishedJobs;
     }
 
-    public async Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel)
+    public async Task<int> TrimOlderAsync(
+        DateTimeOffset before,
+        ImmutableHashSet<JobId> except,
+        int maxRows,
+        CancellationToken cancel
+    )
     {
         var due = before.ToUnixTimeSeconds();
-        var ended = before.ToUnixTimeMilliseconds();
+        var byAge = new Retention(int.MaxValue, due + 1, before.ToUnixTimeMilliseconds());
+        var unlimited = new Retention(int.MaxValue, long.MinValue, long.MinValue);
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not null)
-            await SweepAllAsync(due, new Retention(int.MaxValue, due + 1, ended), cancel);
-        return await rowStore.TrimOlderAsync(before, maxRows, cancel);
+            await SweepAllAsync(due, job => except.Contains(job) ? unlimited : byAge, cancel);
+        return await rowStore.TrimOlderAsync(before, except, maxRows, cancel);
     }
 
     public async Task RunMaintenanceAsync(CancellationToken cancel)
@@ -89,7 +95,7 @@ internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : 
         {
             if (packs.SizeLimit is not { } limit || await packs.FindEvictionCutoffAsync(cancel) is not { } through)
                 return;
-            await SweepAllAsync(through, new Retention(keepCount, long.MinValue, long.MinValue), cancel);
+            await SweepAllAsync(through, _ => new Retention(keepCount, long.MinValue, long.MinValue), cancel);
             LastEviction = new HistoryEviction(clock.GetUtcNow(), limit, "older packed runs");
         }
     }
@@ -109,7 +115,7 @@ internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : 
 
     public void Dispose() => rewriteLock.Dispose();
 
-    private async Task SweepAllAsync(long dueThrough, Retention retention, CancellationToken cancel)
+    private async Task SweepAllAsync(long dueThrough, Func<JobId, Retention> retentionOf, CancellationToken cancel)
     {
         // Sort the log into buckets first, or it would be rewritten once for each bucket.
         if (await packs.ReadAsync(PackBuckets.LogBucket, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
@@ -117,7 +123,7 @@ internal sealed class PackMaintenance(IRowStore rowStore, TimeProvider clock) : 
         for (var bucket = 0; bucket < PackBuckets.JobBucketCount; bucket++)
         {
             if (await packs.ReadAsync(bucket, Pack.MinDueTime, dueThrough, cancel).AnyAsync(cancel))
-                await SweepAsync(bucket, jobs: null, dueThrough, _ => retention, cancel);
+                await SweepAsync(bucket, jobs: null, dueThrough, retentionOf, cancel);
         }
     }
 

@@ -193,8 +193,12 @@ public sealed class PackedHistory(IRowStore rowStore, TimeProvider clock) : IExe
         CancellationToken cancel
     ) => maintenance.TrimAsync(jobs, now, maxRows, cancel);
 
-    public Task<int> TrimOlderAsync(DateTimeOffset before, int maxRows, CancellationToken cancel) =>
-        maintenance.TrimOlderAsync(before, maxRows, cancel);
+    public Task<int> TrimOlderAsync(
+        DateTimeOffset before,
+        ImmutableHashSet<JobId> except,
+        int maxRows,
+        CancellationToken cancel
+    ) => maintenance.TrimOlderAsync(before, except, maxRows, cancel);
 
     public Task RunMaintenanceAsync(CancellationToken cancel) => maintenance.RunMaintenanceAsync(cancel);
 

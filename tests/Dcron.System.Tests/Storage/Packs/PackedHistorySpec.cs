@@ -174,6 +174,22 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     }
 
     [Fact]
+    public async Task The_default_ages_keep_the_last_packed_runs_of_an_existing_job()
+    {
+        await using var history = WithPacking(await OpenAsync("sqlite"));
+        await history.WriteAsync([.. Enumerable.Range(1, 15).Select(s => PackableAttempt(s))], [], default);
+        var later = Noon.AddYears(1);
+        var policies = new Dictionary<JobId, HistoryPolicy> { [Backup] = HistoryPolicy.Default };
+
+        await history.TrimAsync(policies, later, 100, default);
+        await history.TrimOlderAsync(later, [Backup], 100, default);
+        Assert.Equal(10, (await history.ListAsync(Backup, null, 100, default)).Items.Length);
+
+        await history.TrimOlderAsync(later, [], 100, default);
+        Assert.Empty((await history.ListAsync(Backup, null, 100, default)).Items);
+    }
+
+    [Fact]
     public async Task A_long_history_takes_few_bytes_per_result_and_is_readable_from_both_ends()
     {
         const int ends = 130_000;

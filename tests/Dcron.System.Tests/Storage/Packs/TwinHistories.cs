@@ -174,7 +174,7 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
     private Task TrimOlderAsync()
     {
         var before = RandomInstant().AddSeconds(-100);
-        return ApplyToBothAsync(s => s.TrimOlderAsync(before, 10_000, default));
+        return ApplyToBothAsync(s => s.TrimOlderAsync(before, [], 10_000, default));
     }
 
     private async Task CompareAsync(JobId job, bool acrossJobs)
