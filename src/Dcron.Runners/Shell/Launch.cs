@@ -97,7 +97,7 @@ public sealed record Launch(
 
         // With PAM, the working directory is not validated here. The PAM wrapper enters it as the job's user after
         // opening the session, which may create or mount it.
-        var (directory, fallback) = WorkingDirectories.Resolve(work, account, isLikeCron);
+        var (directory, fallback) = WorkingDirectories.Resolve(work, account, isLikeCron, node.StartDirectory);
         if (isLikeCron && run.CronLaunch!.Flavor.RequiresHomeDirectory)
             fallback = null;
         if (pam is null)

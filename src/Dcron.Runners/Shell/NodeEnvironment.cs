@@ -49,6 +49,9 @@ public sealed class NodeEnvironment
         }
     }
 
+    /// <summary>The path of the node's working directory at its start, or null if it had none.</summary>
+    internal string? StartDirectory { get; init; } = WorkingDirectories.FindCurrent();
+
     /// <param name="isContainer">True for <c>dcrond --crontab</c>, whose commands get the whole environment except the
     /// node's credentials.</param>
     public Dictionary<string, string> CopyInheritedVariables(InheritedVariables inherited, bool isContainer = false) =>

@@ -44,6 +44,16 @@ internal static class ProgramResolver
         throw new CannotStartException($"the program '{name}' was not found on node {node} (PATH is {path})");
     }
 
+    /// <summary>Checks the node's own program before it is started as a shim or a PAM wrapper.</summary>
+    /// <exception cref="CannotStartException"/>
+    public static void EnsureNodeProgramExists(string file)
+    {
+        if (!File.Exists(file))
+            throw new CannotStartException(
+                $"the node's program '{file}' was moved or deleted; restore it, or restart the node from its new location"
+            );
+    }
+
     private static string EnsureExecutable(string file, string node)
     {
         if (File.Exists(file) && LibC.access(file, LibC.ExecuteAccess) == 0)

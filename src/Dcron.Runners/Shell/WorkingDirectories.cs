@@ -6,13 +6,18 @@ namespace Dcron.Runners.Shell;
 /// <summary>Finds the directory that a command starts in.</summary>
 internal static class WorkingDirectories
 {
-    /// <summary>Computes the directory without accessing it.</summary>
+    /// <summary>Computes the directory without validating it.</summary>
     /// <returns>The directory, and a fallback in case it cannot be entered. With a null fallback, the command then
     /// fails to start.</returns>
-    public static (string Directory, string? Fallback) Resolve(ShellWork work, Account? account, bool isLikeCron)
+    public static (string Directory, string? Fallback) Resolve(
+        ShellWork work,
+        Account? account,
+        bool isLikeCron,
+        string? startDirectory
+    )
     {
         var asked = work.WorkingDirectory
-            ?? (account is null ? Environment.CurrentDirectory : ShellWork.HomeDirectoryAlias);
+            ?? (account is null ? GetNodeDirectory(startDirectory) : ShellWork.HomeDirectoryAlias);
         // Like login, fall back to the root directory if the home directory does not exist, as for the user "nobody".
         var fallback =
             isLikeCron ? CronEnvironment.FallbackDirectory
@@ -23,8 +28,23 @@ internal static class WorkingDirectories
 
         if (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar))
             asked = GetHomeDirectory(account) + asked[1..];
-        var path = isLikeCron ? Path.GetFullPath(asked, CronEnvironment.FallbackDirectory) : Path.GetFullPath(asked);
-        return (path, fallback);
+        if (Path.IsPathFullyQualified(asked))
+            return (Path.GetFullPath(asked), fallback);
+        var parent = isLikeCron ? CronEnvironment.FallbackDirectory : GetNodeDirectory(startDirectory);
+        return (Path.GetFullPath(asked, parent), fallback);
+    }
+
+    /// <summary>The working directory of this process, or null if it was deleted or cannot be read.</summary>
+    public static string? FindCurrent()
+    {
+        try
+        {
+            return Environment.CurrentDirectory;
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Checks the directory with the node's permissions, and returns the one to use.</summary>
@@ -43,6 +63,13 @@ internal static class WorkingDirectories
             );
         return directory;
     }
+
+    // A process keeps its old directory when a deployment replaces it, so the path from the start takes precedence.
+    private static string GetNodeDirectory(string? startDirectory) =>
+        (Directory.Exists(startDirectory) ? startDirectory : FindCurrent() ?? startDirectory)
+        ?? throw new CannotStartException(
+            "the node's working directory does not exist; restart the node in another directory"
+        );
 
     private static string GetHomeDirectory(Account? account)
     {

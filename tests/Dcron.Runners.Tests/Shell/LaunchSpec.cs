@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell;
+using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Runners.Tests.Shell;
 
@@ -38,6 +39,29 @@ public sealed class LaunchSpec
 
         Assert.Equal(home, CreateLaunch(new ShellWork { Command = "date", WorkingDirectory = "~" }).WorkingDirectory);
         Assert.Equal(Environment.CurrentDirectory, CreateLaunch(new ShellWork { Command = "date" }).WorkingDirectory);
+    }
+
+    [Theory]
+    [InlineData("/usr", null, "/usr")]
+    [InlineData("/usr", "bin", "/usr/bin")]
+    [InlineData("/renamed-since", null, ".")]
+    public void Uses_the_path_that_the_node_started_in_while_it_exists(string start, string? asked, string expected)
+    {
+        var work = new ShellWork { Command = "date", WorkingDirectory = asked };
+        var node = new NodeEnvironment(new Hashtable()) { StartDirectory = start };
+
+        Assert.Equal(Path.GetFullPath(expected), Launch.Create(work, Runs.Create(work), node).WorkingDirectory);
+    }
+
+    [Fact]
+    public async Task Reports_that_the_program_of_the_node_has_moved()
+    {
+        var options = new ShimOptions(["/moved/dcrond", "shim"], "n1", default, null, IsAdoptionEnabled: false);
+        var launcher = new ShimLauncher(options, TimeProvider.System, _ => { }, _ => { });
+
+        var fault = await Assert.ThrowsAsync<CannotStartException>(launcher.StartAsync);
+
+        Assert.Contains("'/moved/dcrond' was moved or deleted", fault.Message, StringComparison.Ordinal);
     }
 
     [Fact]

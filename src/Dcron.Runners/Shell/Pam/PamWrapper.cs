@@ -21,6 +21,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
 
     private static PamWrapper Spawn(Launch launch, PamRequest request)
     {
+        ProgramResolver.EnsureNodeProgramExists(request.WrapperCommandLine[0]);
         var (ours, theirs) = LibC.SocketPair();
         var channel = new NetworkStream(new Socket(ours), ownsSocket: true);
         try

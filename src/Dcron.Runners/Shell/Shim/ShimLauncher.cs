@@ -33,6 +33,7 @@ internal sealed class ShimLauncher(
     /// <exception cref="CannotStartException"/>
     public async Task<ShimConnection> StartAsync()
     {
+        ProgramResolver.EnsureNodeProgramExists(options.ShimCommandLine[0]);
         var service = ShouldSupportAdoption ? SystemdService.FindCurrent() : null;
         if (service is not null && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped)
             return scoped;
