@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -97,6 +98,41 @@ public sealed class JobListApiSpec : ApiSpec
 
         // An unknown job returns 503 instead of 404, because it may have been created since the read model went stale.
         (await Host.GetAsync("/api/jobs/zulu")).AssertProblem(503, "scheduler-unavailable");
+    }
+
+    [Fact]
+    public async Task Serves_a_partial_list_only_on_request()
+    {
+        await CreateSampleJobsAsync();
+        Assert.DoesNotContain("incomplete", (await Host.GetAsync("/api/jobs?partial=true")).Text);
+        Client.Projection.IsPartial = true;
+
+        var answer = JsonElement.Parse((await Host.GetAsync("/api/jobs?partial=true")).Text);
+
+        Assert.True(answer.GetProperty("incomplete").GetBoolean());
+        Assert.Equal(4, answer.GetProperty("items").GetArrayLength());
+        (await Host.GetAsync("/api/jobs")).AssertProblem(503, "scheduler-unavailable");
+        (await Host.GetAsync("/api/jobs:export")).AssertProblem(503, "scheduler-unavailable");
+    }
+
+    [Theory]
+    [InlineData("job list", true, true)]
+    [InlineData("job list", false, false)]
+    [InlineData("job list -o json", true, false)]
+    public async Task The_CLI_prints_a_partial_list_only_for_people(string command, bool isTerminal, bool isPrinted)
+    {
+        await CreateSampleJobsAsync();
+        Client.Projection.IsPartial = true;
+
+        var list = await CliRun.RunAsync(
+            command.Split(' '),
+            endpointVariable: Host.Http.BaseAddress!.ToString(),
+            change: terminal => terminal with { OutIsTerminal = isTerminal }
+        );
+
+        Assert.Equal(isPrinted, list.Out.Contains("alpha", StringComparison.Ordinal));
+        Assert.Contains("incomplete", list.Error, StringComparison.Ordinal);
+        Assert.NotEqual(0, list.ExitCode);
     }
 
     [Fact]

@@ -3,7 +3,8 @@ namespace Dcron.Actors.Projection;
 /// <summary>An API node's view of all jobs. Job lists are served from it without querying the scheduler.</summary>
 public interface IJobProjection
 {
-    /// <summary>The latest read model. It is immutable, so any thread may keep it.</summary>
+    /// <summary>The latest read model. It is immutable, so any thread may keep it. Until it is
+    /// <see cref="JobReadModel.IsFullyLoaded"/>, it has only the jobs of the partitions that respond.</summary>
     JobReadModel Current { get; }
 
     /// <summary>Like <see cref="Current"/>, but puts no load on the scheduler, so the runs of very frequent jobs may be

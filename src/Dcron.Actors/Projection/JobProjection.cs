@@ -66,6 +66,10 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
+            if (Current is { IsFullyLoaded: false, Count: > 0 })
+                throw new SchedulerUnavailableException(
+                    "The job list is incomplete: some partitions have not sent their jobs to this node. Run 'dcron doctor'."
+                );
             if (!Current.IsFullyLoaded)
                 throw new SchedulerUnavailableException(
                     $"No scheduler sent this node the job list within {firstLoadTimeout.TotalSeconds:0} s. "

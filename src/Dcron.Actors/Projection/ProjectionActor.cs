@@ -136,8 +136,8 @@ internal sealed class ProjectionActor : UntypedActor
         projection.SetDeferredJobCount(partitionFeeds.Sum(f => f.DeferredJobCount));
         if (now.HasReachedDeadline(renewSubscriptionAt, SubscriptionRenewalInterval))
             RenewSubscription(now, soon: stale is not null || !IsFullyLoaded);
-        if (stale is null)
-            foreach (var job in dueTimeTracker.AdvanceElapsedDueTimes(now, FindJob))
+        if (stale is null || Array.Exists(partitionFeeds, IsLive))
+            foreach (var job in dueTimeTracker.AdvanceElapsedDueTimes(now, FindLiveJob))
                 unpublishedChanges[job.Definition.Name] = job;
         var mark = partitionFeeds.Length == 0 ? 0 : partitionFeeds.Min(f => f.ConfirmedChangeNumber);
         var hasChanges =
@@ -151,6 +151,10 @@ internal sealed class ProjectionActor : UntypedActor
             timer.WakeAtNextTick();
         else
             timer.WakeAt(hasChanges && publishAt < renewSubscriptionAt ? publishAt : renewSubscriptionAt);
+
+        bool IsLive(PartitionFeed feed) => now - feed.LastCompleteUpdateAt <= StaleAfter;
+        JobView? FindLiveJob(JobId job) =>
+            stale is null || IsLive(partitionFeeds[job.GetPartition(partitionFeeds.Length)]) ? FindJob(job) : null;
     }
 
     private bool IsFullyLoaded => partitionFeeds.Length > 0 && partitionFeeds.All(f => f.HasEverLoadedAllJobs);
@@ -160,9 +164,7 @@ internal sealed class ProjectionActor : UntypedActor
 
     private DateTimeOffset? GetStaleSince(DateTimeOffset now)
     {
-        if (!IsFullyLoaded)
-            return null;
-        var live = partitionFeeds.Min(f => f.LastCompleteUpdateAt);
+        var live = partitionFeeds.Min(f => f.HasEverLoadedAllJobs ? f.LastCompleteUpdateAt : (DateTimeOffset?)null);
         return now - live > StaleAfter ? live : null;
     }
 

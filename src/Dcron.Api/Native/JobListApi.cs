@@ -34,6 +34,10 @@ internal static class JobListApi
                 + "Prefix with `-` to reverse the order. Jobs without such a time always come last.",
             SortOptions
         ),
+        Parameter.Flag(
+            "partial",
+            "If some partitions have not responded, return the jobs of the others with `incomplete: true` instead of status 503."
+        ),
         Parameter.Limit,
         Parameter.Cursor,
     ];
@@ -45,11 +49,12 @@ internal static class JobListApi
         TimeProvider clock
     )
     {
-        string[] known = ["limit", "cursor", "q", "label", "state", "outcome", "node", "blocked", "sort"];
+        string[] known = ["limit", "cursor", "q", "label", "state", "outcome", "node", "blocked", "sort", "partial"];
         var query = new QueryReader(http.Request, known);
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         var wanted = ReadJobQuery(query);
         var onlyBlocked = query.GetFlag("blocked");
+        var allowsPartial = query.GetFlag("partial");
         // A cursor is valid only for the sort order that produced it.
         var list = wanted is { Sort: JobSort.Name, Descending: false }
             ? CursorScope
@@ -58,7 +63,7 @@ internal static class JobListApi
         if (query.ValidationError is { } refusal)
             return refusal;
 
-        var jobs = await JobReader.ReadAllAsync(http, projection, clock);
+        var jobs = await JobReader.ReadAllAsync(http, projection, clock, allowsPartial);
         if (onlyBlocked && await warner.ReadBlockersAsync(http.RequestAborted) is var blockers)
             wanted = wanted with { ExtraFilter = job => blockers.FindBlockingProblem(job) is not null };
         var found = jobs.SelectPage(wanted, after, limit);
@@ -67,7 +72,9 @@ internal static class JobListApi
             : null;
         var warnings = await warner.CreateJobWarningCheckAsync(http.RequestAborted);
         var items = found.Items.Select(job => job.ToResponse(warnings(job)));
-        return JsonReply.CreateStreamed(new JobListResponse(found.Total, [.. items], next));
+        return JsonReply.CreateStreamed(
+            new JobListResponse(found.Total, [.. items], next) { Incomplete = !jobs.IsFullyLoaded }
+        );
     }
 
     private static JobQuery ReadJobQuery(QueryReader query)

@@ -10,9 +10,17 @@ internal static class JobReader
 
     /// <exception cref="SchedulerUnavailableException">This node has not received the job list since it
     /// started.</exception>
-    public static async Task<JobReadModel> ReadAllAsync(HttpContext http, IJobProjection projection, TimeProvider clock)
+    public static async Task<JobReadModel> ReadAllAsync(
+        HttpContext http,
+        IJobProjection projection,
+        TimeProvider clock,
+        bool allowsPartial = false
+    )
     {
-        var readModel = await projection.GetWithLocalChangesAsync(http.RequestAborted);
+        var readModel =
+            allowsPartial && projection.Current is { IsFullyLoaded: false } loaded
+                ? loaded
+                : await projection.GetWithLocalChangesAsync(http.RequestAborted);
         if (readModel.StaleSince is { } since)
             SetStaleHeader(http, clock.GetUtcNow() - since);
         return readModel;

@@ -1,5 +1,6 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
@@ -86,9 +87,46 @@ internal static class JobList
             jobs,
             job => job.Json,
             job => new JobOutline(job.Json).Name,
-            () => PrintAsync(session.Terminal, jobs)
+            () => PrintTableAsync(session, filter, jobs, cancel)
         );
         return false;
+    }
+
+    // Only a terminal gets a partial list, because a script would act on it. The command still fails with the cause.
+    private static async Task PrintTableAsync(
+        Session session,
+        JobFilter filter,
+        IAsyncEnumerable<Response<JobResponse>> jobs,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            await PrintAsync(session.Terminal, jobs);
+        }
+        catch (Failure e) when (e.HttpStatus == 503 && session.Terminal.OutIsTerminal)
+        {
+            if (await ReadPartialListAsync(session, filter, cancel) is { Count: > 0 } available)
+                await PrintAsync(session.Terminal, available.ToAsyncEnumerable());
+            throw;
+        }
+    }
+
+    private static async Task<List<Response<JobResponse>>> ReadPartialListAsync(
+        Session session,
+        JobFilter filter,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            return await session.Api.ListJobsAsync(filter with { Partial = true }, cancel: cancel).ToListAsync(cancel);
+        }
+        catch (Failure)
+        {
+            // An earlier release rejects the parameter, and that error must not replace the original one.
+            return [];
+        }
     }
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<JobResponse>> jobs)

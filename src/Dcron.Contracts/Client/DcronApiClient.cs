@@ -350,6 +350,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
                 ("outcome", outcome),
                 ("node", node),
                 Flag("blocked", filter is { Blocked: true }),
+                Flag("partial", filter is { Partial: true }),
                 ("sort", sort),
                 ("limit", limit)
             );

@@ -47,6 +47,9 @@ public sealed record JobFilter(
     /// <summary>Only enabled jobs that cannot run, or whose node does not report their runs. Releases before 0.3.0
     /// reject this filter.</summary>
     public bool Blocked { get; init; }
+
+    /// <summary>Accepts a list that lacks the jobs of unavailable partitions. Releases up to 0.4.0 reject it.</summary>
+    public bool Partial { get; init; }
 }
 
 /// <summary>

@@ -54,7 +54,11 @@ public sealed record JobListResponse(
     [Description("The number of matching jobs on all pages.")] int Total,
     IReadOnlyList<JobResponse> Items,
     [Schema("Next")] string? Next
-);
+)
+{
+    [OmitEmpty, Description("True if the jobs of some partitions are missing. Only with `partial=true`.")]
+    public bool Incomplete { get; init; }
+}
 
 public sealed record PausedResponse(
     [Description("When the pause started.")] DateTimeOffset At,

@@ -23,7 +23,7 @@ public sealed partial class JobsPage
     [SupplyParameterFromQuery]
     private string? Label { get; set; }
 
-    private bool CanSelectJobs => CallerContext.HasPermission(Right.Operate);
+    private bool CanSelectJobs => Jobs.Current.IsFullyLoaded && CallerContext.HasPermission(Right.Operate);
 
     private IEnumerable<BulkKind> BulkActions =>
         Enum.GetValues<BulkKind>()

@@ -153,6 +153,24 @@ public sealed class ProjectionActorSpec : TestKit
         await AwaitReadModelAsync(p => p.StaleSince is null);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Stays_live_for_one_partition_while_another_is_silent(bool hasOtherLoaded)
+    {
+        var job = Job("a") with { NextDueTimes = [Noon.AddSeconds(8), Noon.AddHours(1)] };
+        var own = job.Definition.Name.GetPartition(2);
+        if (hasOtherLoaded)
+            SendUpdate(1, [], partition: 1 - own, partitions: 2);
+        SendUpdate(1, [job], partition: own, partitions: 2);
+        await AwaitReadModelAsync(p => p.StaleSince is not null);
+
+        SendUpdate(2, [], partition: own, partitions: 2);
+
+        var model = await AwaitReadModelAsync(p => p.Jobs[0].NextDueTimes.Length == 1);
+        Assert.Equal((hasOtherLoaded, hasOtherLoaded), (model.IsFullyLoaded, model.StaleSince is not null));
+    }
+
     [Fact]
     public async Task Drops_next_due_times_that_have_passed()
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 
@@ -19,11 +20,14 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
     /// <summary>Whether the read model is empty until a caller requests a fresh one.</summary>
     public bool IsLagging { get; set; }
 
+    /// <summary>Whether a partition has never sent its jobs.</summary>
+    public bool IsPartial { get; set; }
+
     public JobReadModel Current =>
         JobReadModel.Create(
             IsLagging ? [] : jobs(),
             Interlocked.Increment(ref version),
-            complete: true,
+            complete: !IsPartial,
             StaleSince,
             OrphanedExecutions
         );
@@ -35,6 +39,8 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
 
     public Task<JobReadModel> GetWithLocalChangesAsync(CancellationToken cancel)
     {
+        if (IsPartial)
+            throw new SchedulerUnavailableException("The job list is incomplete.");
         IsLagging = false;
         return Task.FromResult(Current);
     }
