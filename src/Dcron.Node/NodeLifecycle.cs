@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Dcron.Actors;
 using Dcron.Actors.Membership;
-using Dcron.Core.Health;
+using Dcron.Application.Health;
 using Dcron.Node.Configuration;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hosting;
@@ -37,7 +37,7 @@ internal sealed class NodeLifecycle(
     private static readonly TimeSpan StoreProbeTimeout = TimeSpan.FromSeconds(2);
 
     private Lazy<OutageState> outageState = null!;
-    private StandaloneHost? standaloneHost;
+    private StandaloneHost standaloneHost = null!;
     private ProbePort? probePort;
     private bool isStoppingHostOnRequest;
 
@@ -64,7 +64,7 @@ internal sealed class NodeLifecycle(
                     host.HostName
                 );
             if (local is null)
-                return await RunInClusterAsync(config, null);
+                return await RunInClusterWithRetriesAsync(config, null);
             await RunWithCrontabsAsync(config, local);
             return ReportStopped(log);
         }
@@ -116,8 +116,7 @@ internal sealed class NodeLifecycle(
         });
         try
         {
-            await using var reporting = standaloneHost = new StandaloneHost(reloader, outageState, log);
-            await RunInClusterWithRetriesAsync(config, local.Crontabs, reporting);
+            await RunInClusterWithRetriesAsync(config, local.Crontabs);
         }
         finally
         {
@@ -131,9 +130,12 @@ internal sealed class NodeLifecycle(
     private bool BlocksStartsAtSignal(NodeConfig config) =>
         !isRestartRequested() && (config.Crontabs.StandaloneCrontabPath is not null || ApplicationContainer.IsDetected);
 
-    // Per-node lines must survive any cluster failure, so a node with crontabs retries instead of exiting.
-    private async Task RunInClusterWithRetriesAsync(NodeConfig config, NodeCrontabs crontabs, StandaloneHost reporting)
+    // Per-node lines must survive any cluster failure, so a node with crontabs retries instead of exiting. Any
+    // other node retries only until it has reported that its store is down.
+    private async Task<NodeExitCode> RunInClusterWithRetriesAsync(NodeConfig config, NodeCrontabs? crontabs)
     {
+        await using var reporting = standaloneHost = new StandaloneHost(reloader, outageState, log);
+        long? failingSince = null;
         for (var failures = 1; ; failures++)
         {
             var began = TimeProvider.System.GetTimestamp();
@@ -144,10 +146,13 @@ internal sealed class NodeLifecycle(
             {
                 if (config.IsFallback)
                     config = await RecoverFromFallbackConfigAsync(config, reporting);
-                if (await RunInClusterAsync(config, crontabs) == NodeExitCode.Ok)
-                    return;
+                if (
+                    await RunInClusterAsync(config, crontabs) is var code
+                    && (code == NodeExitCode.Ok || crontabs is null)
+                )
+                    return code;
             }
-            catch (Exception e) when (IsJoinFailure(e))
+            catch (Exception e) when (IsJoinFailure(e) && (crontabs is not null || IsUnreportedOutage(e)))
             {
                 var start = ToStartException(e);
                 failure = start ?? new StartException(NodeExitCode.InternalError, e.Message);
@@ -162,16 +167,25 @@ internal sealed class NodeLifecycle(
             if (TimeProvider.System.GetElapsedTime(began) > UptimeToResetBackoff)
                 failures = 1;
             var seconds = Math.Min(failures, MaxRetryDelaySeconds);
-            log.Warning(
-                "Per-node crontab lines keep running, and their history follows later. "
-                    + "Trying to join again in {Seconds} s",
-                seconds
-            );
+            failingSince ??= TimeProvider.System.GetTimestamp();
+            if (crontabs is not null)
+                log.Warning(
+                    "Per-node crontab lines keep running, and their history follows later. "
+                        + "Trying to join again in {Seconds} s",
+                    seconds
+                );
             await reloaded
                 .WaitAsync(TimeSpan.FromSeconds(seconds), TimeProvider.System, stopToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stopToken.ThrowIfCancellationRequested();
         }
+
+        bool IsUnreportedOutage(Exception e) =>
+            ToStartException(e)?.ExitCode == NodeExitCode.StoreUnavailable
+            && (
+                failingSince is not { } since
+                || TimeProvider.System.GetElapsedTime(since) < reporting.GetTimeToReport(config)
+            );
     }
 
     // A join attempt can fail just as a stop is requested. That stop is still clean, unlike one that fails itself.
@@ -215,8 +229,6 @@ internal sealed class NodeLifecycle(
     // Reports a step that has no timeout, and therefore never fails, once it takes unusually long.
     private async Task ReportIfSlowAsync(Task step, NodeConfig config, NodeExitCode code, string cause)
     {
-        if (standaloneHost is null)
-            return;
         await step.WaitAsync(SlowStepThreshold, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!step.IsCompleted)
@@ -227,7 +239,7 @@ internal sealed class NodeLifecycle(
     {
         await OpenProbePortAsync(config);
         using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
-        NodePorts.EnsureBindable(config, standaloneHost is { HoldsHttpPort: true });
+        NodePorts.EnsureBindable(config, standaloneHost.HoldsHttpPort);
         if (TrustAgent.GetRevocationMessage(config) is not null)
             TerminateRunningJobCommands(config);
         var renewal = TrustAgent.EnsureValidCertificateAsync(config, log, stopToken);
@@ -313,8 +325,7 @@ internal sealed class NodeLifecycle(
         if (config.SeedFinder is { } finder)
             await finder.WaitForFirstSeedAsync(stopToken);
         var isLinked = await LinkedHost.ShouldRunAsLinkedExecutorAsync(config, log, stopToken);
-        if (standaloneHost is not null)
-            await standaloneHost.DisposeAsync();
+        await standaloneHost.DisposeAsync();
         using var host = reloader.BuildHost(config, current =>
             isLinked
                 ? LinkedHost.Build(current, log, crontabs)
@@ -322,11 +333,19 @@ internal sealed class NodeLifecycle(
         );
         Services = host.Services;
         probePort?.TrackHost(host);
+        var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         try
         {
+            // A restart lets the start finish, because only a started host hands its commands over.
+            using var abort = stopToken.Register(() =>
+            {
+                if (!isRestartRequested())
+                    lifetime.StopApplication();
+            });
             await host.StartAsync();
         }
-        catch when (crontabs is not null)
+        catch (Exception e)
+            when (crontabs is not null || ToStartException(e)?.ExitCode == NodeExitCode.StoreUnavailable)
         {
             // The process lives on, so actors that did start must release their port and files.
             await host.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -336,7 +355,6 @@ internal sealed class NodeLifecycle(
         var system = host.Services.GetRequiredService<ActorSystem>();
         var shutdown = CoordinatedShutdown.Get(system);
         var cause = ShutdownCause.For(system);
-        var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var readiness = host.Services.GetRequiredService<Readiness>();
         var revocation = RevocationChecker.WatchForRevocationUntilJoinedAsync(
             config,
@@ -381,13 +399,9 @@ internal sealed class NodeLifecycle(
 
     private static async Task<bool> IsStoreFailingAsync(IHost host)
     {
-        // An etcd without a quorum does not fail the probe in time.
-        if (host.Services.GetService<StoreHealth>()?.LatestStatus is { IsCritical: true })
-            return true;
-        using var timeout = new CancellationTokenSource(StoreProbeTimeout, TimeProvider.System);
-        var looking = host.Services.GetRequiredService<OutageProbe>().CheckAsync(timeout.Token);
-        await ((Task)looking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return looking.IsCompletedSuccessfully && (await looking).StoreError is not null;
+        var reader = host.Services.GetRequiredService<ClusterHealthReader>();
+        var report = await reader.ReadAsync(StoreProbeTimeout, CancellationToken.None, queriesHistory: true);
+        return report.Problems.Any(one => one.Code is { Alert: AlertKind.StoreTrouble, StopsHeartbeat: true });
     }
 
     internal static NodeExitCode ReportExit(

@@ -20,6 +20,7 @@ internal sealed class StopSignals : IDisposable
         this.mayRestart = mayRestart;
         stopSource = CancellationTokenSource.CreateLinkedTokenSource(service);
         registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal));
+        registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGQUIT, OnStopSignal));
         registrations.Add(PosixSignalRegistration.Create(PosixSignal.SIGINT, OnInterrupt));
         if (!OperatingSystem.IsWindows())
             registrations.Add(PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, OnRestartSignal));

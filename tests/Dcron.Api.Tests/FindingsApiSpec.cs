@@ -82,7 +82,7 @@ public sealed class FindingsApiSpec : ApiSpec
         ["history"] = (
             client => client.Histories = [],
             0,
-            @"history +warning +No history writer is responding\. Jobs still run"
+            @"history +warning +No history writer is responding\. Check the store"
         ),
         ["stall"] = (
             ArrangeStall,

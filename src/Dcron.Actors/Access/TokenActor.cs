@@ -50,6 +50,15 @@ internal sealed class TokenActor(
     {
         version = LastSequenceNr;
         SaveStateSnapshot(tokens.Snapshot);
+        PublishExpiries();
+    }
+
+    private void PublishExpiries()
+    {
+        var all = tokens.Snapshot.Kept;
+        Context.System.EventStream.Publish(
+            StatusPart.ForProblems(Feature.Name, () => Expiries.CheckTokens(all, Clock.Now()))
+        );
     }
 
     protected override bool TryHandleMessage(object message)
@@ -136,6 +145,7 @@ internal sealed class TokenActor(
     private void Apply(TokenEntry entry)
     {
         tokens = tokens.Apply(entry);
+        PublishExpiries();
         foreach (var id in entry.Forgotten)
             lastUsedAtByTokenId.Remove(id);
         if (LastSequenceNr % EventsPerSnapshot == 0)

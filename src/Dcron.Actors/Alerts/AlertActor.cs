@@ -17,6 +17,7 @@ internal sealed class AlertActor(
     DateTimeOffset termStartedAt,
     AlertFactsReader factsReader,
     AlertDependencies alerting,
+    AlertProgress progress,
     TimeProvider clock
 ) : ClusterStateActor("alerts", term, clock)
 {
@@ -31,6 +32,7 @@ internal sealed class AlertActor(
     private readonly AlertMeters meters = new();
     private readonly AlertEvaluator evaluator = new(factsReader, alerting, clock);
     private bool isEvaluating;
+    private bool hasDeferredCommands;
     private DateTimeOffset nextReminderCheckAt;
     private StallReport? pendingStallReport;
 
@@ -50,8 +52,10 @@ internal sealed class AlertActor(
     private static Props CreateProps(SchedulerTerm term, AlertDependencies alerting)
     {
         var partitions = new AlertFactsReader(term.Partitions, term.Settings.ClientTimeout);
+        var progress = new AlertProgress(term.Clock);
+        term.Scheduler.Tell(new StatusPart("alerts", progress.AddToStatus));
         return Props
-            .Create(() => new AlertActor(term.Number, term.StartedAt, partitions, alerting, term.Clock))
+            .Create(() => new AlertActor(term.Number, term.StartedAt, partitions, alerting, progress, term.Clock))
             .WithBackoffSupervisor();
     }
 
@@ -111,19 +115,23 @@ internal sealed class AlertActor(
                 var finished = m.Deliveries.RemoveAll(d => !d.IsOver);
                 PersistAndReply(new AlertEntry { Alerts = m.Alerts, Deliveries = finished }, Sender);
                 break;
+            // The running evaluation would bring back what these remove.
+            case DeleteAlertOutput or AcknowledgeAlerts { Closes: true } when isEvaluating:
+                hasDeferredCommands = true;
+                Stash.Stash();
+                break;
             case AcknowledgeAlerts m:
-                PersistDecisionAndReply(AlertCommandRules.DecideAcknowledgement(state, m), Sender);
+                var (entry, answer) = AlertCommandRules.DecideAcknowledgement(state, m);
+                PersistDecisionAndReply(
+                    (m.Closes ? Routing.RouteAlerts(state, entry, Policy, Clock.Now()) : entry, answer),
+                    Sender
+                );
                 break;
             case AddSilence m:
                 PersistDecisionAndReply(AlertCommandRules.DecideAddSilence(state, m, Clock.Now()), Sender);
                 break;
             case RemoveSilence m:
                 PersistDecisionAndReply(AlertCommandRules.DecideRemoveSilence(state, m, Clock.Now()), Sender);
-                break;
-            // Defer the deletion until the running evaluation ends, because that evaluation may already have read the
-            // output for a new alert.
-            case DeleteAlertOutput when isEvaluating:
-                Stash.Stash();
                 break;
             case DeleteAlertOutput m:
                 DeleteOutput(m, Sender);
@@ -162,21 +170,7 @@ internal sealed class AlertActor(
         if (isDue)
             nextReminderCheckAt = Clock.Now() + ReminderCheckInterval;
         var reminders = isDue ? Reminders.EnqueueDueNotifications(state, Policy, Clock.Now()) : new AlertEntry();
-        PersistAndContinue(reminders, RaiseStallAlerts);
-    }
-
-    // Raises stall alerts without the evaluator, which could block on the stalled partitions.
-    private void RaiseStallAlerts()
-    {
-        var found = pendingStallReport is null
-            ? new AlertEntry()
-            : ClusterIncidentDetector.EvaluateStalls(state.StatesBySubject, pendingStallReport, Clock.Now());
-        pendingStallReport = null;
-        PersistAndContinue(Routing.RouteAlerts(state, found, Policy, Clock.Now()), () =>
-        {
-            AlertMeters.RecordRaisedAlerts(found.Alerts);
-            ProcessNotificationQueue();
-        });
+        PersistAndContinue(reminders, ProcessNotificationQueue);
     }
 
     // Check for an open incident only when the update is applied, because the running evaluation may resolve it.
@@ -200,7 +194,9 @@ internal sealed class AlertActor(
         var watches = state.StatesBySubject;
         var floor = state.EvaluationWatermark ?? termStartedAt;
         var cancel = shutdownSource.Token;
-        _ = Task.Run(() => evaluator.EvaluateAsync(watches, floor, cancel), cancel)
+        var stalls = pendingStallReport;
+        pendingStallReport = null;
+        _ = Task.Run(() => evaluator.EvaluateAsync(watches, floor, stalls, cancel), cancel)
             .PipeTo(Self, Self, found => new EvaluationFinished(found, null), e => new EvaluationFinished(new(), e));
     }
 
@@ -215,8 +211,11 @@ internal sealed class AlertActor(
             AlertMeters.RecordRaisedAlerts(result.AlertChanges.Alerts);
             isEvaluating = false;
             Stash.UnstashAll();
-            if (result.Failure is null && evaluator.HasBacklog)
+            if (result.Failure is null)
+                progress.RecordEvaluation();
+            if (result.Failure is null && evaluator.HasBacklog && !hasDeferredCommands)
                 StartEvaluation();
+            hasDeferredCommands = false;
             ProcessNotificationQueue();
         });
     }

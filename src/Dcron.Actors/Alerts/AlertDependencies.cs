@@ -9,7 +9,8 @@ namespace Dcron.Actors.Alerts;
 public sealed record AlertDependencies(
     Reloadable<AlertPolicy> ReloadablePolicy,
     Func<IAlertSender> GetSender,
-    Func<IDcronClient> GetClient
+    Func<IDcronClient> GetClient,
+    Func<CancellationToken, Task<HealthReport>> ReadClusterHealthAsync
 )
 {
     public AlertPolicy Policy => ReloadablePolicy.Value;

@@ -10,8 +10,10 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
         MaxPeriodicJobsPerEvaluation = 2000,
         MaxConcurrentReads = 8;
 
-    private static readonly TimeSpan NodeCheckInterval = TimeSpan.FromSeconds(2),
-        StuckJobCheckInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StuckJobCheckInterval = TimeSpan.FromSeconds(5);
+
+    // Jobs may be saved and deleted in any order.
+    private static readonly TimeSpan MissingParentGracePeriod = TimeSpan.FromSeconds(30);
 
     // Limits the wait for history: an alert without its output is better than no alert.
     private static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(8);
@@ -22,7 +24,8 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
     private static readonly TimeSpan EventCutoffLag = TimeSpan.FromHours(1);
 
     private readonly SlaJobTracker slaJobs = new(factsReader, alerting.GetClient);
-    private readonly ClusterIncidentDetector clusterIncidents = new();
+    private readonly ClusterAlerts clusterAlerts = new();
+    private readonly RunDetailReader details = new(alerting);
     private readonly HashSet<int> unscannedPartitions = [.. Enumerable.Range(0, factsReader.PartitionCount)];
     private readonly Dictionary<JobId, ImmutableArray<RunFailure>> pendingFailuresByJob = [];
     private readonly Queue<JobId> changedJobs = [];
@@ -33,13 +36,13 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
     // until it does.
     private readonly HashSet<JobId> jobsAwaitingResultUpload = [];
 
-    // The shell jobs in the current evaluation.
-    private HashSet<JobId> shellJobs = [];
+    private Dictionary<JobId, DateTimeOffset> parentsMissingSince = [];
     private DateTimeOffset executorReportsExpectedBy;
-    private DateTimeOffset nextNodeCheckAt;
     private DateTimeOffset nextStuckJobCheckAt;
 
     public bool HasBacklog => changedJobs.Count >= MaxChangedJobsPerEvaluation;
+
+    private bool AreAllResponding => Enumerable.Range(0, factsReader.PartitionCount).All(factsReader.IsResponding);
 
     /// <summary>Schedules a scan of a partition's jobs. This is needed after the partition restarts, because it may not
     /// have sent its last events.</summary>
@@ -53,9 +56,11 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
             pendingFailuresByJob[job] = pendingFailuresByJob[job].Add(setback);
     }
 
+    /// <param name="stalls">The cluster is checked with each new report, and not if this is null.</param>
     public async Task<AlertEntry> EvaluateAsync(
         ImmutableDictionary<string, Watch> watches,
         DateTimeOffset floor,
+        StallReport? stalls,
         CancellationToken cancel
     )
     {
@@ -74,37 +79,37 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
         var jobs = changedJobs
             .Take(MaxChangedJobsPerEvaluation)
             .Union(jobsToRecheck.Take(MaxPeriodicJobsPerEvaluation));
-        var found = await EvaluateJobsAsync([.. jobs], watches, floor, now, cancel);
-        if (now.HasReachedDeadline(nextNodeCheckAt, NodeCheckInterval))
-        {
-            nextNodeCheckAt = now + NodeCheckInterval;
-            var nodes = await alerting.GetClient().ListNodesAsync(cancel);
-            found.Add(clusterIncidents.EvaluateNodes(watches, nodes, alerting.Policy.NodeDownGracePeriod, now));
-        }
-
-        var entry = AlertEntry.Merge(found);
-        var alerts = entry.Alerts.ToArray();
-        await RunHistoryReadsAsync(Enumerable.Range(0, alerts.Length).Select(CreateOutputRead), cancel);
+        var found = await EvaluateJobsAsync([.. jobs.Where(factsReader.IsResponding)], watches, floor, now, cancel);
+        if (stalls is not null && await alerting.ReadClusterHealthAsync(cancel) is var health)
+            found.Add(
+                clusterAlerts.EvaluateAtScheduler(watches, health, stalls, alerting.Policy.NodeDownGracePeriod, now)
+            );
 
         for (var i = 0; i < MaxChangedJobsPerEvaluation && changedJobs.TryDequeue(out var job); i++)
-            pendingFailuresByJob.Remove(job);
+            if (factsReader.IsResponding(job))
+                pendingFailuresByJob.Remove(job);
         for (var i = 0; i < MaxPeriodicJobsPerEvaluation && jobsToRecheck.Count > 0; i++)
             jobsToRecheck.Dequeue();
-        var isCaughtUp = changedJobs.Count == 0 && jobsToRecheck.Count == 0;
+        var isCaughtUp = changedJobs.Count == 0 && jobsToRecheck.Count == 0 && AreAllResponding;
         DateTimeOffset? newFloor = null;
         if (isSetBack)
             newFloor = floor;
         else if (isCaughtUp && now - floor > 2 * EventCutoffLag)
             newFloor = now - EventCutoffLag;
-        return entry.WithEnrichedAlerts([.. alerts]) with { Floor = newFloor };
-
-        Func<CancellationToken, Task> CreateOutputRead(int i) =>
-            async patience => alerts[i] = await AttachOutputAsync(alerts[i], patience);
+        return AlertEntry.Merge(found) with { Floor = newFloor };
     }
 
     private async Task ScanPartitionsAsync(DateTimeOffset floor, CancellationToken cancel)
     {
-        foreach (var index in unscannedPartitions.ToList())
+        foreach (
+            var index in Enumerable.Range(0, factsReader.PartitionCount).Where(i => factsReader.HasRecovered(i, cancel))
+        )
+        {
+            unscannedPartitions.Add(index);
+            pendingFailuresByJob.Keys.Except(changedJobs).ToList().ForEach(changedJobs.Enqueue);
+        }
+
+        foreach (var index in unscannedPartitions.Where(factsReader.IsResponding).ToList())
         {
             foreach (var job in await factsReader.FindJobsToEvaluateAsync(index, floor, cancel))
                 Enqueue(job, null);
@@ -114,7 +119,12 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
 
         if (!clock.Now().HasReachedDeadline(nextStuckJobCheckAt, StuckJobCheckInterval))
             return;
-        foreach (var job in await factsReader.FindStuckJobsAsync(cancel))
+        var (stuck, missing) = await factsReader.FindStuckJobsAsync(cancel);
+        parentsMissingSince = missing.ToDictionary(
+            job => job,
+            job => parentsMissingSince.GetValueOrDefault(job, clock.Now())
+        );
+        foreach (var job in stuck)
             Enqueue(job, null);
         nextStuckJobCheckAt = clock.Now() + StuckJobCheckInterval;
     }
@@ -128,14 +138,15 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
     )
     {
         var facts = await factsReader.ReadAsync(names, cancel);
-        shellJobs = [.. facts.Values.Where(job => job.Definition.Work is ShellWork).Select(job => job.Name)];
         await RunHistoryReadsAsync(slaJobs.CreateHistoryReads(facts.Values, now), cancel);
         var shortNames = await ReadCrontabShortNamesAsync(facts.Values, cancel);
         var gone = names.FindAll(name => !facts.ContainsKey(name));
         gone.ForEach(slaJobs.RemoveJob);
         jobsAwaitingResultUpload.ExceptWith(gone);
         var goneWatches = gone.Select(name => watches.GetValueOrDefault(name.Value)).OfType<Watch>();
-        List<AlertEntry> found = [.. goneWatches.Select(watch => JobIncidentDetector.CloseForDeletedJob(watch, now))];
+        List<AlertEntry> found = [.. goneWatches.Select(watch => JobAlerts.CloseForDeletedJob(watch, now))];
+        List<JobAlertFacts> incomplete = [];
+        details.BeginEvaluation(now);
         foreach (var jobFacts in facts.Values)
         {
             var job = await slaJobs.AddSlaFactsAsync(jobFacts, now, cancel);
@@ -149,10 +160,38 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
                 jobsAwaitingResultUpload.Add(job.Name);
             else
                 jobsAwaitingResultUpload.Remove(job.Name);
-            found.Add(JobIncidentDetector.Evaluate(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
+            if (
+                job is { CurrentProblem: null, IsPaused: false }
+                && MissingParentRules.FindProblem(job.Definition, Exists) is { } problem
+            )
+                job = MissingParentRules.FindProblem(job.Definition, ExistedRecently) is null
+                    ? job with
+                    {
+                        IsProblemDetectionComplete = false,
+                    }
+                    : job with
+                    {
+                        CurrentProblem = problem,
+                    };
+            // The first pass shows which runs must be read.
+            var reads = details.PendingReads.Count;
+            var entry = Evaluate(job, (alert, isUpdate) => details.Request(job.Definition, alert, isUpdate));
+            if (details.PendingReads.Count == reads)
+                found.Add(entry);
+            else
+                incomplete.Add(job);
         }
 
-        return found;
+        await RunHistoryReadsAsync(details.PendingReads, cancel);
+        return [.. found, .. incomplete.Select(job => Evaluate(job, details.GetResult))];
+
+        bool Exists(JobId parent) => !parentsMissingSince.ContainsKey(parent);
+
+        bool ExistedRecently(JobId parent) =>
+            Exists(parent) || (now - parentsMissingSince[parent]).Duration() < MissingParentGracePeriod;
+
+        AlertEntry Evaluate(JobAlertFacts job, AlertEnricher enrich) =>
+            JobAlerts.Evaluate(job, watches.GetValueOrDefault(job.Name.Value), floor, now, enrich);
     }
 
     // Omits short names that belong to an existing job, so that filters match that job instead.
@@ -169,44 +208,22 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
         return names.Where(name => !taken.ContainsKey(name.Value)).ToDictionary();
     }
 
-    private async Task<Alert> AttachOutputAsync(Alert alert, CancellationToken cancel)
-    {
-        if (alert.Kind is not (AlertKind.Failed or AlertKind.Lost or AlertKind.TooLong or AlertKind.TooShort))
-            return alert;
-        var run = await alerting.GetClient().FindExecutionAsync(ExecutionId.Parse(alert.Execution), cancel);
-        if (run?.Attempts.MaxBy(a => (a.Result?.Outcome == run.Outcome, a.Id.Number)) is not { } attempt)
-            return alert;
-        var output = attempt.Output ?? "";
-        if (attempt.State == AttemptState.Running)
-        {
-            var written = await alerting.GetClient().ReadOutputAsync(attempt.Id, 0, cancel).ToListAsync(cancel);
-            output = string.Concat(written.Select(part => part.Text));
-        }
-
-        // Only the output of a command that exited explains the failure. Output cut off by a timeout, or an HTTP
-        // response, does not.
-        var hasExited = attempt.Result?.Outcome == Outcome.Failed && shellJobs.Contains(run.Id.Job);
-        var withNode = alert with { Node = attempt.Id.Node };
-        return AlertFormatter.WithOutput(withNode, output, alerting.Policy.MaxOutputLines, hasExited);
-    }
-
     private async Task RunHistoryReadsAsync(IEnumerable<Func<CancellationToken, Task>> reads, CancellationToken cancel)
     {
         if (reads.ToList() is not { Count: > 0 } all)
             return;
         using var timeout = new CancellationTokenSource(HistoryTimeout, clock);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentReads, CancellationToken = cancel };
-        await Parallel.ForEachAsync(all, options, async (read, _) =>
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
+        foreach (var batch in all.Chunk(MaxConcurrentReads).TakeWhile(_ => !either.IsCancellationRequested))
         {
             try
             {
-                if (!timeout.IsCancellationRequested)
-                    await read(timeout.Token);
+                await Task.WhenAll(batch.Select(read => read(either.Token)));
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {
                 // Ignore the failed read, because a separate alert reports an unresponsive history.
             }
-        });
+        }
     }
 }

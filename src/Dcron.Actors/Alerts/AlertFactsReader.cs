@@ -4,19 +4,35 @@ namespace Dcron.Actors.Alerts;
 
 /// <summary>Queries job state from the local scheduler's partitions. A partition answers between its journal writes, so
 /// the answer reflects only persisted state.</summary>
-internal sealed class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan timeout)
+internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan timeout)
 {
     // Small enough that a scan does not delay due jobs.
     private const int ScanBatchSize = 2000;
 
     private const int MaxDownstreamJobs = 20;
 
+    // A partition that timed out is left out until it answers its probe, so that it cannot delay the others' alerts.
+    private readonly Task?[] probes = new Task?[partitions.Count];
+
     public int PartitionCount => partitions.Count;
+
+    public bool IsResponding(int partition) => probes[partition] is null;
+
+    public bool IsResponding(JobId job) => IsResponding(job.GetPartition(partitions.Count));
+
+    /// <summary>Returns true once when the partition responds again.</summary>
+    public bool HasRecovered(int partition, CancellationToken cancel)
+    {
+        if (probes[partition] is not { IsCompleted: true } probe)
+            return false;
+        probes[partition] = probe.IsCompletedSuccessfully ? null : AskAsync(partition, (_, _) => true, cancel);
+        return IsResponding(partition);
+    }
 
     /// <summary>Reads the facts of the given jobs, including open runs. Omits jobs that do not exist.</summary>
     public async Task<Dictionary<JobId, JobAlertFacts>> ReadAsync(IEnumerable<JobId> jobs, CancellationToken cancel)
     {
-        var groups = jobs.Distinct().GroupBy(job => job.GetPartition(partitions.Count));
+        var groups = jobs.Distinct().Where(IsResponding).GroupBy(job => job.GetPartition(partitions.Count));
         var reads = groups.Select(part => QueryAsync(part.Key, (partition, now) => Read(part, partition, now), cancel));
         return (await Task.WhenAll(reads)).SelectMany(part => part).ToDictionary(job => job.Name);
 
@@ -56,10 +72,31 @@ internal sealed class AlertFactsReader(IReadOnlyList<IActorRef> partitions, Time
     }
 
     /// <summary>Finds jobs with problems that raise no event: not running at all, or running far too long.</summary>
-    public async Task<IEnumerable<JobId>> FindStuckJobsAsync(CancellationToken cancel)
+    public async Task<(IEnumerable<JobId> Jobs, IEnumerable<JobId> MissingParents)> FindStuckJobsAsync(
+        CancellationToken cancel
+    )
     {
-        var reads = Enumerable.Range(0, partitions.Count).Select(index => QueryAsync(index, FindStuckJobs, cancel));
-        return (await Task.WhenAll(reads)).SelectMany(part => part);
+        var reads =
+            from index in Enumerable.Range(0, partitions.Count).Where(IsResponding)
+            select QueryAsync(
+                index,
+                (one, now) => (Jobs: FindStuckJobs(one, now), Missing: FindMissing(one, index)),
+                cancel
+            );
+        var parts = await Task.WhenAll(reads);
+        var missing = parts.SelectMany(part => part.Missing).ToDictionary();
+        return (
+            parts.SelectMany(part => part.Jobs).Concat(missing.Values.SelectMany(dependents => dependents)),
+            missing.Keys
+        );
+
+        List<KeyValuePair<JobId, ImmutableArray<JobId>>> FindMissing(Partition partition, int index) =>
+            [
+                .. partition.DependentsByParent.Where(parent =>
+                    parent.Key.GetPartition(partitions.Count) == index
+                    && partition.Jobs.Find(parent.Key) is not { Deleted: false }
+                ),
+            ];
 
         static List<JobId> FindStuckJobs(Partition partition, DateTimeOffset now) =>
             [
@@ -144,6 +181,23 @@ internal sealed class AlertFactsReader(IReadOnlyList<IActorRef> partitions, Time
     }
 
     private async Task<T> QueryAsync<T>(int index, Func<Partition, DateTimeOffset, T> read, CancellationToken cancel)
+    {
+        try
+        {
+            return await AskAsync(index, read, cancel);
+        }
+        catch (AskTimeoutException)
+        {
+            probes[index] = AskAsync(index, (_, _) => true, cancel);
+            throw;
+        }
+    }
+
+    protected virtual async Task<T> AskAsync<T>(
+        int index,
+        Func<Partition, DateTimeOffset, T> read,
+        CancellationToken cancel
+    )
     {
         Func<IActorRef, object> query = asker => new PartitionQuery(
             (partition, now) => new Answer<T>(read(partition, now)),

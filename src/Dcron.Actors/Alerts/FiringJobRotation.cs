@@ -1,7 +1,7 @@
 namespace Dcron.Actors.Alerts;
 
 /// <summary>Selects the firing jobs to evaluate without an event. Most alerts change only with an event of their job, so
-/// those jobs take turns. Their turn covers an event that occurred before the partition knew of the alert.</summary>
+/// those jobs take turns. Their turn covers repeated failures, and events before the partition knew of the alert.</summary>
 internal sealed class FiringJobRotation
 {
     public const int JobsPerTurn = 50;
@@ -12,7 +12,7 @@ internal sealed class FiringJobRotation
     {
         List<JobId> selected = [];
         var count = 0;
-        foreach (var watch in watches.Where(watch => watch.IsOfJob && !watch.Open.IsEmpty))
+        foreach (var watch in watches.Where(watch => watch.IsOfJob && watch.HasAlerts))
         {
             var hasTurn = count++ - position is >= 0 and < JobsPerTurn;
             if (hasTurn || watch.Open.Any(CanResolveWithoutEvent))

@@ -2,7 +2,6 @@ using Dcron.Actors.Channels;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Findings;
 
 namespace Dcron.Actors.Backups;
 

@@ -494,6 +494,8 @@ public sealed class DcronClient(
             PartitionsDown = shown.PartitionsDown,
             Pauses = shown.Pauses,
             Stalls = shown.Stalls,
+            Problems = shown.Problems,
+            AwaitsAlertEvaluation = shown.AwaitsAlertEvaluation,
             Terms = [.. shown.Terms.Select(t => new TermView(t.Term, t.Node, t.At))],
             Journals = shown.Journals,
             List = shown.Members,

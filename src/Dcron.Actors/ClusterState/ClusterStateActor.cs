@@ -16,7 +16,7 @@ internal abstract class ClusterStateActor(
     long term,
     TimeProvider clock,
     IActorRef? schedulerFactsSource = null
-) : UntypedPersistentActor
+) : JournaledActor(FindingCode.StateUnavailable)
 {
     private SchedulerFacts? facts;
 
@@ -50,13 +50,6 @@ internal abstract class ClusterStateActor(
         base.PostStop();
     }
 
-    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
-    {
-        const string Rejected = "Cluster state ({0}): the journal rejected entry {1}; restarting without it.";
-        Log.Error(cause, Rejected, stateName, sequenceNr);
-        Context.Stop(Self);
-    }
-
     protected sealed override void OnRecover(object message)
     {
         switch (message)
@@ -83,6 +76,7 @@ internal abstract class ClusterStateActor(
 
     private void EnterTermOrSubscribeToFacts()
     {
+        ReportStreamState(null);
         if (schedulerFactsSource is null)
             OnTermEntered();
         else

@@ -183,7 +183,7 @@ internal sealed class LocalPlannerActor : UntypedActor
         var misnamed = crontabs.MisnamedFiles.Select(path =>
             $"{path}: the file does not run: {CrontabReader.IgnoredFileNameReason}"
         );
-        List<string> logged = [.. current, .. misnamed, .. latestScan?.LogHints ?? []];
+        List<string> logged = [.. current.Union(misnamed), .. latestScan?.LogHints ?? []];
         if (crontabs.InvalidCrontabError is not null)
             logged.Add("the file has no valid line, so nothing runs and this node is not ready");
         foreach (var problem in logged.Except(loggedProblems))

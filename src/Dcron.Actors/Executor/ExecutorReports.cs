@@ -55,6 +55,8 @@ internal sealed class ExecutorReports(
     /// <summary>Records an attempt's result, whether or not it ran.</summary>
     public void AddResult(ArmedAttempt attempt, AttemptResult result, string output = "", long cut = 0)
     {
+        if (attempt.LineDigest is not null)
+            result = LineConditions.Classify(attempt.Work, result, output);
         ledger.RecordResult(attempt.Id, result);
         if (result.StartedAt is not null)
             startLedger.RecordResult(attempt.Id, result);

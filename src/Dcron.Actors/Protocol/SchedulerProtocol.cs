@@ -170,6 +170,11 @@ public sealed record SchedulerShown(
     /// <inheritdoc cref="ClusterView.Stalls"/>
     public ImmutableArray<Stall>? Stalls { get; init; }
 
+    public ImmutableArray<SchedulerProblem> Problems { get; init; } = [];
+
+    /// <inheritdoc cref="ClusterView.AwaitsAlertEvaluation"/>
+    public bool AwaitsAlertEvaluation { get; init; }
+
     /// <summary>The last terms, this one included, oldest first.</summary>
     public ImmutableArray<TermBegan> Terms { get; init; } = [];
 

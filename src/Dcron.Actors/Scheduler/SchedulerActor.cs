@@ -153,6 +153,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             );
         dependencies.BeginTerm();
         slotAllocator.SubscribeToLimits(Context.System, Self);
+        Context.System.EventStream.Subscribe(Self, typeof(StatusPart));
         partitions.Start(state.PartitionCount, StartPartition);
         featureRouter.Start();
         if (rollbackRecovery.InitialPause is null)

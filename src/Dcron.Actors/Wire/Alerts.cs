@@ -42,15 +42,19 @@ internal static partial class WireMapper
     public static AcknowledgeAlerts ToCore(Proto.AcknowledgeAlerts asked)
     {
         var labels = asked.Labels.ToCoreItems(label => label.ToCore());
-        return new(labels, asked.Subject, asked.IsNode, asked.Acknowledgement is { } given ? ToCore(given) : null);
+        return new(labels, asked.Subject, asked.IsNode, asked.Acknowledgement is { } given ? ToCore(given) : null)
+        {
+            Closes = asked.Closes,
+        };
     }
 
     public static Watch ToCore(this Proto.AlertWatch watch) =>
         new(watch.Key, ToInstant(watch.Seen), watch.Open.ToCoreItems(alert => ToCore(alert)))
         {
+            Closed = watch.Closed.ToCoreItems(alert => ToCore(alert)),
             Notices = watch.Notices?.Items.ToCoreItems(notice => new Notice(
                 notice.Channel,
-                RequireDefined((AlertKind)notice.Kind),
+                ToFilterKind(notice.Kind),
                 ToInstant(notice.At)
             )),
         };
@@ -61,6 +65,7 @@ internal static partial class WireMapper
             Key = watch.Key,
             Seen = ToMillis(watch.Seen),
             Open = { watch.Open.Select(alert => alert.ToProto()) },
+            Closed = { watch.Closed.Select(alert => alert.ToProto()) },
             Notices = watch.Notices is { } notices
                 ? new() { Items = { notices.Select(notice => ToProto(notice)) } }
                 : null,
@@ -70,7 +75,7 @@ internal static partial class WireMapper
         new()
         {
             Channel = notice.Channel,
-            Kind = (int)notice.Kind,
+            Kind = ToFilterNumber(notice.Kind),
             At = ToMillis(notice.At),
         };
 
@@ -86,7 +91,7 @@ internal static partial class WireMapper
             Jobs = { silence.Jobs },
             Labels = { silence.Labels.Select(label => ToProto(label)) },
             Nodes = { silence.Nodes },
-            Kinds = { silence.Kinds.Select(kind => (int)kind) },
+            Kinds = { silence.Kinds.Select(ToFilterNumber) },
         };
 
     public static Silence ToCore(this Proto.AlertSilence silence) =>
@@ -96,7 +101,7 @@ internal static partial class WireMapper
             Jobs = [.. silence.Jobs],
             Labels = silence.Labels.ToCoreItems(label => label.ToCore()),
             Nodes = [.. silence.Nodes],
-            Kinds = silence.Kinds.ToCoreItems(kind => RequireDefined((AlertKind)kind)),
+            Kinds = silence.Kinds.ToCoreItems(kind => ToFilterKind(kind)),
         };
 
     public static partial Proto.AlertEntry ToProto(this AlertEntry model);
@@ -122,12 +127,25 @@ internal static partial class WireMapper
     {
         var proto = MapFieldsByName(alert);
         if (alert.Troubles.Any(kind => kind > AlertKind.Test))
-            proto.ExactKinds.Add(alert.Was.Prepend(alert.Kind).Select(kind => (int)kind));
+            proto.ExactKinds.Add(
+                alert
+                    .Was.Prepend(alert.Kind)
+                    .Select(kind => (int)(kind == AlertKind.Degraded ? AlertKind.Stalled : kind))
+            );
+        proto.IsDegraded = alert.Troubles is [AlertKind.Degraded];
         return proto;
     }
 
     [UserMapping(Default = false), MapperIgnoreTarget(nameof(Proto.Alert.ExactKinds))]
+    [MapperIgnoreTarget(nameof(Proto.Alert.IsDegraded))]
     private static partial Proto.Alert MapFieldsByName(Alert model);
+
+    [UserMapping(Ignore = true)]
+    private static int ToFilterNumber(AlertKind kind) => (int)(kind == AlertKind.Degraded ? AlertKind.Test : kind);
+
+    [UserMapping(Ignore = true)]
+    private static AlertKind ToFilterKind(int number) =>
+        number == (int)AlertKind.Test ? AlertKind.Degraded : RequireDefined((AlertKind)number);
 
     private static string ToMissReasonCode(MissReason reason) =>
         reason == MissReason.Unclassified ? "" : reason.ToCode();
@@ -136,7 +154,7 @@ internal static partial class WireMapper
         (int)(
             kind switch
             {
-                AlertKind.Stalled => AlertKind.Late,
+                AlertKind.Stalled or AlertKind.Degraded => AlertKind.Late,
                 AlertKind.Paused => AlertKind.Skipped,
                 _ => kind,
             }
@@ -144,12 +162,18 @@ internal static partial class WireMapper
 
     private static Alert ToCore(Proto.Alert alert)
     {
-        var kind = RequireDefined((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind));
+        AlertKind ToKind(int number) =>
+            alert.IsDegraded && number == (int)AlertKind.Stalled
+                ? AlertKind.Degraded
+                : RequireDefined((AlertKind)number);
+        var kind = ToKind(alert.ExactKinds.FirstOrDefault(alert.Kind));
         var earlierKinds = alert.ExactKinds.Count > 0 ? alert.ExactKinds.Skip(1) : alert.Was;
         return new(kind, alert.Subject, ToInstant(alert.At), alert.Cause)
         {
             Id = alert.Id,
-            Was = [.. earlierKinds.Select(number => RequireDefined((AlertKind)number))],
+            Was = [.. earlierKinds.Select(ToKind)],
+            KnownCauses = [.. alert.KnownCauses],
+            NodeCount = alert.NodeCount,
             Labels = alert.Labels.ToCoreItems(),
             Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
             Execution = alert.Execution,

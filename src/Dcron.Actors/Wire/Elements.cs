@@ -67,6 +67,9 @@ internal static partial class WireMapper
     private static ImmutableArray<Delivery> ReadList(RepeatedField<Proto.AlertDelivery?> items) =>
         items.ToCoreItems(ToCore);
 
+    private static ImmutableArray<SchedulerProblem> ReadList(RepeatedField<Proto.SchedulerProblem?> items) =>
+        items.ToCoreItems(ToCore);
+
     private static ImmutableArray<Drain> ReadList(RepeatedField<Proto.Drain?> items) => items.ToCoreItems(ToCore);
 
     private static ImmutableArray<EarlierDefinition> ReadList(RepeatedField<Proto.EarlierDefinition?> items) =>

@@ -60,6 +60,7 @@ internal static partial class WireMapper
         {
             ReloadProblem = profile.HasReloadProblem ? profile.ReloadProblem : null,
             Exposure = profile.HasExposure ? profile.Exposure : null,
+            CertificateProblem = profile.HasCertificateProblem ? profile.CertificateProblem : null,
         };
 
     [UserMapping(Default = false)]
@@ -176,4 +177,6 @@ internal static partial class WireMapper
     public static partial Proto.Stall ToProto(this Stall model);
 
     public static partial Stall ToCore(this Proto.Stall proto);
+
+    public static partial SchedulerProblem ToCore(this Proto.SchedulerProblem proto);
 }

@@ -11,7 +11,8 @@ internal static partial class WireMapper
 
     public static partial Proto.ClusterView ToProto(this ClusterView model);
 
-    [MapperIgnoreTarget(nameof(ClusterView.Stalls))]
+    [MapperIgnoreTarget(nameof(ClusterView.Stalls)), MapperIgnoreTarget(nameof(ClusterView.Problems))]
+    [MapperIgnoreTarget(nameof(ClusterView.AwaitsAlertEvaluation))]
     public static partial ClusterView ToCore(this Proto.ClusterView proto);
 
     public static Proto.JobView ToProto(this JobView view)
@@ -42,6 +43,7 @@ internal static partial class WireMapper
             Backfill = view.Backfill?.ToProto(),
             Alerts = { view.Alerts.ToProtoItems(ToProto) },
             Problem = view.Problem is { } problem ? ToProto(problem) : null,
+            HasClosedAlert = view.HasClosedAlert,
             Recent = view.RecentOutcomes.Packed,
             ConsecutiveFailures = EncodeConsecutiveFailures(
                 view.ConsecutiveFailures,
@@ -89,6 +91,7 @@ internal static partial class WireMapper
                     Since = ToInstant(found.HasSince, found.Since),
                 }
                 : null,
+            HasClosedAlert = view.HasClosedAlert,
             RecentOutcomes = recent,
             ConsecutiveFailures = DecodeConsecutiveFailures(view.ConsecutiveFailures, last, recent),
             QuarantineReason = view.HasFault ? view.Fault : null,

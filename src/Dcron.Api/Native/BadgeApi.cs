@@ -58,27 +58,26 @@ internal static class BadgeApi
     {
         var view = sights.GetView(caller);
         var findings = (await reader.ReadAsync(caller, cancel)).GetNonJobProblems(isLabelView: label is not null);
-        if (findings is [{ Severity: Severity.Critical } first, ..])
-        {
-            var isUnresponsive = findings.Any(one => one.Code == "no-response");
-            return isUnresponsive
-                ? RenderSvg(label, "no scheduler", Amber)
-                : RenderSvg(label, first.CheckName == "work" ? "stalled" : "unhealthy", Red);
-        }
-
-        var all = (await view.Jobs.GetWithLocalChangesAsync(cancel)).Jobs;
+        // A scheduler with a critical problem may be unable to list the jobs.
+        var all = findings is [{ Severity: Severity.Critical }, ..]
+            ? []
+            : (await view.Jobs.GetWithLocalChangesAsync(cancel)).Jobs;
         var jobs = all.Where(job => label?.IsSetOn(job.Definition) != false);
         var health = JobsHealth.Evaluate(jobs, await view.WarningProvider.ReadBlockersAsync(cancel));
-        if (health.FailingJobs is [{ IsOutcomeUnreported: true }, ..])
-            return RenderSvg(label, $"{health.FailingJobs.Length:N0} of {health.TotalCount:N0} unreported", Amber);
-        if (health.FailingJobs.Length > 0)
-            return RenderSvg(label, $"{health.FailingJobs.Length:N0} of {health.TotalCount:N0} failing", Red);
-        if (!findings.IsEmpty)
-            return RenderSvg(label, "degraded", Amber);
-        if (health.HealthyCount == 0)
-            return RenderSvg(label, health.TotalCount == 0 ? "no jobs" : "paused", Grey);
+        var share = $"{health.FailingJobs.Length:N0} of {health.TotalCount:N0}";
         var paused = health.PausedCount > 0 ? $", {health.PausedCount:N0} paused" : "";
-        return RenderSvg(label, $"{health.HealthyCount:N0} ok{paused}", "#167a3b");
+        var (state, colour) = health.GetOverallStatus(findings) switch
+        {
+            OverallStatus.NoScheduler => ("no scheduler", Amber),
+            OverallStatus.Stalled => (findings[0].Code.Alert == AlertKind.Stalled ? "stalled" : "unhealthy", Red),
+            OverallStatus.Unreported => ($"{share} unreported", Amber),
+            OverallStatus.Blocked or OverallStatus.Failing => ($"{share} failing", Red),
+            OverallStatus.Degraded => ("degraded", Amber),
+            OverallStatus.NoJobs => ("no jobs", Grey),
+            OverallStatus.Paused => ("paused", Grey),
+            _ => ($"{health.HealthyCount:N0} ok{paused}", "#167a3b"),
+        };
+        return RenderSvg(label, state, colour);
     }
 
     // Unauthenticated, because an image embedded in another site cannot send a token.

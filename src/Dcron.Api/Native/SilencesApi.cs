@@ -25,6 +25,15 @@ internal static class SilencesApi
             .WithBody("UnacknowledgeRequest")
             .ReturnsList("Alert")
             .ReturnsProblems(ProblemKind.ClusterRefused);
+        api.MapPost("/alerts/close", CloseAsync)
+            .Needs(Right.Operate)
+            .Describe(
+                "closeAlerts",
+                "Closes the firing alerts of a job, a node or a finding code until their cause changes. The list is empty if none is firing."
+            )
+            .WithBody("CloseAlertsRequest")
+            .ReturnsList("Alert")
+            .ReturnsProblems(ProblemKind.ClusterRefused);
         api.MapGet("/silences", ListAsync)
             .Needs(Right.See)
             .Describe("listSilences", "Lists the active silences.")
@@ -66,6 +75,25 @@ internal static class SilencesApi
             isNode: job is null,
             acknowledges ? note : null,
             http.RequestAborted
+        );
+        return JsonReply.CreateList(alerts.Select(alert => alert.ToResponse()));
+    }
+
+    private static async Task<IResult> CloseAsync(HttpContext http, SilenceService service)
+    {
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        var (note, body) = await NoteBody.ReadAsync(http.Request, ["job", "node", "code", "reason", "by"]);
+        if (new[] { body["job"], body["node"], body["code"] }.OfType<string>().ToList() is not [var subject])
+            throw RefusalException.ValidationFailed(
+                new Problem("job", "or node or code is required, but only one", "backup")
+            );
+        var alerts = await service.AcknowledgeAsync(
+            subject,
+            body["job"] is null,
+            note,
+            http.RequestAborted,
+            closes: true
         );
         return JsonReply.CreateList(alerts.Select(alert => alert.ToResponse()));
     }

@@ -66,7 +66,7 @@ public sealed class JobWarningProvider(
         var readModel = unfilteredJobs.Current;
         return (target, schedule) =>
             JobWarnings.Collect(target, schedule, known, parent =>
-                exists?.Invoke(parent) ?? readModel.Find(parent) is not null
+                exists?.Invoke(parent) ?? (!readModel.IsFullyLoaded || readModel.Find(parent) is not null)
             );
     }
 
@@ -103,7 +103,11 @@ public sealed class JobWarningProvider(
     public JobBlockers CreateBlockers(ImmutableArray<NodeView> known)
     {
         var readModel = unfilteredJobs.Current;
-        return new JobBlockers(known, parent => readModel.Find(parent) is not null, clock.GetUtcNow());
+        return new JobBlockers(
+            known,
+            parent => !readModel.IsFullyLoaded || readModel.Find(parent) is not null,
+            clock.GetUtcNow()
+        );
     }
 
     /// <summary>Warns about a one-off job whose time had already passed when it was saved.</summary>
@@ -115,7 +119,8 @@ public sealed class JobWarningProvider(
     // Omits problems that job lists already show as the last outcome or as the state.
     private static IEnumerable<string> GetHealthWarnings(JobView? job) =>
         job is { Pause: null, QuarantineReason: null }
-        && JobFindings.Evaluate(job, null) is { Finding: { Code: not ("failed" or "lost" or "no-node") } finding }
+        && JobFindings.Evaluate(job, null) is { Finding: var finding }
+        && finding.Code.Alert is not (AlertKind.Failed or AlertKind.Lost or AlertKind.NoNode)
             ? [$"health: {finding.Cause}"]
             : [];
 

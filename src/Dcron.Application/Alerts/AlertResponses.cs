@@ -9,7 +9,7 @@ public static class AlertResponses
         new(
             alert.Id,
             alert.Kind.ToName(),
-            [.. alert.Was.Select(AlertFormatter.ToName)],
+            [.. alert.Was.Select(AlertKinds.ToName)],
             alert.At,
             AlertFormatter.FormatHeadline(alert),
             alert.Cause,
@@ -24,6 +24,7 @@ public static class AlertResponses
         )
         {
             Description = NullIfEmpty(alert.Description),
+            Code = alert.Troubles is [AlertKind.Degraded] ? alert.Subject : null,
             Runbook = NullIfEmpty(alert.Runbook),
             Acknowledged = alert.Acknowledged is { } given
                 ? new AcknowledgementResponse(given.At, given.By, given.Reason)
@@ -37,7 +38,7 @@ public static class AlertResponses
             silence.Jobs,
             silence.Labels.ToDictionary(label => label.Name, label => label.Value),
             silence.Nodes,
-            [.. silence.Kinds.Select(AlertFormatter.ToName)],
+            [.. silence.Kinds.Select(AlertKinds.ToName)],
             silence.DescribeFilters(),
             silence.CreatedAt,
             silence.Until,

@@ -24,11 +24,7 @@ public sealed partial class Heartbeat(
             {
                 if (settings.Value.HeartbeatUrl is not { } url)
                     continue;
-                var outage = await probe.CheckAsync(stoppingToken);
-                if (
-                    outage is not { SchedulerError: null, StoreError: null, IsStalled: false }
-                    || !probe.IsNotifyingNode
-                )
+                if (!probe.IsNotifyingNode || !(await probe.CheckAsync(stoppingToken)).AllowsHeartbeat)
                     continue;
                 var target = new HttpTarget { Url = url, Method = HttpMethod.Get };
                 var receipt = await http.SendAsync(target, [], null, stoppingToken);

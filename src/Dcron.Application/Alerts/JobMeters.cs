@@ -92,7 +92,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
         var blockers = warningProvider.Value.GetBlockersFromCache();
         return latestSample = new Sample(
             clock.GetTimestamp(),
-            Measure(job => GetHealthValue(job, blockers.FindBlockingProblem(job))),
+            Measure(job => GetHealthValue(job, blockers)),
             Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()),
             Measure(job => job.Counters.Durations.Last?.TotalSeconds)
         );
@@ -109,9 +109,11 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
             ];
     }
 
-    private static double? GetHealthValue(JobView job, JobProblem? blocker)
+    private static double? GetHealthValue(JobView job, JobBlockers blockers)
     {
-        if (JobFindings.IsIntentionallyStopped(job, blocker))
+        var blocker = blockers.FindBlockingProblem(job);
+        var isDrained = blocker?.Reason == MissReason.NoNode && blockers.HasDrainedNode(job);
+        if (isDrained || JobFindings.IsIntentionallyStopped(job, blocker))
             return null;
         return JobFindings.Evaluate(job, blocker) is null ? 1 : 0;
     }

@@ -29,7 +29,7 @@ public sealed partial class OutageState
 
     /// <summary>When each outage began. It is kept here because an outage can outlast several host restarts within one
     /// process.</summary>
-    internal ClusterIncidentDetector Incidents { get; } = new();
+    internal ClusterAlerts Incidents { get; } = new();
 
     /// <summary>Whether there are alerts or deliveries that the scheduler has not recorded.</summary>
     public bool HasUnrecordedChanges { get; private set; }

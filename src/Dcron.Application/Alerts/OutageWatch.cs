@@ -20,6 +20,10 @@ public sealed partial class OutageWatch(
 
     private bool wasEverHealthy;
 
+    private AlertState State => outageState.AlertState;
+
+    private DateTimeOffset Now => clock.GetUtcNow();
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // Resolved here because it needs the running actors.
@@ -33,19 +37,8 @@ public sealed partial class OutageWatch(
             AlertMeters.InitializeFailureCounters(alerting.Policy);
             try
             {
-                var isIdle = wasEverHealthy && !probe.IsNotifyingNode && outageState.AlertState.Alerts.Count == 0;
-                var outage = isIdle ? new Outage(null, null, null) : await probe.CheckAsync(stoppingToken);
-                UpdateOutageAlerts(outage, probe.IsNotifyingNode);
-                await SendDueNotificationsAsync(stoppingToken);
-                if (!outageState.HasUnrecordedChanges || outage is not { SchedulerError: null, StoreError: null })
-                    continue;
-                var alertClient = services.GetRequiredService<IAlertClient>();
-                var state = outageState.AlertState;
-                await alertClient.AskAsync(
-                    new RecordAlerts([.. state.Alerts.Values], [.. state.Deliveries.Values]),
-                    stoppingToken
-                );
-                outageState.MarkRecordedByScheduler();
+                if (!wasEverHealthy || probe.IsNotifyingNode || State.Alerts.Count > 0)
+                    await CheckAsync(probe, stoppingToken);
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
@@ -59,69 +52,62 @@ public sealed partial class OutageWatch(
     private static TimeSpan GetCheckInterval(AlertSettings current) =>
         TimeSpan.FromSeconds(Math.Min(5, current.OutageGracePeriod.TotalSeconds / 4));
 
-    private void UpdateOutageAlerts(Outage outage, bool isNotifyingNode)
+    private async Task CheckAsync(IOutageProbe probe, CancellationToken cancel)
     {
-        wasEverHealthy |= outage is { SchedulerError: null, StoreError: null };
-        var grace =
-            wasEverHealthy || outage.HasReportedError || settings.Value.OutageGracePeriod > StartupGrace
-                ? settings.Value.OutageGracePeriod
-                : StartupGrace;
-        var store = outage.StoreError ?? outage.StoreWarning;
-        // If a store failure is the confirmed cause, do not also alert that the scheduler is missing.
-        var isStoreCause =
-            outage is { HasReportedError: true, StoreError: not null } && !IsFiring(AlertKind.NoScheduler);
-        UpdateAlert(AlertKind.NoScheduler, isStoreCause ? null : outage.SchedulerError);
+        var report = await probe.CheckAsync(cancel);
+        cancel.ThrowIfCancellationRequested();
+        var outages = report.Problems.Where(one => one.Code.Alert?.IsOutage() == true).ToList();
+        var isDown = outages.Exists(one => one.Code.StopsHeartbeat);
+        wasEverHealthy |= !isDown;
+        // A failing store explains a missing scheduler, and the first finding of a kind explains the others.
+        var isStoreDown = outages.Exists(one => one.Code is { Alert: AlertKind.StoreTrouble, StopsHeartbeat: true });
+        var causes =
+            from one in outages.OrderByDescending(one => one.Code.StopsHeartbeat).DistinctBy(one => one.Code.Alert)
+            let isFiring = State.StatesBySubject.Values.Any(watch => watch.Open.Any(a => a.Kind == one.Code.Alert))
+            where isFiring || (probe.IsNotifyingNode && !(isStoreDown && one.Code.Alert == AlertKind.NoScheduler))
+            select one;
         // Only a scheduler can confirm that the journal accepts writes again.
-        if (outage.SchedulerError is null || !IsFiring(AlertKind.StoreTrouble))
-            UpdateAlert(AlertKind.StoreTrouble, store);
-
-        void UpdateAlert(AlertKind kind, string? problem)
-        {
-            var now = clock.GetUtcNow();
-            var found = outageState.Incidents.EvaluateClusterCondition(
-                outageState.AlertState,
-                kind,
-                nodeSettings.ClusterName,
-                isNotifyingNode || IsFiring(kind) ? problem : null,
-                grace,
-                now
-            );
-            outageState.ApplyAndSave(Routing.RouteAlerts(outageState.AlertState, found, alerting.Policy, now));
-            AlertMeters.RecordRaisedAlerts(found.Alerts);
-        }
+        var found = outageState.Incidents.Evaluate(
+            State.StatesBySubject,
+            [.. causes],
+            nodeSettings.ClusterName,
+            GetGrace,
+            _ => report.Cluster is not null,
+            Now
+        );
+        outageState.ApplyAndSave(Routing.RouteAlerts(State, found, alerting.Policy, Now));
+        AlertMeters.RecordRaisedAlerts(found.Alerts);
+        await SendDueNotificationsAsync(cancel);
+        if (!outageState.HasUnrecordedChanges || isDown)
+            return;
+        var record = new RecordAlerts([.. State.Alerts.Values], [.. State.Deliveries.Values]);
+        await services.GetRequiredService<IAlertClient>().AskAsync(record, cancel);
+        outageState.MarkRecordedByScheduler();
     }
 
-    private bool IsFiring(AlertKind kind) =>
-        outageState.AlertState.StatesBySubject.Values.Any(watch => watch.FindFiringAlert(kind) is not null);
+    private TimeSpan GetGrace(Finding outage)
+    {
+        FindingCode[] normalAtStart =
+        [
+            FindingCode.SchedulerSilent,
+            FindingCode.JournalDown,
+            FindingCode.StoreDown,
+            FindingCode.StoreAtRisk,
+        ];
+        var grace = settings.Value.OutageGracePeriod;
+        return !wasEverHealthy && normalAtStart.Contains(outage.Code) && grace < StartupGrace ? StartupGrace : grace;
+    }
 
     private async Task SendDueNotificationsAsync(CancellationToken cancel)
     {
         var none = ImmutableHashSet<string>.Empty;
-        outageState.ApplyAndSave(
-            NotificationQueue.ConsolidatePendingDeliveries(
-                outageState.AlertState,
-                alerting.Policy,
-                none,
-                clock.GetUtcNow()
-            )
-        );
-        var due = DeliveryScheduler.StartDueDeliveries(
-            outageState.AlertState,
-            alerting.Policy,
-            none,
-            clock.GetUtcNow()
-        );
+        outageState.ApplyAndSave(NotificationQueue.ConsolidatePendingDeliveries(State, alerting.Policy, none, Now));
+        var due = DeliveryScheduler.StartDueDeliveries(State, alerting.Policy, none, Now);
         outageState.ApplyAndSave(due);
         await foreach (var tried in Task.WhenEach([.. due.Deliveries.Select(TryAsync)]))
         {
             var (delivery, receipt) = await tried;
-            var entry = DeliveryScheduler.RecordDeliveryResult(
-                outageState.AlertState,
-                delivery,
-                receipt,
-                alerting.Policy,
-                clock.GetUtcNow()
-            );
+            var entry = DeliveryScheduler.RecordDeliveryResult(State, delivery, receipt, alerting.Policy, Now);
             outageState.ApplyAndSave(entry);
             var settled = entry.Deliveries[0];
             AlertMeters.RecordDeliveryAttempt(settled);
@@ -130,7 +116,7 @@ public sealed partial class OutageWatch(
         }
 
         async Task<(Delivery, DeliveryResult)> TryAsync(Delivery delivery) =>
-            (delivery, await alerting.GetSender().SendAsync(outageState.AlertState.GetMessage(delivery), cancel));
+            (delivery, await alerting.GetSender().SendAsync(State.GetMessage(delivery), cancel));
     }
 
     [LoggerMessage(LogLevel.Error, "Failed to check the scheduler and store for outage alerts; retrying")]

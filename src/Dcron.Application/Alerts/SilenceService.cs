@@ -85,7 +85,8 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         string subject,
         bool isNode,
         OperatorNote? note,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool closes = false
     )
     {
         if (!isNode && !JobId.TryParse(subject, out _))
@@ -93,7 +94,8 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
                 new Problem("job", $"must be a job name: {JobId.NamingRule}", "backup")
             );
         var thing = isNode ? $"node/{Excerpt.TruncateForErrorMessage(subject)}" : $"job/{subject}";
-        var change = new Change(note is null ? "alert.unacknowledge" : "alert.acknowledge", thing, note?.Reason);
+        var action = closes ? "alert.close" : "alert.acknowledge";
+        var change = new Change(note is null ? "alert.unacknowledge" : action, thing, note?.Reason);
         var caller = access.RequirePermission(Right.Operate, change);
         if (caller.IsLimitedToLabels && isNode)
             RecordOutOfScopeDenial(caller, change);
@@ -106,7 +108,7 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
             ? null
             : new Acknowledgement(access.Now, access.WithCallerAsAuthor(note).Author, note.Reason);
         var filter = Excerpt.TakeAndAppendEllipsis(subject, Silence.MaxFilterLength);
-        var asked = new AcknowledgeAlerts(caller.Labels, filter, isNode, given);
+        var asked = new AcknowledgeAlerts(caller.Labels, filter, isNode, given) { Closes = closes };
         var send = () => SendIfSupportedAsync(caller, asked, cancel);
         var answer = await access.RunAuthorizedChangeAsync(Right.Operate, change, send, cancel);
         return caller.IsLimitedToLabels ? [.. answer.Open.Select(AlertService.RedactOtherJobNames)] : answer.Open;
@@ -128,10 +130,11 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts, Gu
         AlertQuestion question,
         CancellationToken cancel
     ) =>
-        (await GetAlertStatusAsync(caller, cancel)).SupportsSilences
+        await GetAlertStatusAsync(caller, cancel) is { SupportsSilences: true } status
+        && (status.SupportsClosing || question is not AcknowledgeAlerts { Closes: true })
             ? await alerts.AskAsync(question, cancel)
             : throw new RefusalException(
                 ProblemKind.ClusterRefused,
-                "The active scheduler runs a release without silences and acknowledgements. Upgrade the scheduler nodes first."
+                "The active scheduler runs a release without this action. Upgrade the scheduler nodes first."
             );
 }

@@ -14,16 +14,21 @@ internal static class ClusterChecks
             "journal" => $"{StoreRemedy} and the log of the active scheduler.",
             _ => "Check the log of the active scheduler.",
         };
-        return new(check, "no-response", Severity.Critical, why, remedy);
+        var code = check switch
+        {
+            "scheduler" => FindingCode.SchedulerSilent,
+            "alerts" or "channels" => FindingCode.AlertsSilent,
+            _ => FindingCode.NoResponse,
+        };
+        return new(code, why, remedy) { CheckName = check };
     }
 
     public static Finding CheckMembership(ImmutableArray<NodeView> nodes)
     {
         var up = nodes.Count(node => node.Status == NodeStatus.Up);
         var detail = $"{up} of {nodes.Length} nodes are up";
-        return up == 0 ? CreateNoResponseFinding("cluster", detail) with { Code = "not-joined" }
-            : nodes.Any(NodeChecks.IsUnreachableOrDown)
-                ? new Finding("cluster", "nodes-away", Severity.Warning, detail, "")
+        return up == 0 ? CreateNoResponseFinding("cluster", detail) with { Code = FindingCode.NotJoined }
+            : nodes.Any(NodeChecks.IsUnreachableOrDown) ? new Finding(FindingCode.NodesAway, detail)
             : Finding.Ok("cluster", detail);
     }
 
@@ -42,27 +47,30 @@ internal static class ClusterChecks
         var cause =
             $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. "
             + "Armed attempts still run, but their jobs make no other progress";
-        return CreateNoResponseFinding("journal", cause) with { Code = "journal-down" };
+        if (cluster.Problems.FirstOrDefault(one => one.Code == FindingCode.JournalDown.Name) is { } stream)
+            cause += $". {stream.Cause}";
+        return CreateNoResponseFinding("journal", cause) with { Code = FindingCode.JournalDown };
     }
+
+    // While the whole journal is down, its finding explains these.
+    public static IEnumerable<Finding> CheckSchedulerProblems(ClusterView cluster) =>
+        from problem in cluster.PartitionsDown < cluster.Partitions ? cluster.Problems : []
+        let code = FindingCode.All.FirstOrDefault(one => one.Name == problem.Code, FindingCode.NodeProblem)
+        where code != FindingCode.JournalDown
+        let remedy = problem.Remedy is "" ? $"{StoreRemedy} and the log of the active scheduler." : problem.Remedy
+        select new Finding(code, problem.Cause, remedy) { Detail = problem.Cause };
 
     public static Finding CheckStoreHealth(StoreStatus store)
     {
         if (store.IsHealthy)
             return Finding.Ok("store", store.Description);
-        var severity = store.IsCritical ? Severity.Critical : Severity.Warning;
-        return new("store", "store-unhealthy", severity, store.Description, store.Remedy);
+        return new(store.IsCritical ? FindingCode.StoreDown : FindingCode.StoreAtRisk, store.Description, store.Remedy);
     }
 
     public static Finding CreateUnknownFormatFinding(string why)
     {
         const string remedy = $"{StoreRemedy} and this node's connection to it.";
-        return new(
-            "format",
-            "store-unreachable",
-            Severity.Warning,
-            $"The store {why}, so its format is unknown",
-            remedy
-        );
+        return new(FindingCode.StoreUnreachable, $"The store {why}, so its format is unknown", remedy);
     }
 
     public static Finding CheckHistory(ImmutableArray<HistoryHealth> found)
@@ -70,12 +78,9 @@ internal static class ClusterChecks
         const string remedy =
             "Jobs still run, but their history may be incomplete. See docs/operate/history-retention.md.";
         if (found.IsEmpty)
-            return Warning("history-unreachable", "No history writer is responding");
+            return new(FindingCode.HistoryUnreachable, "No history writer is responding", $"{StoreRemedy}.");
         if (found.FirstOrDefault(one => one.Failing is not null) is { } failing)
-            return Warning(
-                "history-failing",
-                $"History writes have been failing since {failing.Since:u}. {failing.Failing}"
-            );
+            return CreateHistoryFailure($"History writes have been failing since {failing.Since:u}. {failing.Failing}");
 
         // Show all warnings: a rejected record or an eviction is reported for a long time, and must not hide a later
         // problem.
@@ -92,20 +97,22 @@ internal static class ClusterChecks
         ];
         return warnings.Length == 0
             ? Finding.Ok("history", "Results are being recorded")
-            : Warning("history-incomplete", warnings.Aggregate((a, b) => $"{a.TrimEnd('.')}. {b}"));
+            : new(FindingCode.HistoryIncomplete, warnings.Aggregate((a, b) => $"{a.TrimEnd('.')}. {b}"), remedy)
+            {
+                Detail = $"{found.Any(one => one.LowSpace.Length > 0)}",
+            };
 
         IEnumerable<string> First(Func<HistoryHealth, string> warning) =>
             found.Select(warning).Where(text => text.Length > 0).Take(1);
-
-        static Finding Warning(string code, string cause) => new("history", code, Severity.Warning, cause, remedy);
     }
+
+    public static Finding CreateHistoryFailure(string why) =>
+        new(FindingCode.HistoryFailing, Redaction.RedactText(why), $"{StoreRemedy}.");
 
     public static Finding CheckSettings(ImmutableArray<NodeView> nodes) =>
         nodes.Where(node => node.Disagreement is not null).ToList() is { Count: > 0 } differing
             ? new Finding(
-                "settings",
-                "settings-differ",
-                Severity.Warning,
+                FindingCode.SettingsDiffer,
                 string.Join("; ", differing.Select(node => $"node {node.Name}: {node.Disagreement}")),
                 "Use the same values for these settings on all nodes, and reload or restart the nodes that you change."
             )
@@ -118,19 +125,14 @@ internal static class ClusterChecks
             where pause.Label is null
             select pause.By == ClusterFindings.RestorePauseAuthor
                 ? ClusterFindings.UnfinishedRestore(pause.Reason)
-                : new Finding("pause", "all-paused", Severity.Warning, DescribePause(pause), remedy)
-                {
-                    Since = pause.At,
-                };
+                : new Finding(FindingCode.AllPaused, DescribePause(pause), remedy) { Since = pause.At };
     }
 
     public static IEnumerable<Finding> CheckNodesAwaitingRestart(IEnumerable<AwaitedNode> nodes) =>
         from node in nodes
         let attempts = DisplayText.Pluralize(node.AttemptCount, "attempt waits", "attempts wait")
         select new Finding(
-            "awaited",
-            "node-awaited",
-            Severity.Warning,
+            FindingCode.NodeAwaited,
             $"{node.Name} is offline, and {attempts} for it until {Instants.Format(node.AwaitedUntil)}",
             $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it."
         ).ForNodes(node.Name);
@@ -139,13 +141,8 @@ internal static class ClusterChecks
     {
         const string unsupported = "stalls are not detected by the release of the active scheduler";
         if (cluster.Stalls is not { } stalls)
-            return [new("work", "stalls-unknown", Severity.Warning, unsupported, "Upgrade all nodes.")];
-        return from stall in stalls
-            let finding = new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy)
-            {
-                Since = stall.Since,
-            }
-            select finding.ForNodes(stall.Node);
+            return [new(FindingCode.StallsUnknown, unsupported, "Upgrade all nodes.")];
+        return stalls.Select(ClusterFindings.FromStall);
     }
 
     private static string DescribePause(PauseRule pause)

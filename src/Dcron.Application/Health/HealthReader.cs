@@ -5,8 +5,7 @@ using Dcron.Application.Alerts.Managed;
 
 namespace Dcron.Application.Health;
 
-/// <summary>Runs the health checks and returns their findings. A check that gets no response also yields a
-/// finding.</summary>
+/// <summary>Lists the findings for a caller: the cluster's, and those of the jobs and alerts that it may see.</summary>
 public sealed class HealthReader(
     CallerViews callerViews,
     [FromKeyedServices(Unguarded.ServiceKey)] IJobProjection allJobs,
@@ -31,111 +30,78 @@ public sealed class HealthReader(
 
     private async Task<HealthReport> ReadAsync(Caller caller, TimeSpan timeout, bool isProbe, CancellationToken cancel)
     {
-        using var timer = new CancellationTokenSource(timeout, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancel);
+        using var run = new CheckRun(timeout, clock, cancel);
         var view = callerViews.GetView(caller);
-        var stop = either.Token;
-        var nodes = view.Client.ListNodesAsync(stop);
-        var cluster = view.Client.GetClusterStatusAsync(stop);
-        List<Task<IEnumerable<Finding>>> checks =
-        [
-            RunCheckAsync("cluster", async () => [ClusterChecks.CheckMembership(await nodes)]),
-            RunCheckAsync("scheduler", async () => [ClusterChecks.CheckScheduler(await cluster)]),
-            RunCheckAsync("journal", async () => [ClusterChecks.CheckJournal(await cluster)]),
-            RunCheckAsync("history", async () =>
-                [ClusterChecks.CheckHistory(await view.Client.CheckHistoryHealthAsync(stop))]
-            ),
-            RunCheckAsync("settings", async () => [ClusterChecks.CheckSettings(await nodes)]),
-            CheckStoreAsync(timeout / 4, cancel),
-        ];
+        if (services.GetService<FormatGate>() is { } gate)
+            run.Add("format", async () => [await CheckFormatAsync(gate, timeout / 4, cancel)]);
+        var reader = new ClusterHealthReader(view.Client, clock, services.GetService<StoreHealth>());
+        var report = await reader.ReadAsync(timeout, cancel, isProbe);
+        var found = report
+            .Findings.Where(one => !caller.IsLimitedToLabels || one.Code != FindingCode.TokenExpiring)
+            .ToList();
+        // These rows follow those of the store.
+        var position = found.FindLastIndex(one => one.CheckName is "settings" or "store") + 1;
         if (services.GetService<NodeCrontabs>() is { } crontabs)
-            checks.Add(Task.FromResult(NodeChecks.CheckCrontabs(crontabs, caller.IsLimitedToLabels)));
-        await ((Task)cluster).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var shown = cluster.IsCompletedSuccessfully ? await cluster : null;
-        if (!isProbe)
-            checks.Add(
-                RunCheckAsync("nodes", async () => NodeChecks.CheckNodes(await nodes, shown?.List, clock.GetUtcNow()))
-            );
-        if (shown is not null)
-            checks.Add(isProbe ? Task.FromResult(CheckStallsAndBlockedJobs(shown)) : ReadWorkAsync(shown));
+            found.InsertRange(position, NodeChecks.CheckCrontabs(crontabs, caller.IsLimitedToLabels));
+        found.InsertRange(position, await run.CollectAsync());
+        if (report.Cluster is not { } cluster || (isProbe && cluster.Stalls is null))
+            return new([.. found]);
+        if (isProbe)
+            return new([.. JobChecks.WithOkFindings([.. found, .. FindBlockedJobs()], checks: 1)]);
+
         var firing = 0;
-        if (shown is not null && !isProbe)
-            checks.AddRange(RunCheckAsync("alerts", ReadAlertsAsync), RunCheckAsync("channels", ReadChannelsAsync));
-        var results = await Task.WhenAll(checks);
-        return new([.. results.SelectMany(found => found)]) { FiringAlertCount = firing };
+        run.Add("work", ReadWorkAsync);
+        run.Add("alerts", ReadAlertsAsync);
+        if (caller.HasRight(Right.SeeAll))
+            run.Add("channels", async () => JobChecks.CheckChannels(await channels.ReadAsync(run.Token)));
+        return new([.. found, .. await run.CollectAsync()]) { FiringAlertCount = firing };
 
-        async Task<IEnumerable<Finding>> ReadWorkAsync(ClusterView known)
+        async Task<IEnumerable<Finding>> ReadWorkAsync()
         {
-            var jobs = await RunCheckAsync("work", async () =>
-            {
-                var model = await view.Jobs.GetWithLocalChangesAsync(stop);
-                if (model.StaleSince is { } since)
-                    throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Format(since)}");
-                var all = allJobs.CurrentWithoutRefresh;
-                var blockers = view.WarningProvider.CreateBlockers(known.Members);
-                var found = JobChecks.CheckJobs(model.Jobs, blockers, job => all.Find(job) is not null);
-                var awaited = ClusterChecks.CheckNodesAwaitingRestart(model.AwaitedNodes);
-                return JobChecks.WithOkFindings([.. awaited, .. found]);
-            });
-            var stalls = ClusterChecks.CheckStalls(known).ToList();
-            var ofJobs = jobs.Where(one =>
-                stalls.Count == 0 || one is not { CheckName: "work", Severity: Severity.Ok }
-            );
-            return [.. ClusterChecks.CheckPauses(known), .. stalls, .. ofJobs];
+            // The journal's finding says that partitions are missing, and the others' jobs are still checked.
+            var isPartial = cluster.PartitionsDown > 0 && cluster.PartitionsDown < cluster.Partitions;
+            var model = isPartial ? view.Jobs.Current : await view.Jobs.GetWithLocalChangesAsync(run.Token);
+            if (!isPartial && model.StaleSince is { } since)
+                throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Format(since)}");
+            var all = allJobs.CurrentWithoutRefresh;
+            bool Exists(JobId job) => isPartial || all.Find(job) is not null;
+            var jobs = JobChecks.CheckJobs(model.Jobs, new(cluster.Members, Exists, clock.GetUtcNow()), Exists);
+            var awaited = ClusterChecks.CheckNodesAwaitingRestart(model.AwaitedNodes);
+            return JobChecks
+                .WithOkFindings([.. found, .. awaited, .. jobs], isPartial ? 0 : int.MaxValue)
+                .Skip(found.Count);
         }
 
-        async Task<IEnumerable<Finding>> ReadAlertsAsync() =>
-            JobChecks.CheckAlerts(
-                firing = (await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), stop)).OpenCount
-            );
-
-        async Task<IEnumerable<Finding>> ReadChannelsAsync() =>
-            caller.HasRight(Right.SeeAll) ? JobChecks.CheckChannels(await channels.ReadAsync(stop)) : [];
-
-        async Task<IEnumerable<Finding>> RunCheckAsync(string name, Func<Task<IEnumerable<Finding>>> read)
+        async Task<IEnumerable<Finding>> ReadAlertsAsync()
         {
-            try
-            {
-                return await read();
-            }
-            catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
-            {
-                var why = e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message;
-                var finding = ClusterChecks.CreateNoResponseFinding(name, why);
-                return [name is "alerts" or "channels" ? finding with { Severity = Severity.Warning } : finding];
-            }
+            firing = (await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), run.Token)).OpenCount;
+            var paused = view.Jobs.CurrentWithoutRefresh.Jobs.Where(job => JobFindings.IsIntentionallyStopped(job));
+            return JobChecks.CheckAlerts(firing - paused.Sum(job => job.Alerts.Length));
         }
     }
 
-    private IEnumerable<Finding> CheckStallsAndBlockedJobs(ClusterView cluster)
-    {
-        if (cluster.Stalls is null)
-            return [];
-        var stopped = allJobs
-            .CurrentWithoutRefresh.Jobs.Where(job => job.Problem is not null)
-            .Select(job => JobFindings.Evaluate(job, null)?.Finding)
-            .OfType<Finding>();
-        var blocked = JobFindings.LimitPerCode(stopped.Select(one => one with { CheckName = "work" }));
-        return JobChecks.WithOkFindings([.. ClusterChecks.CheckStalls(cluster), .. blocked], checks: 1);
-    }
+    private IEnumerable<Finding> FindBlockedJobs() =>
+        JobFindings.LimitPerCode(
+            from job in allJobs.CurrentWithoutRefresh.Jobs
+            where job.Problem is not null
+            let finding = JobFindings.Evaluate(job, null)?.Finding
+            where finding is not null
+            select finding with
+            {
+                CheckName = "work",
+            }
+        );
 
-    // The only check that reads the store, so an idle cluster needs it to notice an outage.
-    private async Task<IEnumerable<Finding>> CheckStoreAsync(TimeSpan timeout, CancellationToken cancel)
+    private async Task<Finding> CheckFormatAsync(FormatGate gate, TimeSpan timeout, CancellationToken cancel)
     {
-        List<Finding> found = services.GetService<StoreHealth>()?.LatestStatus is { } store
-            ? [ClusterChecks.CheckStoreHealth(store)]
-            : [];
-        if (services.GetService<FormatGate>() is not { } gate)
-            return found;
         try
         {
-            var format = await gate.DescribeStoreFormatAsync(cancel).WaitAsync(timeout, clock, cancel);
-            return [.. found, Finding.Ok("format", format)];
+            return Finding.Ok("format", await gate.DescribeStoreFormatAsync(cancel).WaitAsync(timeout, clock, cancel));
         }
         catch (Exception e) when (e is StoreUnavailableException or TimeoutException or OperationCanceledException)
         {
             var why = e is StoreUnavailableException ? "is unreachable" : "did not respond in time";
-            return [.. found, ClusterChecks.CreateUnknownFormatFinding(why)];
+            return ClusterChecks.CreateUnknownFormatFinding(why);
         }
     }
 }

@@ -19,7 +19,7 @@ public static class HealthResponses
     public static FindingResponse ToResponse(this Finding finding) =>
         new(
             finding.CheckName,
-            finding.Code,
+            finding.Code.Name,
             finding.Severity.ToString().ToLowerInvariant(),
             finding.Subject,
             finding.Cause,
@@ -45,7 +45,7 @@ public static class HealthResponses
             : worst is { CheckName: "work", IsProblem: true } ? SummarizeBlockedWork(findings)
             : worst.Cause;
         var isCritical = worst.Severity == Severity.Critical;
-        return ReadinessChecks.Contains(worst.CheckName) || (worst.Code == "no-response" && isCritical)
+        return ReadinessChecks.Contains(worst.CheckName) || worst.Code == FindingCode.NoResponse
             ? new HealthCheckItem(isCritical ? "failed" : "ok", detail, Critical: false)
             : new HealthCheckItem(worst.IsProblem ? "warning" : "ok", detail, isCritical);
     }
@@ -55,7 +55,7 @@ public static class HealthResponses
         work.Where(one => one.NodeName is not null).Select(one => $"{one.NodeName} ({one.Code})").ToList() switch
         {
             [] =>
-                $"Jobs are not running: {string.Join(", ", work.Where(one => one.JobName is not null).Select(one => one.Code).Distinct())}",
+                $"Jobs are not running: {string.Join(", ", work.Where(one => one.JobName is not null).Select(one => one.Code.Name).Distinct())}",
             var stalls => $"Stalled: {NameList.Summarize(stalls)}",
         };
 }

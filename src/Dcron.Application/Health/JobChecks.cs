@@ -26,17 +26,15 @@ internal static class JobChecks
             let missing = MissingParentRules.FindMissingParents(job.Definition, exists)
             where !missing.IsEmpty && blockers.FindBlockingProblem(job)?.Reason != MissReason.UpstreamMissing
             let cause = $"upstream job not found: {string.Join(", ", missing)}"
-            let advice = CreateAdviceFinding(job, "parents", MissReason.UpstreamMissing.ToCode(), cause)
-            select advice with
-            {
-                Remedy = MissReason.UpstreamMissing.GetRemedy(""),
-            };
+            select new Finding(FindingCode.UpstreamUnused, cause, MissReason.UpstreamMissing.GetRemedy("")).ForJob(
+                job.Definition.Name
+            );
         // Only advice: such a schedule may be intended, and must not keep the cluster degraded.
         var schedules =
             from job in jobs
             where job.Definition.Crontab is null
             from warning in GetScheduleWarnings(job).Take(1)
-            select CreateAdviceFinding(job, "schedules", "schedule-suspect", warning);
+            select new Finding(FindingCode.ScheduleSuspect, warning).ForJob(job.Definition.Name);
         return JobFindings.LimitPerCode(failing.Concat(lost).Concat(schedules));
     }
 
@@ -47,7 +45,7 @@ internal static class JobChecks
     public static IEnumerable<Finding> CheckAlerts(int firing)
     {
         const string remedy = "Run 'dcron alert status' to list them.";
-        return firing == 0 ? [] : [new("alerts", "alerts-firing", Severity.Warning, $"{firing} firing", remedy)];
+        return firing <= 0 ? [] : [new(FindingCode.AlertsFiring, $"{firing} firing", remedy)];
     }
 
     public static IEnumerable<Finding> CheckChannels(IReadOnlyList<ChannelInfo> channels)
@@ -59,7 +57,7 @@ internal static class JobChecks
             const string cause = "there is no notification channel, so nobody is notified when a job fails";
             const string remedy =
                 "Add one on the Alerts page of the web UI, or with 'dcron alert channel set NAME type=slack --ask url'.";
-            findings.Add(new("channels", "no-channel", Severity.Advice, cause, remedy));
+            findings.Add(new(FindingCode.NoChannel, cause, remedy));
         }
 
         return findings.Count > 0
@@ -70,19 +68,16 @@ internal static class JobChecks
     private static Finding ToFinding(ChannelInfo channel)
     {
         if (channel.Status != ChannelStatus.Failing)
-            return Warning("channel-broken", $"{channel.Name} cannot send: {channel.StatusReason}", "");
+            return Warning(FindingCode.ChannelBroken, $"{channel.Name} cannot send: {channel.StatusReason}", "");
         var fix = $"Correct the channel or its receiver, and run 'dcron alert channel test {channel.Name}'.";
-        return Warning("channel-failing", $"{channel.Name} is failing, because {channel.StatusReason}", fix);
+        return Warning(FindingCode.ChannelFailing, $"{channel.Name} is failing, because {channel.StatusReason}", fix);
 
-        Finding Warning(string code, string cause, string remedy) =>
-            new("channels", code, Severity.Warning, cause, remedy) { Subject = $"channel/{channel.Name}" };
+        Finding Warning(FindingCode code, string cause, string remedy) =>
+            new(code, cause, remedy) { Subject = $"channel/{channel.Name}" };
     }
 
     private static IEnumerable<string> GetScheduleWarnings(JobView job) =>
         JobWarnings
             .ForSchedule(job.Definition.Schedule)
             .Concat(OneOffs.GetPastTimeWarnings(job.Definition.Schedule, job, job.UpdatedAt));
-
-    private static Finding CreateAdviceFinding(JobView job, string check, string code, string cause) =>
-        new Finding(check, code, Severity.Advice, cause, "").ForJob(job.Definition.Name);
 }

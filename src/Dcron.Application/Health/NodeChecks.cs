@@ -17,7 +17,7 @@ internal static class NodeChecks
         if (crontabs.InvalidCrontabError is { } why)
         {
             var cause = $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}";
-            return [new("cron", "no-valid-line", Severity.Critical, cause, "Correct the file.")];
+            return [new(FindingCode.NoValidLine, cause, "Correct the file.")];
         }
         if (crontabs.Settings.StandaloneCrontabPath is not null)
             return [];
@@ -26,23 +26,14 @@ internal static class NodeChecks
         if (crontabs.Settings.SuggestedFlavor is { } own)
         {
             var remedy = $"Set dcron.crontabs.flavor = {own.Name}, and restart the node.";
-            return
-            [
-                new(
-                    "cron",
-                    "cron-flavor",
-                    Severity.Advice,
-                    $"{behavior}, but its system has {own.DisplayName}",
-                    remedy
-                ),
-            ];
+            return [new(FindingCode.CronFlavor, $"{behavior}, but its system has {own.DisplayName}", remedy)];
         }
 
         if (crontabs.MisnamedFiles is [] || hidesCause)
             return [Finding.Ok("cron", behavior)];
         var skipped = $"{behavior}, and so skips {string.Join(", ", crontabs.MisnamedFiles)}";
         const string rename = "To run a file, use only letters, digits, '_' and '-' in its name.";
-        return [new("cron", "file-skipped", Severity.Advice, skipped, rename)];
+        return [new(FindingCode.FileSkipped, skipped, rename)];
     }
 
     public static bool IsUnreachableOrDown(NodeView node) => node.Status is NodeStatus.Unreachable or NodeStatus.Down;
@@ -68,7 +59,7 @@ internal static class NodeChecks
     {
         const string remedy = "Restart them, or check the network between the nodes.";
         if (nodes.FindAll(IsUnreachableOrDown) is { Count: > 0 } away)
-            return CreateWarning("nodes", "node-unreachable", away, names => $"{names} cannot be reached", remedy);
+            return CreateFinding(FindingCode.NodeUnreachable, away, names => $"{names} cannot be reached", remedy);
         return nodes.Exists(IsExecutor) ? null : ClusterFindings.NoExecutor;
     }
 
@@ -96,7 +87,7 @@ internal static class NodeChecks
         var remedy =
             "Run 'dcron cluster status' for the cause, then restart dcrond there. "
             + $"Otherwise, this warning expires after {DownedWarningHours} hours.";
-        return new Finding("nodes", "node-downed", Severity.Warning, cause, remedy).ForNodes(missing);
+        return new Finding(FindingCode.NodeDowned, cause, remedy).ForNodes(missing);
     }
 
     private static Finding CheckClocks(List<NodeView> nodes)
@@ -107,7 +98,7 @@ internal static class NodeChecks
                 $"{node.Name} is off by {(long)node.ClockOffset!.Value.TotalMilliseconds}ms"
             );
             const string synchronize = "Synchronize the clocks with NTP. Each node starts jobs by its own clock.";
-            return CreateWarning("clocks", "clock-skew", wrong, _ => string.Join("; ", offsets), synchronize);
+            return CreateFinding(FindingCode.ClockSkew, wrong, _ => string.Join("; ", offsets), synchronize);
         }
 
         // Warn about unmeasured clocks only for executors, because only they report their time, once they have found
@@ -116,7 +107,7 @@ internal static class NodeChecks
             "A new node is measured within seconds. If this persists, check that the node is reachable.";
         var unknown = nodes.FindAll(node => nodes.Count > 1 && IsExecutor(node) && node.ClockOffset is null);
         return unknown.Count > 0
-            ? CreateWarning("clocks", "clock-unknown", unknown, names => $"not measured on {names}", remedy)
+            ? CreateFinding(FindingCode.ClockUnknown, unknown, names => $"not measured on {names}", remedy)
             : Finding.Ok("clocks", "all executor clocks agree within half a second");
     }
 
@@ -131,7 +122,7 @@ internal static class NodeChecks
             return Finding.Ok("versions", $"{versions.FirstOrDefault()?.Key ?? Release.Version} on all nodes");
         var each = versions.Select(same => $"{same.Key} on {NameList.Summarize(GetNodeNames(same))}");
         const string remedy = "This is expected during an upgrade. Otherwise, upgrade the remaining nodes.";
-        return new("versions", "versions-differ", Severity.Warning, string.Join("; ", each), remedy);
+        return new(FindingCode.VersionsDiffer, string.Join("; ", each), remedy);
     }
 
     // Reports every problem key, including unknown ones from a later release.
@@ -143,70 +134,58 @@ internal static class NodeChecks
     private static IEnumerable<Finding> DescribeReportedProblem(string check, List<NodeView> affected)
     {
         // These problems concern each node's own files, so list every distinct one.
-        if (check is "crontabs" or NodeProblems.SecurityKey)
+        var (code, fix) = check switch
         {
-            // A node with a security problem still runs work, so this is only advice.
-            var severity = check == NodeProblems.SecurityKey ? Severity.Advice : Severity.Warning;
-            var problems = affected.Select(node => (node.Name, (string?)node.Problems[check]));
+            "crontabs" => (
+                FindingCode.CrontabsProblem,
+                "Correct that on the node. 'dcron check FILE' explains a file's errors."
+            ),
+            "certificates" => (FindingCode.CertificateExpiring, "Renew it, as docs/operate/tls.md describes."),
+            _ => (check == NodeProblems.SecurityKey ? FindingCode.SecurityProblem : null, ""),
+        };
+        var problems = affected.Select(node => (node.Name, (string?)node.Problems[check]));
+        if (code is not null)
             return from same in NodeProblems.GroupNodesByProblem(problems)
                 let cause = $"on {NameList.Summarize([.. same])}: {same.Key}"
-                select new Finding(check, $"{check}-problem", severity, cause, "").ForNodes([.. same]);
-        }
+                select new Finding(code, cause, fix) { Detail = same.Key }.ForNodes([.. same]);
 
         if (check == NodeProblems.NameClashKey)
         {
             static string Cause(string name) => $"a second machine uses the node name {name}, as a clone of it would";
-            return affected.Select(node => CreateWarning(check, "name-clash", [node], Cause, node.Problems[check]));
+            return affected.Select(node => CreateFinding(FindingCode.NameClash, [node], Cause, node.Problems[check]));
         }
 
-        var summary = check switch
+        (code, var summary) = check switch
         {
-            "reload" => "the reloaded configuration is not in effect",
-            "shim" => "the shim that runs the commands has a problem",
-            _ => "there is a problem",
+            "reload" => (FindingCode.ReloadProblem, "the reloaded configuration is not in effect"),
+            "shim" => (FindingCode.ShimProblem, "the shim that runs the commands has a problem"),
+            _ => (FindingCode.NodeProblem, "there is a problem"),
         };
         var example = affected.Find(node => node.Problems[check].Length > 0);
         var remedy = example is null ? "Check their logs." : $"On {example.Name}: {example.Problems[check]}";
-        return [CreateWarning(check, $"{check}-problem", affected, names => $"{summary} on {names}", remedy)];
+        return [CreateFinding(code, affected, names => $"{summary} on {names}", remedy) with { CheckName = check }];
     }
 
     private static IEnumerable<Finding> GetConfigurationAdvice(List<NodeView> nodes)
     {
         if (nodes.FindAll(node => node.InheritsAllVariables) is { Count: > 0 } open)
-        {
-            static string Cause(string names) =>
-                $"jobs on {names} inherit the node's environment, including any passwords in it";
-            const string remedy = "List the variables that they need in dcron.executor.inherit-environment.";
-            var finding = CreateWarning("environment", "environment-inherited", open, Cause, remedy);
-            yield return finding with
-            {
-                Severity = Severity.Advice,
-            };
-        }
-
+            yield return CreateFinding(
+                FindingCode.EnvironmentInherited,
+                open,
+                names => $"jobs on {names} inherit the node's environment, including any passwords in it",
+                "List the variables that they need in dcron.executor.inherit-environment."
+            );
         if (nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed)
-        {
-            static string Cause(string names) =>
-                $"running commands on {names} lose their results when the node crashes or restarts";
-            const string remedy = "Set dcron.executor.orphans = adopt there, and restart the node.";
-            var finding = CreateWarning("adoption", "adoption-off", exposed, Cause, remedy);
-            yield return finding with
-            {
-                Severity = Severity.Advice,
-            };
-        }
+            yield return CreateFinding(
+                FindingCode.AdoptionOff,
+                exposed,
+                names => $"running commands on {names} lose their results when the node crashes or restarts",
+                "Set dcron.executor.orphans = adopt there, and restart the node."
+            );
     }
 
-    private static Finding CreateWarning(
-        string check,
-        string code,
-        List<NodeView> nodes,
-        Func<string, string> cause,
-        string remedy
-    ) =>
-        new Finding(check, code, Severity.Warning, cause(NameList.Summarize(GetNodeNames(nodes))), remedy).ForNodes(
-            GetNodeNames(nodes)
-        );
+    private static Finding CreateFinding(FindingCode code, List<NodeView> on, Func<string, string> cause, string fix) =>
+        new Finding(code, cause(NameList.Summarize(GetNodeNames(on))), fix).ForNodes(GetNodeNames(on));
 
     private static bool IsExecutor(NodeView node) => node.Roles.Contains(NodeRoles.Executor);
 

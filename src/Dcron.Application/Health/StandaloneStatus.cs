@@ -2,13 +2,9 @@ using Dcron.Application.Alerts;
 
 namespace Dcron.Application.Health;
 
-/// <summary>Reports why a node runs only its per-node crontab lines, as findings and as an outage.
-/// Thread-safe.</summary>
-public sealed class StandaloneStatus(string nodeName) : IOutageProbe
+/// <summary>Reports why a node runs without its cluster. Thread-safe.</summary>
+public sealed class StandaloneStatus(string nodeName, bool runsCrontabs = true) : IOutageProbe
 {
-    private const string RetryNotice =
-        "Per-node crontab lines keep running, and the node retries at least once a minute.";
-
     private volatile Failure latestFailure = new(NodeExitCode.InternalError, "");
 
     /// <summary>Always true, because no other node knows the cause.</summary>
@@ -24,30 +20,29 @@ public sealed class StandaloneStatus(string nodeName) : IOutageProbe
         var (code, cause) = latestFailure;
         var (name, summary) = code switch
         {
-            NodeExitCode.StoreUnavailable => ("store-unusable", "cannot use its store or data directory"),
-            NodeExitCode.ConfigurationError => ("configuration-invalid", "has an invalid configuration or certificate"),
-            _ => ("not-joined", "cannot join its cluster"),
+            NodeExitCode.StoreUnavailable => (FindingCode.StoreUnusable, "cannot use its store or data directory"),
+            NodeExitCode.ConfigurationError => (
+                FindingCode.ConfigurationInvalid,
+                "has an invalid configuration or certificate"
+            ),
+            _ => (FindingCode.CannotJoin, "cannot join its cluster"),
         };
+        var retry = runsCrontabs
+            ? " Per-node crontab lines keep running, and the node retries at least once a minute."
+            : "";
         var remedy = hasDetails
-            ? $"Fix the cause, and restart the node if you change the address of a port or store. {RetryNotice}"
-            : $"Read the cause in the node's log (journalctl -u dcrond), because it cannot verify your credentials now. {RetryNotice}";
-        var description = hasDetails ? DescribeFailure(cause) : $"This node {summary}, so it runs no cluster jobs";
-        var root = new Finding("scheduler", name, Severity.Critical, description, remedy);
-        if (hasDetails)
-            root = root.ForNodes(nodeName);
-        var effect = root with { Code = "not-joined", Cause = "This node has not joined its cluster", Remedy = "" };
-        return new(code == NodeExitCode.StoreUnavailable ? [root with { CheckName = "store" }, effect] : [root]);
+            ? $"Fix the cause, and restart the node if you change the address of a port or store.{retry}"
+            : $"Read the cause in the node's log (journalctl -u dcrond), because it cannot verify your credentials now.{retry}";
+        var state = runsCrontabs ? "runs only its per-node crontab lines" : "cannot start";
+        var root = hasDetails
+            ? new Finding(name, $"Node {nodeName} {state}. {cause}", remedy).ForNodes(nodeName)
+            : new Finding(name, $"This node {summary}, so it runs no cluster jobs", remedy);
+        var effect = new Finding(FindingCode.CannotJoin, "This node has not joined its cluster").ForNodes(root.Nodes);
+        return new(code == NodeExitCode.StoreUnavailable ? [root, effect] : [root]);
     }
 
-    public Task<Outage> CheckAsync(CancellationToken cancel)
-    {
-        var (code, cause) = latestFailure;
-        var description = DescribeFailure(cause);
-        var storeFailure = code == NodeExitCode.StoreUnavailable ? description : null;
-        return Task.FromResult(new Outage(description, storeFailure, null) { HasReportedError = true });
-    }
-
-    private string DescribeFailure(string cause) => $"Node {nodeName} runs only its per-node crontab lines. {cause}";
+    public Task<HealthReport> CheckAsync(CancellationToken cancel) =>
+        Task.FromResult(CreateHealthReport(hasDetails: true));
 
     private sealed record Failure(NodeExitCode Code, string Cause);
 }

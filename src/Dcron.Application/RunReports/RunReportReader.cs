@@ -144,7 +144,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         List<Alert> found = [];
         if (AlertClient is null)
             return found;
-        foreach (var kind in AlertFormatter.IncidentKinds.Where(kind => kind.IsSlaBreach()))
+        foreach (var kind in AlertKinds.Incidents.Where(kind => kind.IsSlaBreach()))
         {
             for (var before = ""; ; )
             {

@@ -10,10 +10,11 @@ internal static class AlertCommands
     public static Command Build(GlobalOptions options, Command channel) =>
         CommandGroup.Create(
             "alert",
-            "Lists, acknowledges and silences alerts, and manages notification channels.",
+            "Lists, acknowledges, closes and silences alerts, and manages notification channels.",
             BuildStatusVerb(options),
             BuildListVerb(options),
             SilenceCommands.BuildAcknowledgeVerb(options),
+            SilenceCommands.BuildCloseVerb(options),
             SilenceCommands.Build(options),
             channel,
             BuildDeliveriesVerb(options),
@@ -30,7 +31,7 @@ internal static class AlertCommands
             {
                 session.Print(
                     await session.Api.GetAlertStatusAsync(cancel),
-                    status => status.Open.Select(alert => alert.Job ?? alert.Node ?? "").Distinct(),
+                    status => status.Open.Select(alert => alert.Job ?? alert.Node ?? alert.Code ?? "").Distinct(),
                     status => PrintStatus(session.Terminal, status)
                 );
                 if (session.IsHumanReadable)

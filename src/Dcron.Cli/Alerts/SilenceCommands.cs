@@ -4,7 +4,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Alerts;
 
-/// <summary>The <c>dcron alert silence</c> and <c>dcron alert ack</c> commands.</summary>
+/// <summary>The <c>dcron alert silence</c>, <c>ack</c> and <c>close</c> commands.</summary>
 internal static class SilenceCommands
 {
     public static Command Build(GlobalOptions options) =>
@@ -47,16 +47,7 @@ internal static class SilenceCommands
                         reason.Read(parsed, session.Terminal),
                         cancel
                     );
-                var noneFiring =
-                    $"No alert is firing for '{jobName ?? nodeName}'. Run 'dcron alert status' to list them.";
-                if (answer.Count == 0)
-                    throw Failure.CreateRefused(noneFiring, []);
-                var action = removes ? "unacknowledged" : "acknowledged";
-                session.PrintArray(answer, answer.Select(alert => alert.Value.Kind), alerts =>
-                {
-                    foreach (var alert in alerts)
-                        session.Terminal.Out.WriteLine($"{action}: {alert.Title}");
-                });
+                PrintAffected(session, answer, jobName ?? nodeName, removes ? "unacknowledged" : "acknowledged");
             }
         )
         {
@@ -66,6 +57,49 @@ internal static class SilenceCommands
         };
         reason.AddTo(verb);
         return verb;
+    }
+
+    public static Verb BuildCloseVerb(GlobalOptions options)
+    {
+        var job = new Argument<string?>("job") { Description = "Job name.", Arity = ArgumentArity.ZeroOrOne };
+        var node = new Option<string?>("--node") { Description = "Close this node's alerts.", HelpName = "NAME" };
+        var code = new Option<string?>("--code") { Description = "Close this degraded alert.", HelpName = "CODE" };
+        var reason = new ReasonOptions();
+        const string description = "Closes firing alerts until their cause changes. Exits with 1 if none is firing.";
+        const string example = "dcron alert close log-check --reason 'grep found nothing'";
+        var verb = new Verb("close", description, example, options, CloseAsync) { job, node, code };
+        reason.AddTo(verb);
+        return verb;
+
+        async Task CloseAsync(ParseResult parsed, Session session, CancellationToken cancel)
+        {
+            string?[] given = [parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(code)];
+            if (given.OfType<string>().ToList() is not [var subject])
+                throw Failure.CreateUsageError("Specify a job name, --node NAME or --code CODE.");
+            var name = await JobName.ResolveFilterAsync(given[0], session, cancel);
+            var why = reason.Read(parsed, session.Terminal);
+            var closed = await session.Api.CloseAlertsAsync(name, given[1], given[2], why, cancel);
+            PrintAffected(session, closed, subject, "closed");
+        }
+    }
+
+    private static void PrintAffected(
+        Session session,
+        IReadOnlyList<Response<AlertResponse>> answer,
+        string? subject,
+        string action
+    )
+    {
+        if (answer.Count == 0)
+            throw Failure.CreateRefused(
+                $"No alert is firing for '{subject}'. Run 'dcron alert status' to list them.",
+                []
+            );
+        session.PrintArray(answer, answer.Select(alert => alert.Value.Kind), alerts =>
+        {
+            foreach (var alert in alerts)
+                session.Terminal.Out.WriteLine($"{action}: {alert.Title}");
+        });
     }
 
     private static Verb BuildCreateVerb(GlobalOptions options)

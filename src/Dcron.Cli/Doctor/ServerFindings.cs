@@ -79,7 +79,9 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
                     found.Add(ClusterFindings.UnfinishedRestore(pause.Reason));
         }
 
-        var rows = found.Select(one => CheckRow.Create(one.CheckName, one.Code, "critical", one.Cause, one.Remedy));
+        var rows = found.Select(one =>
+            CheckRow.Create(one.CheckName, one.Code.Name, "critical", one.Cause, one.Remedy)
+        );
         return [.. rows, CreateVersionWarning("this node runs an earlier release, so some warnings are missing")];
     }
 

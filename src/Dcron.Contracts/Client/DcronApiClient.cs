@@ -740,6 +740,25 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         return await PostForItemsAsync<AlertResponse>("api/alerts/acknowledge", body, cancel);
     }
 
+    /// <summary>Closes the firing alerts of a job, a node or a finding code until their cause changes.</summary>
+    public async Task<IReadOnlyList<Response<AlertResponse>>> CloseAlertsAsync(
+        string? job,
+        string? node = null,
+        string? code = null,
+        OperationReason? why = null,
+        CancellationToken cancel = default
+    )
+    {
+        var body = RequestBody.FromMembers(
+            ("job", job),
+            ("node", node),
+            ("code", code),
+            ("reason", why?.Reason),
+            ("by", why?.By)
+        );
+        return await PostForItemsAsync<AlertResponse>("api/alerts/close", body, cancel);
+    }
+
     /// <summary>Removes the acknowledgement from the firing alerts of either a job or a node, and returns
     /// them.</summary>
     public async Task<IReadOnlyList<Response<AlertResponse>>> UnacknowledgeAlertsAsync(

@@ -22,6 +22,9 @@ public sealed record AlertResponse(
     [OmitEmpty, Description("The start of the job's description, or else its crontab line.")]
     public string? Description { get; init; }
 
+    [OmitEmpty, Description("For `degraded` and its recovery: the finding code.")]
+    public string? Code { get; init; }
+
     [OmitEmpty, Description("The job's runbook URL.")]
     public string? Runbook { get; init; }
 

@@ -1,31 +1,12 @@
 using System.IO.Enumeration;
 using Dcron.Core.Definitions;
+using Dcron.Core.Findings;
 
 namespace Dcron.Core.Alerts;
 
-/// <summary>The numeric values are part of the wire and storage format: append only.</summary>
-public enum AlertKind
-{
-    Failed = 1,
-    Lost = 2,
-    NoNode = 3,
-    Skipped = 4,
-    Overdue = 5,
-    Late = 6,
-    TooLong = 7,
-    TooShort = 8,
-    NodeGone = 9,
-    NoScheduler = 10,
-    StoreTrouble = 11,
-    Recovered = 12,
-    Test = 13,
-    Stalled = 14,
-    Paused = 15,
-}
-
 /// <summary>A notification that an incident has started or been resolved.</summary>
-/// <param name="Subject">The name of the job, the node or the cluster.</param>
-public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, string Cause)
+/// <param name="Subject">The name of the job, the node or the cluster, or the code of a degraded alert.</param>
+public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, string Cause) : IOpenFinding
 {
     /// <summary>Assigned when the alert is added to an <see cref="AlertState"/>. IDs sort chronologically.</summary>
     public string Id { get; init; } = "";
@@ -61,7 +42,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>The job's runbook URL, or empty.</summary>
     public string Runbook { get; init; } = "";
 
-    /// <summary>True for a recovery that occurs only because the job or its SLA no longer exists.</summary>
+    /// <summary>True for a recovery that occurs because the alert was closed, or its subject no longer exists.</summary>
     public bool IsClosed { get; init; }
 
     /// <summary>The reason for a missed run.</summary>
@@ -74,24 +55,24 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>Set only on a firing alert.</summary>
     public Acknowledgement? Acknowledged { get; init; }
 
-    /// <summary>When a firing alert's condition ended, if flap damping is delaying the recovery.</summary>
+    /// <summary>When the alert was closed, or its condition ended while flap damping delays the recovery.</summary>
     public DateTimeOffset? ClearedAt { get; init; }
 
     /// <summary>Set on a firing alert for display only. It is not stored.</summary>
     public DateTimeOffset? SilencedUntil { get; init; }
 
+    /// <summary>Hashes of the causes that channels have heard of during this incident.</summary>
+    public ImmutableArray<long> KnownCauses { get; init; } = [];
+
+    /// <summary>How many nodes were affected at the latest notification.</summary>
+    public int NodeCount { get; init; }
+
+    public bool IsFromEarlierRelease => KnownCauses.IsEmpty;
+
     /// <summary>The kinds of incident that this alert starts or resolves.</summary>
     public ImmutableArray<AlertKind> Troubles => Was.IsEmpty ? [Kind] : Was;
 
-    public bool IsAboutJob =>
-        Troubles[0]
-            is not (
-                AlertKind.NodeGone
-                or AlertKind.Stalled
-                or AlertKind.NoScheduler
-                or AlertKind.StoreTrouble
-                or AlertKind.Test
-            );
+    public bool IsAboutJob => Troubles[0] is <= AlertKind.TooShort or AlertKind.Paused;
 
     /// <summary>Empty if the alert is not about a job.</summary>
     public string Job => IsAboutJob || Kind == AlertKind.Test ? Subject : "";
@@ -103,17 +84,19 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
             _ when Execution.Length > 0 => "executions/" + Uri.EscapeDataString(Execution),
             _ when IsAboutJob => "jobs/" + Uri.EscapeDataString(Subject),
             AlertKind.NodeGone => "nodes",
-            AlertKind.Test => "alerts",
+            AlertKind.Test or AlertKind.Degraded => "alerts",
             _ => "cluster",
         };
 
-    internal string SubjectKey =>
-        Troubles[0] switch
+    internal string SubjectKey => IsAboutJob ? Subject : GetSubjectKey(Troubles[0], Subject);
+
+    internal static string GetSubjectKey(AlertKind kind, string subject) =>
+        kind switch
         {
-            AlertKind.NodeGone => ClusterIncidentDetector.NodeKeyPrefix + Subject,
-            AlertKind.Stalled => ClusterIncidentDetector.StallKeyPrefix + Subject,
-            var kind when !IsAboutJob => ClusterIncidentDetector.ClusterKeyPrefix + kind.ToName(),
-            _ => Subject,
+            AlertKind.NodeGone => ClusterAlerts.NodeKeyPrefix + subject,
+            // After a rollback, release 0.4.0 reads a degraded alert as a stall, and resolves it.
+            AlertKind.Stalled or AlertKind.Degraded => $"stall/{subject}",
+            _ => $"cluster/{kind.ToName()}",
         };
 
     /// <param name="pattern">A name in which <c>*</c> is a wildcard.</param>
@@ -151,6 +134,11 @@ public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert
     /// record.</summary>
     public ImmutableArray<Notice>? Notices { get; init; }
 
+    /// <summary>Alerts that an operator has closed. They do not fire again with the same cause.</summary>
+    public ImmutableArray<Alert> Closed { get; init; } = [];
+
+    public bool HasAlerts => !Open.IsEmpty || !Closed.IsEmpty;
+
     public bool IsOfJob => !Key.Contains('/', StringComparison.Ordinal);
 
     public Alert? FindFiringAlert(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
@@ -181,22 +169,6 @@ public sealed record AlertEntry
         && Deliveries.IsEmpty
         && Silences.IsEmpty
         && Floor is null;
-
-    /// <summary>Replaces the entry's alerts with versions that include output. The matching firing alerts in
-    /// <see cref="Watches"/> get the cause and node, but no output.</summary>
-    public AlertEntry WithEnrichedAlerts(ImmutableArray<Alert> enriched)
-    {
-        var found = enriched.ToLookup(alert => (alert.SubjectKey, alert.Kind, alert.At));
-        Alert Enrich(Alert open) =>
-            found[(open.SubjectKey, open.Kind, open.At)].LastOrDefault() is { } same
-                ? (open with { Cause = same.Cause, Node = same.Node }).TruncateForStorage()
-                : open;
-        return this with
-        {
-            Alerts = enriched,
-            Watches = [.. Watches.Select(watch => watch with { Open = [.. watch.Open.Select(Enrich)] })],
-        };
-    }
 
     public static AlertEntry Merge(IReadOnlyCollection<AlertEntry> parts) =>
         new()

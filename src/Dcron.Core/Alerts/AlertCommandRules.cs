@@ -9,14 +9,18 @@ public sealed record Acknowledgement(DateTimeOffset At, string By, string Reason
 /// Sets or removes an acknowledgement. The reply lists the affected alerts in <see cref="AlertsShown.Open"/>.
 /// </summary>
 /// <param name="Labels">Restricts the request to alerts of jobs with all of these labels.</param>
-/// <param name="Subject">The name of a job or a node.</param>
+/// <param name="Subject">The name of a job or a node, or the code of a degraded alert.</param>
 /// <param name="Acknowledgement">Null to remove the acknowledgement.</param>
 public sealed record AcknowledgeAlerts(
     ImmutableArray<JobLabel> Labels,
     string Subject,
     bool IsNode,
     Acknowledgement? Acknowledgement
-) : AlertQuestion;
+) : AlertQuestion
+{
+    /// <summary>Also ends the alerts until their cause changes.</summary>
+    public bool Closes { get; init; }
+}
 
 /// <summary>Adds a silence. The reply lists it in <see cref="AlertsShown.Silences"/>, unless the limit is
 /// reached.</summary>
@@ -49,12 +53,23 @@ public static class AlertCommandRules
             .Select(watch => watch with { Open = [.. watch.Open.Select(Acknowledge)] })
             .ToImmutableArray();
         var affected = watches.SelectMany(watch => watch.Open).Where(Matches);
-        return (new AlertEntry { Watches = watches }, new AlertsShown { Open = [.. affected] });
+        var entry = asked.Closes ? AlertEntry.Merge([.. watches.Select(Close)]) : new AlertEntry { Watches = watches };
+        return (entry, new AlertsShown { Open = [.. affected] });
+
+        AlertEntry Close(Watch watch)
+        {
+            var (at, by, reason) = asked.Acknowledgement!;
+            var tracker = new IncidentTracker(watch, at);
+            tracker.Close($"closed{(by.Length > 0 ? $" by {by}" : "")}{(reason.Length > 0 ? $": {reason}" : "")}");
+            return tracker.Changes;
+        }
 
         Alert Acknowledge(Alert alert) => Matches(alert) ? alert with { Acknowledged = asked.Acknowledgement } : alert;
 
         bool Matches(Alert alert) =>
-            alert.Subject == asked.Subject && alert.IsAboutJob != asked.IsNode && alert.HasLabels(asked.Labels);
+            (alert.Subject == asked.Subject || (asked.IsNode && alert.Node.Length > 0 && alert.Node == asked.Subject))
+            && alert.IsAboutJob != asked.IsNode
+            && alert.HasLabels(asked.Labels);
     }
 
     public static (AlertEntry Entry, AlertsShown Answer) DecideAddSilence(

@@ -7,25 +7,6 @@ public static class AlertFormatter
 {
     private const int MaxOutputLength = 1500;
 
-    /// <summary>The kinds that can fire and resolve.</summary>
-    public static readonly ImmutableArray<AlertKind> IncidentKinds =
-    [
-        .. Enum.GetValues<AlertKind>().Except([AlertKind.Recovered, AlertKind.Test]),
-    ];
-
-    private static readonly Dictionary<string, AlertKind> KindsByName = IncidentKinds.ToDictionary(ToName);
-
-    /// <summary>The kebab-case name, such as <c>too-long</c>.</summary>
-    public static string ToName(this AlertKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
-
-    /// <summary>The inverse of <see cref="ToName(AlertKind)"/>. A kind from a later release is treated as a
-    /// failure.</summary>
-    public static AlertKind ParseKind(string word) => KindsByName.GetValueOrDefault(word, AlertKind.Failed);
-
-    /// <summary>Whether the kind concerns the timing of runs rather than their outcome.</summary>
-    public static bool IsSlaBreach(this AlertKind kind) =>
-        kind is AlertKind.Overdue or AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort;
-
     public static string ToName(this DeliveryState state) => state.ToString().ToLowerInvariant();
 
     public static string FormatHeadline(Alert alert) => FormatHeadline(alert, 1);
@@ -33,7 +14,8 @@ public static class AlertFormatter
     /// <summary>The headline for <paramref name="count"/> jobs or nodes with the same alert.</summary>
     public static string FormatHeadline(Alert alert, int count)
     {
-        var noun = alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : "jobs";
+        var others = alert.Troubles[0] == AlertKind.Degraded ? "problems" : "jobs";
+        var noun = alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : others;
         return FormatHeadline(alert, count == 1 ? alert.Subject : $"{count} {noun}", count > 1);
     }
 
@@ -69,6 +51,8 @@ public static class AlertFormatter
             (AlertKind.NoScheduler, true) => "The scheduler recovered",
             (AlertKind.StoreTrouble, false) => "The store is unhealthy",
             (AlertKind.StoreTrouble, true) => "The store recovered",
+            (AlertKind.Degraded, false) => $"The cluster is degraded ({subject})",
+            (AlertKind.Degraded, true) => $"The cluster recovered ({subject})",
             (AlertKind.Test, _) => alert.Subject.Length == 0 ? "Test alert" : $"Test alert for {job}",
             _ => $"{job} recovered",
         };
@@ -132,17 +116,10 @@ public static class AlertFormatter
         return Excerpt.Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutputLength);
     }
 
-    internal static string FormatDuration(TimeSpan length) =>
-        DurationText.Format(
-            length.TotalSeconds < 10
-                ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds))
-                : TimeSpan.FromSeconds((long)length.TotalSeconds)
-        );
-
     /// <summary>Formats how long the alert was firing. Unlike in the cause of an SLA breach, a duration of a second or
     /// more is truncated to whole seconds.</summary>
     internal static string FormatRecoveryCause(TimeSpan firing) =>
-        $"after {FormatDuration(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
+        $"after {DurationText.FormatElapsed(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
     /// <summary>The displayed cause of a firing alert. If the condition has ended but flap damping delays the recovery,
     /// the text says so.</summary>

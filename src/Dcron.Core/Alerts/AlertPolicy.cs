@@ -94,7 +94,7 @@ public sealed record AlertChannel(string Name, string Type, int MaxMessagesPerHo
         [
             DigestSchedule is not null
                 ? $"email digest, {ScheduleDescriber.Describe(DigestSchedule)} ({DigestSchedule.TimeZone})"
-                : FormatList("alerts of kind ", KindFilter.Select(AlertFormatter.ToName)) ?? "all alerts",
+                : FormatList("alerts of kind ", KindFilter.Select(AlertKinds.ToName)) ?? "all alerts",
             FormatList("jobs ", JobNamePatterns),
             FormatList("with ", RequiredLabels),
             FormatList("without ", ExcludedLabels),

@@ -61,6 +61,8 @@ public sealed record AlertsShown
     /// <summary>False if the active scheduler runs a release without silences and acknowledgements.</summary>
     public bool SupportsSilences { get; init; }
 
+    public bool SupportsClosing { get; init; }
+
     public IEnumerable<Delivery> GetDeliveries(Alert alert) =>
         Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));
 
@@ -84,6 +86,7 @@ public sealed record AlertsShown
             Open = [.. newestFirst.Take(MaxAlertsShown).Select(WithCurrentStatus)],
             Silences = state.GetActiveSilences(asked.Labels, now),
             SupportsSilences = true,
+            SupportsClosing = true,
             OpenCount = open.Count,
             Alerts = page,
             More = alerts.Count > page.Length,

@@ -63,7 +63,7 @@ public sealed class AlertState(string instanceId)
         if (entry.Floor is { } floor)
         {
             EvaluationWatermark = floor;
-            var idle = StatesBySubject.Values.Where(w => w.IsOfJob && w.Open.IsEmpty && w.Seen <= floor);
+            var idle = StatesBySubject.Values.Where(w => w.IsOfJob && !w.HasAlerts && w.Seen <= floor);
             StatesBySubject = StatesBySubject.RemoveRange(idle.Select(w => w.Key));
         }
 

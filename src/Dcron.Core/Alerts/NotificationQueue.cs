@@ -74,6 +74,7 @@ public sealed class NotificationQueue
         }
 
         current.ExceptWith(FindRefiredAlerts(deliveries, waiting, current));
+        current.ExceptWith(FindBriefMisfires(deliveries, waiting));
         var recovered = GetAlerts(waiting).Where(IsRecovery).Select(GetSubjectKey).ToHashSet();
         bool HasRecovered(string id) => recovered.Contains(GetSubjectKey(state.Alerts[id]));
         queue = queue.ConvertAll(delivery =>
@@ -118,6 +119,18 @@ public sealed class NotificationQueue
         return incident.Reverse().DistinctBy(alert => alert.Kind);
     }
 
+    /// <summary>The IDs of misfires that ended before they were sent, as after a suspend, with their recoveries.</summary>
+    private IEnumerable<string> FindBriefMisfires(List<Delivery> deliveries, List<Delivery> waiting) =>
+        from same in GetAlerts(waiting.Where(delivery => !delivery.IsReminder)).GroupBy(GetSubjectKey)
+        where
+            same.ToList() is [{ Reason: MissReason.Misfire, KnownCauses: [_] } start, { Was: [AlertKind.Skipped] } end]
+            && (end.At - start.At).TotalMinutes <= 1
+        // The recovery must still go out if it also ends an alert that the receiver has.
+        let sent = GetAlerts(deliveries.Where(one => one.Tries > 0).OrderBy(one => one.FirstTriedAt))
+        where sent.LastOrDefault(one => GetSubjectKey(one) == same.Key) is null or { Kind: AlertKind.Recovered }
+        from alert in same
+        select alert.Id;
+
     /// <summary>The IDs of alerts that fired again before their recovery was sent. The receiver still considers them
     /// firing.</summary>
     private IEnumerable<string> FindRefiredAlerts(
@@ -142,10 +155,13 @@ public sealed class NotificationQueue
                 && !IsRecovery(last.Alert)
                 && flapping.Contains(GetSubjectKey(last.Alert))
             )
-            .Select(last => (GetSubjectKey(last.Alert), last.Alert.Kind))
+            .Select(last => Identify(last.Alert))
             .ToHashSet();
-        var refired = GetAlerts(waiting).Where(alert => known.Contains((GetSubjectKey(alert), alert.Kind)));
+        var refired = GetAlerts(waiting).Where(alert => known.Contains(Identify(alert)));
         return [.. refired.Select(alert => alert.Id)];
+
+        static (string, AlertKind, long) Identify(Alert one) =>
+            (one.SubjectKey, one.Kind, one.KnownCauses.FirstOrDefault());
     }
 
     /// <summary>The IDs of a deferred recipient's pending alerts that a later email to the whole channel has
@@ -221,10 +237,7 @@ public sealed class NotificationQueue
 
     private static bool IsRecovery(Alert alert) => alert.Kind == AlertKind.Recovered;
 
-    // The subject alone is ambiguous: scheduler and store alerts both use the cluster's name, and a job may have a
-    // node's name.
-    private static (string, AlertKind?) GetSubjectKey(Alert alert) =>
-        (alert.Subject, alert.IsAboutJob ? null : alert.Troubles[0]);
+    private static string GetSubjectKey(Alert alert) => alert.SubjectKey;
 
     // Skips alerts that were trimmed from the history after their delivery finished.
     private IEnumerable<Alert> GetAlerts(IEnumerable<Delivery> deliveries) =>

@@ -27,8 +27,7 @@ public static class Reminders
         if (due.Count + missed.Count == 0)
             return new AlertEntry();
 
-        // Reuse the alert from the history, which has its output. If it was trimmed or its job was relabelled, add it
-        // again.
+        // Reuse the alert from the history, which has its output. If it was trimmed or has changed, add it again.
         var newId = state.CreateIdGenerator(now);
         var history = state.Alerts.Values.ToLookup(GetAlertKey);
         var alerts = due.Select(one => one.Alert)
@@ -51,6 +50,6 @@ public static class Reminders
         };
     }
 
-    private static (string, AlertKind, DateTimeOffset) GetAlertKey(Alert alert) =>
-        (alert.Subject, alert.Kind, alert.At);
+    private static (string, AlertKind, DateTimeOffset, string) GetAlertKey(Alert alert) =>
+        (alert.Subject, alert.Kind, alert.At, alert.Cause);
 }

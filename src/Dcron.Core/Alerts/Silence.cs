@@ -15,7 +15,7 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     /// <summary>Outage alerts cannot be silenced: they are sent without the store, which holds the silences.</summary>
     public static readonly ImmutableArray<AlertKind> SilenceableKinds =
     [
-        .. AlertFormatter.IncidentKinds.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble]),
+        .. AlertKinds.Incidents.Where(kind => !kind.IsOutage()),
     ];
 
     /// <summary>Names, in which <c>*</c> is a wildcard.</summary>
@@ -41,7 +41,9 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
         if (!Kinds.IsEmpty && !Kinds.Contains(alert.Kind))
             return false;
         if (!alert.IsAboutJob)
-            return Jobs.IsEmpty && Labels.IsEmpty && MatchesAnyPattern(Nodes, alert.Subject);
+            return Jobs.IsEmpty
+                && Labels.IsEmpty
+                && (MatchesAnyPattern(Nodes, alert.Subject) || MatchesAnyPattern(Nodes, alert.Node));
         if (!Nodes.IsEmpty)
             return false;
         var matchesJob = Jobs.IsEmpty || Jobs.Any(alert.MatchesName) || MatchesUpstreamJob(alert);
@@ -58,7 +60,7 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
             ("jobs", Jobs),
             ("labels", Labels.Select(label => label.ToString())),
             ("nodes", Nodes),
-            ("kinds", Kinds.Select(AlertFormatter.ToName)),
+            ("kinds", Kinds.Select(AlertKinds.ToName)),
         ];
         var used = filters.Where(filter => filter.Values.Any());
         return string.Join("; ", used.Select(filter => $"{filter.Name} {string.Join(", ", filter.Values)}"));

@@ -55,7 +55,7 @@ public static class SilenceDocument
         if (kind == default)
             document.AddProblem(
                 "kinds",
-                $"must be among {string.Join(", ", Silence.SilenceableKinds.Select(AlertFormatter.ToName))}, not '{Excerpt.TruncateForErrorMessage(word)}'"
+                $"must be among {string.Join(", ", Silence.SilenceableKinds.Select(AlertKinds.ToName))}, not '{Excerpt.TruncateForErrorMessage(word)}'"
             );
         return kind;
     }

@@ -19,6 +19,18 @@ internal static partial class CauseGrouping
             : TimeOrIdRegex().Replace(WordOrQuotedPathRegex().Replace(line, MaskFileName), "#");
     }
 
+    /// <summary>Equal for one job's repetitions of an error, whose counts, dates and IDs vary.</summary>
+    public static string ToRecurrenceKey(string line) =>
+        VaryingWordRegex().Replace(ToGroupingKey(line), word => word.Groups["code"].Value);
+
+    [GeneratedRegex(
+        @"(?<code>\b(code|signal|status|error|http)\W{1,3}\d{1,3}\b)|[\w-]*[\d#][\w#-]*|\s"
+            + @"|\b(mon|tue|wed|thu|fri|sat|sun|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|am|pm)\b",
+        PatternOptions,
+        Timeout.Infinite
+    )]
+    private static partial Regex VaryingWordRegex();
+
     private static string MaskFileName(Match token)
     {
         var text = token.Groups["text"].Value.TrimEnd('.').Replace('\\', '/');

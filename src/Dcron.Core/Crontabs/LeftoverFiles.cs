@@ -22,4 +22,8 @@ public static class LeftoverFiles
         name is ['.' or '#', ..] or [.., '~']
         || name.Any(char.IsControl)
         || Extensions.Contains(Path.GetExtension(name).Split('-')[0]);
+
+    /// <summary>Whether a skipped file's name says that it is not meant to run.</summary>
+    public static bool IsMeantToBeSkipped(string path) =>
+        Path.GetExtension(path) is ".md" or ".example" or ".sample" or ".dist" or ".off" or ".save";
 }

@@ -14,17 +14,19 @@ public enum Severity
 }
 
 /// <summary>
-/// One result of a health check. Status views only render findings, and never evaluate health themselves.
+/// One result of a health check. Views, alerts and the heartbeat only consume findings, and never evaluate health.
 /// </summary>
-/// <param name="CheckName">The name of a <c>dcron doctor</c> row. Released check names and codes must not change.</param>
-/// <param name="Code">Identifies the condition, such as <c>line-inactive</c>.</param>
 /// <param name="Remedy">Empty if no action is needed, or if the cause already states it.</param>
-public sealed record Finding(string CheckName, string Code, Severity Severity, string Cause, string Remedy)
+public sealed record Finding(FindingCode Code, string Cause, string Remedy = "")
 {
     public const string ClusterSubject = "cluster";
 
-    private const string JobSubjectPrefix = "job/",
-        NodeSubjectPrefix = "node/";
+    private const string JobSubjectPrefix = "job/";
+
+    public string CheckName { get; init; } = Code.CheckName;
+
+    /// <summary>Differs from the code's only for a summary of other findings.</summary>
+    public Severity Severity { get; internal init; } = Code.Severity;
 
     /// <summary><c>cluster</c>, <c>node/NAME</c>, <c>job/NAME</c> or <c>channel/NAME</c>.</summary>
     public string Subject { get; init; } = ClusterSubject;
@@ -32,16 +34,26 @@ public sealed record Finding(string CheckName, string Code, Severity Severity, s
     /// <summary>When the condition began, or null if unknown.</summary>
     public DateTimeOffset? Since { get; init; }
 
+    /// <summary>Distinguishes problems with one code, such as two files, regardless of the nodes they affect.</summary>
+    public string Detail { get; init; } = "";
+
+    public ExecutionId? Execution { get; init; }
+
+    public MissReason Reason { get; init; }
+
+    public IReadOnlyList<string> Nodes { get; private init; } = [];
+
     /// <summary>Null if the subject is not a job.</summary>
     public string? JobName => GetJobName(Subject);
 
     /// <summary>Null if the subject is not a node.</summary>
-    public string? NodeName =>
-        Subject.StartsWith(NodeSubjectPrefix, StringComparison.Ordinal) ? Subject[NodeSubjectPrefix.Length..] : null;
+    public string? NodeName => Nodes is [var node] ? node : null;
 
     public bool IsProblem => Severity >= Severity.Warning;
 
-    public static Finding Ok(string check, string detail) => new(check, "ok", Severity.Ok, detail, "");
+    public string CauseAndRemedy => Remedy.Length == 0 ? Cause : $"{Cause.TrimEnd('.')}. {Remedy}";
+
+    public static Finding Ok(string check, string detail) => new(FindingCode.Passed, detail) { CheckName = check };
 
     public static string? GetJobName(string subject) =>
         subject.StartsWith(JobSubjectPrefix, StringComparison.Ordinal) ? subject[JobSubjectPrefix.Length..] : null;
@@ -50,5 +62,9 @@ public sealed record Finding(string CheckName, string Code, Severity Severity, s
 
     /// <summary>A finding about several nodes has the cluster as its subject, and names them in its cause.</summary>
     public Finding ForNodes(params IReadOnlyList<string> nodes) =>
-        nodes is [var node] ? this with { Subject = NodeSubjectPrefix + node } : this;
+        this with
+        {
+            Nodes = nodes,
+            Subject = nodes is [var node] ? $"node/{node}" : Subject,
+        };
 }

@@ -1,3 +1,5 @@
+using Dcron.Core.Health;
+
 namespace Dcron.Core.Findings;
 
 /// <summary>The list of findings at one moment, in the order of the checks.</summary>
@@ -10,6 +12,7 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
         "cluster",
         "scheduler",
         "journal",
+        "state",
         "nodes",
         "restore",
         "work",
@@ -22,6 +25,12 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
 
     /// <summary>The number of firing alerts that the caller can see, or 0 if it was not requested.</summary>
     public int FiringAlertCount { get; init; }
+
+    /// <summary>Null if no scheduler responded.</summary>
+    public ClusterView? Cluster { get; init; }
+
+    public bool AllowsHeartbeat =>
+        Cluster is { AwaitsAlertEvaluation: false } && !Problems.Any(one => one.Code.StopsHeartbeat);
 
     public Severity Severity => Problems.IsEmpty ? Severity.Ok : Problems[0].Severity;
 
@@ -38,7 +47,7 @@ public sealed record HealthReport(ImmutableArray<Finding> Findings)
     public ImmutableArray<Finding> GetNonJobProblems(bool isLabelView) =>
         Problems.RemoveAll(one =>
             one.JobName is not null
-            || one.Code is JobFindings.OmittedJobsSummaryCode or "alerts-firing" or "all-paused"
+            || new[] { FindingCode.MoreJobs, FindingCode.AlertsFiring, FindingCode.AllPaused }.Contains(one.Code)
             || (isLabelView && one.Severity < Severity.Critical)
         );
 

@@ -1,14 +1,12 @@
-using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Findings;
 
 /// <summary>Determines a job's health. A job has at most one finding, for its most fundamental cause.</summary>
 public static class JobFindings
 {
-    /// <summary>The code of the finding that summarizes the jobs omitted from a list.</summary>
-    public const string OmittedJobsSummaryCode = "more-jobs";
-
     /// <summary>The name of the health check for runs that started, but failed or breached an SLA.</summary>
     public const string FailedRunsCheckName = "jobs";
 
@@ -26,31 +24,25 @@ public static class JobFindings
     {
         if (IsIntentionallyStopped(job, blocker))
             return null;
+        var name = job.Definition.Name;
         if (job.QuarantineReason is { } fault)
-            return FromBlocker(job, new JobProblem(MissReason.Quarantined, fault));
+            return ForDisplay(job, FromProblem(name, new JobProblem(MissReason.Quarantined, fault)));
         if (job.Pause is { } pause)
-            return FromAlert(job, AlertKind.Paused, pause.Reason, at: null);
+            return ForDisplay(job, FromRuns(name, AlertKind.Paused, pause.Reason, at: null));
         if ((blocker ?? job.Problem) is { } problem)
-            return FromBlocker(job, problem);
-        var byLastRun = FromLastRun(job);
+            return ForDisplay(job, FromProblem(name, problem));
+        var byLastRun = job.HasClosedAlert ? null : FromLastRun(job);
         if (job.Alerts.IsEmpty)
             return byLastRun;
 
         // Prefer the alert for the root cause: a failure explains a missed deadline, and a hung run explains the skips
         // that follow it.
-        var (alert, kind) = job
-            .Alerts.Select(alert => (alert, kind: AlertFormatter.ParseKind(alert.Kind)))
-            .MinBy(one => GetAlertPriority(one.kind));
+        var alert = job.Alerts.MinBy(one => GetAlertPriority(AlertKinds.Parse(one.Kind)))!;
+        var kind = AlertKinds.Parse(alert.Kind);
         if (kind.IsSlaBreach() || byLastRun is null)
-        {
-            var reason = kind == AlertKind.NoNode ? MissReason.NoNode : alert.Reason;
-            return kind is AlertKind.NoNode or AlertKind.Skipped
-                ? FromMissedRun(job, reason, alert.Cause, alert.At)
-                : FromAlert(job, kind, alert.Cause, alert.At);
-        }
+            return ForDisplay(job, FromRuns(name, kind, alert.Cause, alert.At, alert.Reason));
 
-        // Prefer the last run's cause, because the alert describes only the first of consecutive failures. If both
-        // describe the same failure, use the alert's cause, which adds the error text from the output.
+        // The alert follows the latest failure within seconds, and adds the error from its output.
         var hasError = alert.Cause.StartsWith(byLastRun.Finding.Cause + ": ", StringComparison.Ordinal);
         return hasError ? byLastRun with { Finding = byLastRun.Finding with { Cause = alert.Cause } } : byLastRun;
     }
@@ -59,7 +51,7 @@ public static class JobFindings
     /// job.</summary>
     public static IEnumerable<Finding> LimitPerCode(IEnumerable<Finding> findings) =>
         findings
-            .GroupBy(one => (one.CheckName, one.Code, one.Severity))
+            .GroupBy(one => (one.CheckName, one.Code.Name, one.Severity))
             .SelectMany(same =>
                 same.Take(MaxFindingsPerCode).Concat(SummarizeOmitted([.. same.Skip(MaxFindingsPerCode)]))
             );
@@ -69,88 +61,74 @@ public static class JobFindings
         if (rest is not [var first, ..])
             return [];
         var cause = $"also {first.Code}: {NameList.Summarize([.. rest.Select(one => one.JobName!)])}";
-        return [new Finding(first.CheckName, OmittedJobsSummaryCode, first.Severity, cause, "Run 'dcron job list'.")];
+        var summary = new Finding(FindingCode.MoreJobs, cause, "Run 'dcron job list'.");
+        return [summary with { CheckName = first.CheckName, Severity = first.Severity }];
     }
 
-    // Derives the finding from the job's last run. Alerts are not enough: an alert lags its result by a second or two,
-    // and a 0.2.0 scheduler reports no alerts.
+    // Alerts are not enough: an alert lags its result by a second or two, and a 0.2.0 scheduler reports none.
     private static FailingJob? FromLastRun(JobView job)
     {
-        if (OverlapStreak.Describe(job.LastOutcomes) is { } streak)
-            return FromMissedRun(job, MissReason.Hung, streak, job.LastOutcomes[0].At) with
-            {
-                StatusText = "overlapping",
-            };
-        if (RunFailure.FindLatestSuccessOrFailure(job.LastOutcomes) is not { Outcome: not Outcome.Succeeded } last)
+        if (FromOverlaps(job.LastOutcomes) is { } streak)
+            return ForDisplay(job, streak) with { StatusText = "overlapping" };
+        if (RunFailure.FindLatest(job.LastOutcomes) is not { Result: var last } failure)
             return null;
-        if (last.Outcome == Outcome.Skipped)
-            return FromMissedRun(job, StoredReason.Classify(last.Reason), last.Reason, last.At);
-        if (job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures)
+        if (last.Outcome != Outcome.Skipped && job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures)
             return null;
-        var kind = last.Outcome == Outcome.Lost ? AlertKind.Lost : AlertKind.Failed;
-        var failed = FromAlert(job, kind, last.Reason, last.At);
+        if (IsFromEarlierBoot(job.Definition, last.Execution, job.OpenExecutions.Select(open => open.Id)))
+            return null;
+        var failed = ForDisplay(job, failure.ToFinding() with { Cause = last.Reason });
         return last.Outcome == Outcome.TimedOut ? failed with { StatusText = "timed out" } : failed;
     }
 
-    // A missing node, a missing upstream job and a slow run stay warnings, as in released versions.
-    private static FailingJob FromBlocker(JobView job, JobProblem problem)
+    /// <summary>An <c>@reboot</c> server never succeeds, so its next start supersedes the run that a reboot ended.</summary>
+    internal static bool IsFromEarlierBoot(JobDefinition job, ExecutionId run, IEnumerable<ExecutionId> unfinished) =>
+        job.Schedule is ClusterStartSchedule && unfinished.Any(open => open.Due > run.Due);
+
+    internal static Finding? FromOverlaps(LastOutcomeList last) =>
+        OverlapStreak.Describe(last) is { } streak
+            ? new RunFailure(AlertKind.Skipped, last[0] with { Reason = streak }, MissReason.Hung).ToFinding()
+            : null;
+
+    internal static Finding FromProblem(JobId job, JobProblem problem)
     {
-        var (check, severity, what) = problem.Reason switch
+        var found = new Finding(FindingCode.ForReason(problem.Reason).Ongoing, problem.Cause).ForJob(job);
+        return found with
         {
-            MissReason.NoNode => ("targets", Severity.Warning, "cannot run"),
-            MissReason.UpstreamMissing => ("parents", Severity.Warning, "cannot run"),
-            MissReason.Unreported => ("reports", Severity.Warning, "unreported"),
-            MissReason.Hung => ("work", Severity.Warning, "overlapping"),
-            MissReason.NotStarted or MissReason.LimitFull => ("work", Severity.Warning, "not starting"),
-            _ => ("work", Severity.Critical, "cannot run"),
+            Remedy = problem.Reason.GetRemedy(job.Value),
+            Since = problem.Since,
+            Reason = problem.Reason,
         };
-        var remedy = problem.Reason.GetRemedy(job.Definition.Name.Value);
-        var finding = new Finding(check, problem.Reason.ToCode(), severity, problem.Cause, remedy);
-        return CreateFailingJob(job, what, finding, problem.Since);
     }
 
-    private static FailingJob FromMissedRun(JobView job, MissReason reason, string cause, DateTimeOffset at)
+    internal static Finding FromRuns(
+        JobId job,
+        AlertKind kind,
+        string cause,
+        DateTimeOffset? at,
+        MissReason reason = default
+    )
     {
-        // The crontab line or node must be available again, because otherwise the job would have been reported as
-        // blocked. Only the missed run is left to fix, so use the remedy for a misfire.
-        var remedied = reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason;
-        var remedy = remedied.GetRemedy(job.Definition.Name.Value);
-        var finding = new Finding("work", reason.ToCode(), Severity.Warning, cause, remedy);
-        return CreateFailingJob(job, "did not run", finding, at);
-    }
-
-    private static FailingJob FromAlert(JobView job, AlertKind kind, string cause, DateTimeOffset? at)
-    {
-        var name = job.Definition.Name;
-        var (check, what, remedy) = kind switch
+        if (kind == AlertKind.NoNode)
+            reason = MissReason.NoNode;
+        var remedy = kind switch
         {
-            AlertKind.Paused => ("work", "cannot run", $"Correct the cause, then run 'dcron job resume {name}'."),
-            AlertKind.Late => ("work", "missed start time", $"Run 'dcron why {name}' for its start delays."),
-            AlertKind.Overdue => (
-                FailedRunsCheckName,
-                "missed deadline",
-                $"Run 'dcron why {name}' for its latest due times."
-            ),
-            AlertKind.TooLong => (
-                FailedRunsCheckName,
-                "exceeded max duration",
-                $"Read 'dcron logs {name}'. If it hangs, run 'dcron job kill {name}'."
-            ),
-            AlertKind.TooShort => (FailedRunsCheckName, "finished too quickly", $"Read 'dcron logs {name}'."),
-            _ => (
-                FailedRunsCheckName,
-                kind == AlertKind.Lost ? "lost" : "failed",
-                $"Read 'dcron logs {name}', correct the cause, and run the job again."
-            ),
+            // The line or node is available again, or the job would be blocked. Only the missed run is left to fix.
+            _ when reason is MissReason.LineInactive or MissReason.NoNode => MissReason.Misfire.GetRemedy(job.Value),
+            AlertKind.Skipped => reason.GetRemedy(job.Value),
+            AlertKind.Paused => $"Correct the cause, then run 'dcron job resume {job}'.",
+            AlertKind.Late => $"Run 'dcron why {job}' for its start delays.",
+            AlertKind.Overdue => $"Run 'dcron why {job}' for its latest due times.",
+            AlertKind.TooLong => $"Read 'dcron logs {job}'. If it hangs, run 'dcron job kill {job}'.",
+            AlertKind.TooShort => $"Read 'dcron logs {job}'.",
+            _ => $"Read 'dcron logs {job}', correct the cause, and run the job again.",
         };
-        return CreateFailingJob(job, what, new Finding(check, kind.ToName(), Severity.Warning, cause, remedy), at);
+        var isMissed = kind is AlertKind.Skipped or AlertKind.NoNode;
+        var code = isMissed ? FindingCode.ForReason(reason).Missed : FindingCode.ForRuns(kind);
+        return new Finding(code, cause, remedy) { Since = at, Reason = reason }.ForJob(job);
     }
 
-    private static FailingJob CreateFailingJob(JobView job, string what, Finding finding, DateTimeOffset? since)
-    {
-        var cause = StoredReason.ToDisplayText(finding.Cause);
-        return new(job, what, finding.ForJob(job.Definition.Name) with { Cause = cause, Since = since });
-    }
+    private static FailingJob ForDisplay(JobView job, Finding finding) =>
+        new(job, finding with { Cause = StoredReason.ToDisplayText(finding.Cause) });
 
     private static int GetAlertPriority(AlertKind kind) =>
         kind switch

@@ -3,12 +3,28 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Findings;
 
-/// <param name="StatusText">A short status, such as <c>timed out</c>.</param>
-public sealed record FailingJob(JobView Job, string StatusText, Finding Finding)
+public sealed record FailingJob(JobView Job, Finding Finding)
 {
+    /// <summary>A short status, such as <c>timed out</c>.</summary>
+    public string StatusText { get; init; } = Finding.Code.StatusText;
+
     public bool FailedAfterStarting => Finding.CheckName == JobFindings.FailedRunsCheckName;
 
-    public bool IsOutcomeUnreported => Finding.Code == MissReason.Unreported.ToCode();
+    public bool IsOutcomeUnreported => Finding.Reason == MissReason.Unreported;
+}
+
+/// <summary>The status of a set of jobs and their cluster. The first that applies counts.</summary>
+public enum OverallStatus
+{
+    NoScheduler,
+    Stalled,
+    Unreported,
+    Blocked,
+    Failing,
+    Degraded,
+    NoJobs,
+    Paused,
+    Healthy,
 }
 
 /// <summary>The failing jobs of a set, with counts of the paused and healthy ones.</summary>
@@ -36,4 +52,18 @@ public sealed record JobsHealth(int TotalCount, int PausedCount, ImmutableArray<
         var grouped = failing.OrderBy(job => (!job.FailedAfterStarting, job.IsOutcomeUnreported));
         return new JobsHealth(total, paused, [.. grouped.ThenByDescending(job => job.Finding.Since)]);
     }
+
+    /// <param name="problems">The result of <see cref="HealthReport.GetNonJobProblems"/>.</param>
+    public OverallStatus GetOverallStatus(ImmutableArray<Finding> problems) =>
+        (FailingJobs, problems) switch
+        {
+            _ when problems.Any(one => one.Code == FindingCode.NoResponse) => OverallStatus.NoScheduler,
+            (_, [{ Severity: Severity.Critical }, ..]) => OverallStatus.Stalled,
+            ([{ IsOutcomeUnreported: true }, ..], _) => OverallStatus.Unreported,
+            ([_, ..], _) when FailingJobs.All(one => one.Finding.Code.BlocksJob) => OverallStatus.Blocked,
+            ([_, ..], _) => OverallStatus.Failing,
+            (_, [_, ..]) => OverallStatus.Degraded,
+            _ when TotalCount == 0 => OverallStatus.NoJobs,
+            _ => HealthyCount == 0 ? OverallStatus.Paused : OverallStatus.Healthy,
+        };
 }

@@ -24,6 +24,11 @@ public sealed record ClusterView(
     /// <summary>Null if the active scheduler's release does not detect stalls.</summary>
     public ImmutableArray<Stall>? Stalls { get; init; }
 
+    public ImmutableArray<SchedulerProblem> Problems { get; init; } = [];
+
+    /// <summary>True until alerts have been evaluated in this term.</summary>
+    public bool AwaitsAlertEvaluation { get; init; }
+
     /// <summary>The recent terms, including the current one, oldest first.</summary>
     public ImmutableArray<TermView> Terms { get; init; } = [];
 
@@ -33,6 +38,10 @@ public sealed record ClusterView(
     /// <summary>Null if the cluster has no membership table.</summary>
     public MemberList? List { get; init; }
 }
+
+/// <summary>A problem that only the active scheduler can see.</summary>
+/// <param name="Code">The name of its finding code.</param>
+public sealed record SchedulerProblem(string Code, string Cause, string Remedy);
 
 /// <param name="Node">The node that was the active scheduler in this term.</param>
 public sealed record TermView(long Term, string Node, DateTimeOffset StartedAt);

@@ -30,6 +30,9 @@ public interface IOutcomeContext
 
     bool HasConcurrencyLimit(JobDefinition job);
 
+    /// <summary>When the runs that hold the job's limits should have freed a slot. Null if none is running.</summary>
+    DateTimeOffset? GetSlotDeadline(JobDefinition job, DateTimeOffset ready);
+
     /// <summary>How long a due time may wait for an eligible node before it is skipped. Zero if an eligible node
     /// exists.</summary>
     TimeSpan GetMaxWaitForEligibleNode(JobState job);
@@ -66,6 +69,7 @@ public static class OutcomeCheck
         var cutoff = context.Now - late;
         return CheckClockSetBack(job, context)
             ?? CheckStuckRuns(job, context, cutoff)
+            ?? WaitRules.CheckOwnQueue(job, context, cutoff)
             ?? CheckMissingRecord(job, context, cutoff);
     }
 
@@ -143,16 +147,12 @@ public static class OutcomeCheck
         var isQueued =
             attempt.Phase == AttemptPhase.Unplaced
             || context.IsInProgressingQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
-        if (isQueued && !DueTimes.HaveThreeDueTimesPassed(job.Definition, ready, context.Now))
+        if (isQueued && !WaitRules.HasWaitedTooLong(job, attempt, ready, context))
             return null;
         var why = context.GetWaitReason(job, open, attempt) is { Length: > 0 } known
             ? known
             : $"node {attempt.Id.Node} has not reported a start";
-        var waitsForLimit =
-            attempt.Phase == AttemptPhase.Unplaced
-            && context.HasConcurrencyLimit(job.Definition)
-            && context.GetMaxWaitForEligibleNode(job) == TimeSpan.Zero;
-        var reason = waitsForLimit ? MissReason.LimitFull : MissReason.NotStarted;
+        var reason = WaitRules.WaitsForLimit(job, attempt, context) ? MissReason.LimitFull : MissReason.NotStarted;
         return new(reason, $"the run due at {Instants.Format(open.Due)} has not started: {why}") { Since = ready };
     }
 
@@ -186,8 +186,7 @@ public static class OutcomeCheck
     private static bool IsRunning(OpenExecution open, IOutcomeContext context) =>
         open.Attempts.Any(one => context.FindStartTime(one.Id) is not null);
 
-    // Waiting for an earlier run is not a problem in itself, because the earlier run is checked separately.
-    private static bool WaitsForEarlierRun(
+    internal static bool WaitsForEarlierRun(
         JobState job,
         OpenExecution open,
         OpenAttempt attempt,

@@ -14,9 +14,6 @@ public sealed record Stall(string Node, string Cause, DateTimeOffset Since, stri
 {
     public const int MaxListedJobs = 10;
 
-    /// <summary>False if the stall affects only individual jobs, while the node's other jobs run.</summary>
-    public bool AffectsWholeNode => Cause != StallCauses.JobQuarantined;
-
     public string Remedy => StallCauses.GetRemedy(Cause);
 
     /// <summary>The same sentence for the log, alerts, the web UI and the command line.</summary>

@@ -40,6 +40,15 @@ public sealed record JobView(
     /// <summary>The job's firing alerts.</summary>
     public ImmutableArray<JobAlert> Alerts { get; init; } = [];
 
+    /// <summary>If true, a failed run is a problem only while it has a firing alert.</summary>
+    public bool HasClosedAlert { get; init; }
+
+    /// <summary>Whether its recent failures may only mean that it had nothing to do.</summary>
+    public bool HasExpectedFailures =>
+        HasClosedAlert || LastOutcomes.Any(end => StoredReason.IsUnmetCondition(end.Reason));
+
+    public bool IsFlapping => RecentOutcomes.IsFlapping() && !HasExpectedFailures;
+
     /// <summary>The first few due times that calendars exclude, up to the last of <see cref="NextDueTimes"/>.</summary>
     public ImmutableArray<ExcludedDue> NextExcludedDueTimes { get; init; } = [];
 

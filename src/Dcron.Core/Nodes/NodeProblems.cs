@@ -30,6 +30,8 @@ public static class NodeProblems
         var problems = shim is null ? None : None.Add("shim", TruncateAndSanitize(shim));
         if (crontabs is not null)
             problems = problems.Add("crontabs", TruncateAndSanitize(crontabs));
+        if (profile?.CertificateProblem is { } expiry)
+            problems = problems.Add("certificates", TruncateAndSanitize(expiry));
         if (profile?.Exposure is { } exposure)
             problems = problems.Add(SecurityKey, TruncateAndSanitize(exposure));
         return profile?.ReloadProblem is { } reload ? problems.Add("reload", TruncateAndSanitize(reload)) : problems;
@@ -71,14 +73,16 @@ public static class NodeProblems
     /// node list must fit into one message.</summary>
     public static IEnumerable<NodeView> LimitProblemDetails(IEnumerable<NodeView> nodes)
     {
-        var seen = 0;
+        // Count per check, so that advice on every node cannot hide one node's real problem.
+        Dictionary<string, int> seen = [];
+        string Limit(KeyValuePair<string, string> problem) =>
+            (seen[problem.Key] = seen.GetValueOrDefault(problem.Key) + 1) <= MaxNodesWithDetails ? problem.Value : "";
         foreach (var node in nodes)
-            if (node.Problems.IsEmpty || ++seen <= MaxNodesWithDetails)
-                yield return node;
-            else
-                yield return node with
+            yield return node.Problems.IsEmpty
+                ? node
+                : node with
                 {
-                    Problems = node.Problems.ToImmutableSortedDictionary(p => p.Key, _ => ""),
+                    Problems = node.Problems.ToDictionary(problem => problem.Key, Limit).ToImmutableSortedDictionary(),
                 };
     }
 }

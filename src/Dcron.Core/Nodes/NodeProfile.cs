@@ -19,4 +19,7 @@ public sealed record NodeProfile(
     /// <summary>What other users of the node's machine can read or run, formatted by <see cref="NodeProblems.Join"/>.
     /// Null if nothing is exposed.</summary>
     public string? Exposure { get; init; }
+
+    /// <summary>The node's certificates that expire soon, in the same format. Null if there are none.</summary>
+    public string? CertificateProblem { get; init; }
 }

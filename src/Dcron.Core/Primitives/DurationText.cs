@@ -97,4 +97,12 @@ public static class DurationText
 
         return false;
     }
+
+    /// <summary>Omits fractions of a second from 10 seconds on.</summary>
+    internal static string FormatElapsed(TimeSpan length) =>
+        Format(
+            length.TotalSeconds < 10
+                ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds))
+                : TimeSpan.FromSeconds((long)length.TotalSeconds)
+        );
 }

@@ -6,6 +6,7 @@ namespace Dcron.Core.Primitives;
 public static class StoredReason
 {
     internal const string NotAllowedPrefix = "not allowed on node ";
+    internal const string UnmetConditionSuffix = " (condition not met)";
     internal const string CooldownPrefix = "cooldown: ";
 
     private const string DependencyPrefix = "after: ";
@@ -61,6 +62,10 @@ public static class StoredReason
                 return found;
         return MissReason.Unclassified;
     }
+
+    /// <summary>The test or lock at the start of a crontab line found nothing to do.</summary>
+    public static bool IsUnmetCondition(string reason) =>
+        reason is "exit code 1" + UnmetConditionSuffix or "exit code 127" + UnmetConditionSuffix;
 
     /// <summary>The due time was missed, and the misfire policy skipped it.</summary>
     public static bool IsMisfire(string reason) => HasPrefix(reason, "misfire:");

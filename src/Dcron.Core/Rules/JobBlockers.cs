@@ -20,9 +20,12 @@ public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId,
             return job.Problem;
         if (availability.FindProblem(job) is { } problem)
             return problem with { Cause = StoredReason.ToDisplayText(problem.Cause) };
-        var lost = MissingParentRules.FindMissingParents(job.Definition, jobExists);
-        return MissingParentRules.IsBlockedByMissingParents(job.Definition, lost)
-            ? new(MissReason.UpstreamMissing, $"upstream job not found: {string.Join(", ", lost)}")
-            : null;
+        return MissingParentRules.FindProblem(job.Definition, jobExists);
     }
+
+    /// <summary>Whether a drained node could run the job.</summary>
+    public bool HasDrainedNode(JobView job) =>
+        nodes.Any(node =>
+            node.Drain is not null && Targeting.Matches(job.Definition.EffectiveTarget, node.Name, node.Tags)
+        );
 }

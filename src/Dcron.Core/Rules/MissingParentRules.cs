@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
@@ -36,4 +37,9 @@ public static class MissingParentRules
             _ => $"after: {string.Join(", ", dependents.Select(f => $"'{f}'"))} depend on the deleted job '{deleted}'; "
                 + $"change their `after`, or recreate '{deleted}'",
         };
+
+    public static JobProblem? FindProblem(JobDefinition job, Func<JobId, bool> exists) =>
+        FindMissingParents(job, exists) is var lost && IsBlockedByMissingParents(job, lost)
+            ? new(MissReason.UpstreamMissing, $"upstream job not found: {string.Join(", ", lost)}")
+            : null;
 }

@@ -128,6 +128,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         var fate = entry.Outcome switch
         {
             DueTimeOutcome.Succeeded => Fate.Ran,
+            DueTimeOutcome.Failed when StoredReason.IsUnmetCondition(entry.Reason) => Fate.LeftOut,
             DueTimeOutcome.Skipped when entry.IsMarkedSucceeded() => Fate.Marked,
             DueTimeOutcome.Failed or DueTimeOutcome.TimedOut or DueTimeOutcome.Lost => Fate.Failed,
             DueTimeOutcome.Cancelled => entry.StartedAt is null ? Fate.NeverRan : Fate.Failed,

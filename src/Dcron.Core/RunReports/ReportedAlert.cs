@@ -52,7 +52,7 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             var name = job.Definition.Name;
             var open = job
                 .Alerts.Where(alert => alert.At < window.To)
-                .Select(a => new Alert(AlertFormatter.ParseKind(a.Kind), name.Value, a.At, a.Cause))
+                .Select(a => new Alert(AlertKinds.Parse(a.Kind), name.Value, a.At, a.Cause))
                 .ToList();
 
             // A failed job has usually missed its deadline too, which is not a separate problem.

@@ -41,7 +41,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         "http",
     ]);
     private static readonly ValueConstraint ExpectedIncidentKinds = ValueConstraint.OneOf([
-        .. AlertFormatter.IncidentKinds.Select(AlertFormatter.ToName),
+        .. AlertKinds.Incidents.Select(AlertKinds.ToName),
     ]);
     private static readonly ValueConstraint ExpectedLabel = new("name=value, in quotes", "\"team=billing\"", text =>
         JobLabel.TryParse(text, out _)
@@ -169,9 +169,9 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
                 OwnerFilter = keys.ReadList("owners"),
                 KindFilter =
                 [
-                    .. AlertFormatter.IncidentKinds.IntersectBy(
+                    .. AlertKinds.Incidents.IntersectBy(
                         keys.ReadValidatedList("kinds", ExpectedIncidentKinds),
-                        AlertFormatter.ToName
+                        AlertKinds.ToName
                     ),
                 ],
                 QuietHours = quiet,

@@ -4,6 +4,7 @@ using Dcron.Actors.Audit;
 using Dcron.Actors.Channels;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Application.Alerts.Managed;
+using Dcron.Application.Health;
 using Dcron.Application.RunReports;
 using Dcron.Node.Configuration;
 
@@ -21,8 +22,8 @@ internal static class AlertHosting
         if (!config.HasRole(NodeRoles.Scheduler) && !config.HasRole(NodeRoles.Api))
             return services;
         return services
-            .AddSingleton<OutageProbe>()
-            .AddSingleton<IOutageProbe>(s => s.GetRequiredService<OutageProbe>())
+            .AddSingleton<ClusterHealthReader>()
+            .AddSingleton<IOutageProbe, OutageProbe>()
             .AddSingleton<IAlertClient>(s => new AlertClient(
                 s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
                 s.GetRequiredService<DcronSettings>().ClientTimeout
@@ -83,7 +84,8 @@ internal static class AlertHosting
         new(
             channels.EffectivePolicy,
             () => CreateSender(services, config, channels.EffectiveSettings),
-            () => GetClientWithoutAccessChecks(services)
+            () => GetClientWithoutAccessChecks(services),
+            cancel => services.GetRequiredService<ClusterHealthReader>().ReadAsync(TimeSpan.FromSeconds(3), cancel)
         );
 
     private static IDcronClient GetClientWithoutAccessChecks(IServiceProvider services) =>

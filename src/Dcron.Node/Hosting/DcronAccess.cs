@@ -40,7 +40,7 @@ internal static class DcronAccess
     public static void ConfigureOfflineTokenCache(NodeConfig config, IServiceProvider services)
     {
         var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);
-        var isGuarded = config is { Crontabs.WatchesAnyCrontab: true, Access.IsAuthenticationRequired: true };
+        var isGuarded = config.Access.IsAuthenticationRequired;
         if (isGuarded && config.ActorSettings.IsOnlyScheduler && config.HasRole(NodeRoles.Api))
             tokens.SaveOnChange(services.GetRequiredService<TokenReplica>());
         else

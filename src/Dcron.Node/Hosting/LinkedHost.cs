@@ -60,6 +60,7 @@ internal static class LinkedHost
         var readiness = new Readiness();
         builder
             .Services.AddSerilog(log)
+            .AddSingleton<IHostLifetime, NoSignals>()
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
             .AddSingleton(config)
             .AddSingleton(new Reloadable<NodeConfig>(config))

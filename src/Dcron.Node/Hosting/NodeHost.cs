@@ -133,6 +133,7 @@ internal static class NodeHost
             builder.Services.AddSingleton(crontabs);
         builder
             .Services.AddSerilog(log)
+            .AddSingleton<IHostLifetime, NoSignals>()
             .Configure<HostOptions>(host => host.ShutdownTimeout = config.DrainTimeout + ShutdownMargin)
             .AddSingleton(config)
             .AddSingleton(new Reloadable<NodeConfig>(config))

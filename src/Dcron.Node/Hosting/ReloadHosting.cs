@@ -1,8 +1,9 @@
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Applies a reloaded configuration to the components of one host.</summary>
+/// <summary>Applies a reloaded configuration to the components of one host, and keeps its profile current.</summary>
 internal static class ReloadHosting
 {
     /// <summary>
@@ -20,9 +21,17 @@ internal static class ReloadHosting
                 var applied = built;
                 var actors = ReloadedSettings.For(system);
                 var alerts = services.GetService<Reloadable<AlertSettings>>();
-                services
-                    .GetRequiredService<Reloadable<NodeConfig>>()
-                    .Subscribe(next =>
+                var gate = new Lock();
+                services.GetRequiredService<Reloadable<NodeConfig>>().Subscribe(Apply);
+                if (built.Trust is null && built.HttpsCertificateFiles is null)
+                    return;
+                var interval = TimeSpan.FromMinutes(1);
+                var timer = TimeProvider.System.CreateTimer(_ => CheckExpiries(), null, TimeSpan.Zero, interval);
+                system.RegisterOnTermination(timer.Dispose);
+
+                void Apply(NodeConfig next)
+                {
+                    lock (gate)
                     {
                         ApplyReloadedConfig(applied, next, actors);
                         // Apply the alert settings even if no key changed, because a file that they refer to may have
@@ -30,7 +39,30 @@ internal static class ReloadHosting
                         if (!ReferenceEquals(next.Alerts, applied.Alerts))
                             alerts?.Set(next.Alerts);
                         applied = next;
-                    });
+                    }
+                }
+
+                void CheckExpiries()
+                {
+                    var problem = CertificateExpiries.Describe(
+                        built.Trust?.Current,
+                        built.HttpsCertificateFiles,
+                        TimeProvider.System.GetUtcNow()
+                    );
+                    lock (gate)
+                    {
+                        var known = actors.Profile.Value
+                            ?? new(0, applied.Tags, ConfigReload.GetAgreedSettings(applied));
+                        if (problem != known.CertificateProblem)
+                            actors.Profile.Set(
+                                known with
+                                {
+                                    Revision = known.Revision + 1,
+                                    CertificateProblem = problem,
+                                }
+                            );
+                    }
+                }
             }
         );
 
@@ -52,7 +84,12 @@ internal static class ReloadHosting
             return;
         var revision = (published?.Revision ?? 0) + 1;
         actors.Profile.Set(
-            new(revision, next.Tags, agreed) { ReloadProblem = next.ReloadProblem, Exposure = exposure }
+            new(revision, next.Tags, agreed)
+            {
+                ReloadProblem = next.ReloadProblem,
+                Exposure = exposure,
+                CertificateProblem = published?.CertificateProblem,
+            }
         );
 
         bool HasChanged(string section) => changed.Exists(path => ConfigReload.IsInSection(path, section));

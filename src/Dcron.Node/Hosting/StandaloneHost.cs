@@ -1,3 +1,4 @@
+using Dcron.Actors.Alerts;
 using Dcron.Api;
 using Dcron.Application.Health;
 using Dcron.Node.Certificates;
@@ -21,10 +22,16 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
 
     public bool HoldsHttpPort => webApp is not null;
 
+    /// <summary>How long a node that is going to exit must stay up, so that someone learns why.</summary>
+    public TimeSpan GetTimeToReport(NodeConfig config) =>
+        alertsHost?.Services.GetRequiredService<AlertDependencies>() is { HasChannels: true } alerting
+            ? config.Alerts.OutageGracePeriod + alerting.Policy.GroupWait + TimeSpan.FromSeconds(30)
+            : TimeSpan.FromSeconds(HoldsHttpPort ? 10 : 0);
+
     /// <inheritdoc cref="StandaloneStatus.SetFailure"/>
     public async Task ReportClusterFailureAsync(NodeConfig config, NodeExitCode code, string cause)
     {
-        (status ??= new StandaloneStatus(config.Name)).SetFailure(code, cause);
+        (status ??= new StandaloneStatus(config.Name, config.Crontabs.WatchesAnyCrontab)).SetFailure(code, cause);
         try
         {
             if (config.HasRole(NodeRoles.Api) || config.HasRole(NodeRoles.Scheduler))

@@ -308,17 +308,19 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
         [
             .. general.OfType<string>(),
             .. listErrors,
-            .. GetFlavorMismatchProblems(),
+            .. GetMisnamedFileProblems(),
             .. GetFilesInPriorityOrder().SelectMany(file => file.Problems),
         ];
     }
 
-    private IEnumerable<string> GetFlavorMismatchProblems() =>
+    private IEnumerable<string> GetMisnamedFileProblems() =>
         settings.SuggestedFlavor is { AllowsAnyCronDFileName: true } own
             ? misnamedFiles.Select(path =>
                 $"{path}: the file does not run, although {own.DisplayName} would run it. Set dcron.crontabs.flavor = {own.Name}"
             )
-            : [];
+            : from path in misnamedFiles
+            where !LeftoverFiles.IsMeantToBeSkipped(path)
+            select $"{path}: the file does not run: {CrontabReader.IgnoredFileNameReason}";
 
     private IEnumerable<TrackedCrontab> GetFilesInPriorityOrder() =>
         files.Values.OrderBy(file => !file.File.IsOwnedByRoot).ThenBy(file => file.PersistedState.Lines.Count);

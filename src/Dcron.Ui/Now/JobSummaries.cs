@@ -38,27 +38,26 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
     }
 
     /// <summary>The overall status text and colour. Never green if it is unknown or no job is active.</summary>
-    public (string Kind, string Words) GetOverallStatus(JobLabel? label) =>
-        (GetSummary(label).Health, cluster.Health?.GetNonJobProblems(label is not null)) switch
+    public (string Kind, string Words) GetOverallStatus(JobLabel? label)
+    {
+        var health = GetSummary(label).Health;
+        var jobs = BulkActionFormatter.FormatJobCount(health.FailingJobs.Length);
+        var isCurrent =
+            projection.Current is { IsFullyLoaded: true, StaleSince: null } && cluster.SchedulerError is null;
+        var problems = cluster.Health?.GetNonJobProblems(label is not null) ?? [];
+        return (isCurrent ? health.GetOverallStatus(problems) : OverallStatus.NoScheduler) switch
         {
-            _ when projection.Current is not { IsFullyLoaded: true, StaleSince: null }
-                    || cluster.SchedulerError is not null => ("warn", "No scheduler is reachable"),
-            (_, [{ Severity: Severity.Critical }, ..]) => ("bad", "Jobs are stalled"),
-            ({ FailingJobs: [{ IsOutcomeUnreported: true }, ..] }, _) => ("warn", "Crontab lines are unreported"),
-            ({ FailingJobs: [_, ..] failing }, _) when failing.All(one => one.StatusText == "cannot run") => (
-                "bad",
-                $"{BulkActionFormatter.FormatJobCount(failing.Length)} cannot run"
-            ),
-            ({ FailingJobs.Length: > 0 and var count }, _) => (
-                "bad",
-                $"{BulkActionFormatter.FormatJobCount(count)} {(count == 1 ? "is" : "are")} failing"
-            ),
-            (_, [_, ..]) => ("warn", "The cluster is degraded"),
-            ({ TotalCount: 0 }, _) => ("warn", label is null ? "No jobs" : "No jobs have this label"),
-            ({ HealthyCount: 0 }, _) => ("warn", "All jobs are paused"),
-            (_, null) => ("warn", "Checking the cluster…"),
-            _ => ("ok", "No jobs are failing"),
+            OverallStatus.NoScheduler => ("warn", "No scheduler is reachable"),
+            OverallStatus.Stalled => ("bad", "Jobs are stalled"),
+            OverallStatus.Unreported => ("warn", "Crontab lines are unreported"),
+            OverallStatus.Blocked => ("bad", $"{jobs} cannot run"),
+            OverallStatus.Failing => ("bad", $"{jobs} {(health.FailingJobs is [_] ? "is" : "are")} failing"),
+            OverallStatus.Degraded => ("warn", "The cluster is degraded"),
+            OverallStatus.NoJobs => ("warn", label is null ? "No jobs" : "No jobs have this label"),
+            OverallStatus.Paused => ("warn", "All jobs are paused"),
+            _ => cluster.Health is null ? ("warn", "Checking the cluster…") : ("ok", "No jobs are failing"),
         };
+    }
 
     private JobSummary Summarize(JobLabel? label, DateTimeOffset now)
     {
@@ -66,7 +65,7 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
         var jobs = label is { } wanted ? [.. model.Jobs.Where(job => wanted.IsSetOn(job.Definition))] : model.Jobs;
         var blockers = cluster.GetBlockers(model, now);
         var recovered = jobs.Where(job =>
-            job is { Pause: null, LastOutcomes: [{ Outcome: Outcome.Succeeded }, ..] }
+            job is { Pause: null, LastOutcomes: [{ Outcome: Outcome.Succeeded }, ..], HasExpectedFailures: false }
             && job.LastOutcomes.Any(last =>
                 last.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost && last.At > now.AddDays(-1)
             )

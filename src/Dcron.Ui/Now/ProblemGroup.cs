@@ -29,7 +29,7 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
             var root = job;
             for (var depth = 0; depth < 1000; depth++)
             {
-                var isBlocked = root.Finding.Code == MissReason.Upstream.ToCode();
+                var isBlocked = root.Finding.Reason == MissReason.Upstream;
                 if (!isBlocked || root.Job.Definition.Schedule is not AfterSchedule after)
                     return root;
                 var next = after.Jobs.Select(byName.GetValueOrDefault).FirstOrDefault(upstream => upstream is not null);
@@ -46,7 +46,7 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
     private static (string, string, JobId?) GetGroupKey(FailingJob one)
     {
         var cause = one.Finding.Cause;
-        var hasNoMessage = one.StatusText == "failed" && one.Job.LastOutcomes.Any(last => last.Reason == cause);
-        return (one.Finding.Code, cause, hasNoMessage ? one.Job.Definition.Name : (JobId?)null);
+        var hasNoMessage = one.Job.LastOutcomes.Any(last => last.Outcome == Outcome.Failed && last.Reason == cause);
+        return (one.Finding.Code.Name, cause, hasNoMessage ? one.Job.Definition.Name : (JobId?)null);
     }
 }

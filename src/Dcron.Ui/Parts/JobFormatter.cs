@@ -19,12 +19,12 @@ internal static class JobFormatter
             ("paused", null) => ("stopped", "Paused"),
             ("paused", _) => ("bad", "Paused automatically"),
             ("running", null) => ("run", "Running"),
-            ("running", { Finding.Code: "failed" or "lost" }) => ("bad", "Running again"),
+            ("running", { Finding.Code.Alert: AlertKind.Failed or AlertKind.Lost }) => ("bad", "Running again"),
             ("running", { } problem) => ("bad", problem.StatusText.Capitalize()),
             _ when hindrance is not null => ("warn", GetBlockerLabel(hindrance)),
             (_, { } problem) => (FindingStyles.GetCssClass(problem), problem.StatusText.Capitalize()),
             _ when isUpstreamPaused => ("stopped", "Upstream job paused"),
-            _ when job.RecentOutcomes.IsFlapping() => ("warn", "Flapping"),
+            _ when job.IsFlapping => ("warn", "Flapping"),
             ("idle", _) => ("skip", "Idle"),
             _ => HasLastRunFailed(job) ? ("warn", "Last run failed") : ("ok", "Scheduled"),
         };
@@ -36,7 +36,7 @@ internal static class JobFormatter
             return DescribePause(pause);
         if ((JobFindings.Evaluate(job, hindrance)?.Finding.Cause ?? hindrance?.Cause) is { } cause)
             return cause;
-        return job.RecentOutcomes.IsFlapping() ? DescribeFlapping(job) : "";
+        return job.IsFlapping ? DescribeFlapping(job) : "";
     }
 
     /// <summary>Describes a failing job's current activity, because an alert outlasts the run that caused it.</summary>
@@ -47,7 +47,7 @@ internal static class JobFormatter
                 $"running for {TimeFormatter.FormatDuration(job.OpenExecutions.Max(run => RunFormatter.GetDuration(run, now)) ?? TimeSpan.Zero)}",
             _ when job.LastOutcomes.FirstOrDefault(last => last.Outcome != Outcome.Skipped)
                     is { Outcome: Outcome.Cancelled } => "killed; listed until a run succeeds",
-            _ when job.RecentOutcomes.IsFlapping() => "flapping",
+            _ when job.IsFlapping => "flapping",
             { ConsecutiveFailures: > 1 and var count } => $"{count:N0} failures in a row",
             _ => "",
         };
@@ -69,7 +69,8 @@ internal static class JobFormatter
 
     // Skipped and cancelled runs do not count as failures.
     public static bool HasLastRunFailed(JobView job) =>
-        job.LastOutcomes is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
+        job.LastOutcomes is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..]
+        && !job.HasExpectedFailures;
 
     public static string DescribePause(Pause pause)
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -49,16 +50,11 @@ public sealed class AlertFactsReaderSpec(ITestOutputHelper output) : PartitionTe
         var facts = new AlertFactsReader([partition], Until.Patience);
 
         await AdvanceToAsync(partition, Noon.AddSeconds(320));
-        Assert.Empty(await facts.FindStuckJobsAsync(Cancel));
+        Assert.Empty((await facts.FindStuckJobsAsync(Cancel)).Jobs);
         await AdvanceToAsync(partition, Noon.AddSeconds(332));
 
-        Assert.Equal(fires ? [Name] : [], await facts.FindStuckJobsAsync(Cancel));
-        var found = JobIncidentDetector.Evaluate(
-            (await facts.ReadAsync([Name], Cancel))[Name],
-            null,
-            Noon,
-            Clock.GetUtcNow()
-        );
+        Assert.Equal(fires ? [Name] : [], (await facts.FindStuckJobsAsync(Cancel)).Jobs);
+        var found = JobAlerts.Evaluate((await facts.ReadAsync([Name], Cancel))[Name], null, Noon, Clock.GetUtcNow());
         Assert.Equal(
             fires ? ["it was still running after 5m30s; its longest successful run took 20s"] : [],
             found.Alerts.Select(alert => alert.Cause)
@@ -88,10 +84,42 @@ public sealed class AlertFactsReaderSpec(ITestOutputHelper output) : PartitionTe
         Assert.Empty((await FindAsync(partition, "a"))!.Alerts);
     }
 
+    [Fact]
+    public async Task A_partition_that_times_out_is_left_out_until_it_responds()
+    {
+        var partition = await StartAsync();
+        var names = Enumerable.Range(0, 8).Select(i => JobId.Parse($"j{i}")).ToList();
+        foreach (var name in names)
+            await PutAsync(partition, Job(name.Value, "@manually"));
+        var facts = new ReaderWithDeadPartition(partition);
+
+        await Assert.ThrowsAsync<AskTimeoutException>(() => facts.ReadAsync(names, Cancel));
+        Assert.Equal(names.Where(name => name.GetPartition(2) == 0), (await facts.ReadAsync(names, Cancel)).Keys);
+        Assert.False(facts.HasRecovered(1, Cancel));
+
+        facts.IsRepaired = true;
+        await Until.TrueAsync("it has recovered", () => Task.FromResult(facts.HasRecovered(1, Cancel)));
+        Assert.Equal(names.Count, (await facts.ReadAsync(names, Cancel)).Count);
+    }
+
     private async Task<AttemptId> RunAsync(IActorRef partition, string suffix) =>
         new(
             (await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, suffix))).Execution,
             "n1",
             1
         );
+
+    private sealed class ReaderWithDeadPartition(IActorRef both) : AlertFactsReader([both, both], Until.Patience)
+    {
+        public bool IsRepaired { get; set; }
+
+        protected override Task<T> AskAsync<T>(
+            int index,
+            Func<Partition, DateTimeOffset, T> read,
+            CancellationToken cancel
+        ) =>
+            index == 0 || IsRepaired
+                ? base.AskAsync(index, read, cancel)
+                : Task.FromException<T>(new AskTimeoutException("no response"));
+    }
 }

@@ -4,6 +4,7 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using static Dcron.Actors.Tests.Scheduler.ReturnGraceScenario;

@@ -111,7 +111,8 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
         var alerting = new AlertDependencies(
             silent,
             () => throw new InvalidOperationException("no channel"),
-            () => throw new InvalidOperationException("no channel")
+            () => throw new InvalidOperationException("no channel"),
+            _ => throw new InvalidOperationException("no stall report")
         );
         Features.AddRange([TokenActor.Feature, AlertActor.CreateFeature(alerting)]);
         await JoinAsync();

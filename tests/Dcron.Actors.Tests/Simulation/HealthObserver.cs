@@ -1,7 +1,14 @@
 using System.Collections.Immutable;
+using System.Reflection;
+using Akka.Actor;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Wire;
+using Dcron.Application.Health;
 using Dcron.Core.Alerts;
+using Dcron.Core.Executions;
 using Dcron.Core.Findings;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
@@ -17,14 +24,26 @@ internal sealed class HealthObserver(DateTimeOffset since)
 {
     private static readonly StallThresholds Times = new(SimulatedScheduler.Settings.StallThreshold);
 
+    private static readonly AlertPolicy Policy = new(
+        [new("ops", "webhook", 3600)],
+        TimeSpan.FromSeconds(5),
+        TimeSpan.FromDays(1),
+        Times.StallAfter,
+        10
+    );
+
     private readonly AlertState alertState = new("simulation");
-    private readonly ClusterIncidentDetector incidents = new();
-    private (Partition Partition, StallDetector Detector)? term;
+    private (Partition Partition, StallDetector Detector, AlertEvaluator Evaluator)? term;
     private ImmutableArray<NodeView> nodes = [];
     private DateTimeOffset lastEvaluatedAt;
-    private int eventsSeen;
+    private int entriesSeen;
 
     public List<Alert> Raised { get; } = [];
+
+    /// <summary>What the notification channel has received.</summary>
+    public List<Alert> Received { get; } = [];
+
+    public AlertEntry StoredState => alertState.Snapshot;
 
     public ImmutableArray<Stall> Stalls { get; private set; } = [];
 
@@ -35,7 +54,7 @@ internal sealed class HealthObserver(DateTimeOffset since)
     /// <param name="probe">Returns the attempts of a node's executor, or null if it does not respond.</param>
     public void Evaluate(
         Partition partition,
-        IEnumerable<JobEvent> journal,
+        IReadOnlyList<PartitionEvents> journal,
         ImmutableArray<NodeView> up,
         Func<string, NodeAttempts?> probe,
         DateTimeOffset now
@@ -44,7 +63,7 @@ internal sealed class HealthObserver(DateTimeOffset since)
         lastEvaluatedAt = now;
         nodes = up;
         if (term?.Partition != partition)
-            term = (partition, new StallDetector(Times, "scheduler", 1, now));
+            term = (partition, new StallDetector(Times, "scheduler", 1, now), CreateEvaluator(partition));
         var detector = term.Value.Detector;
         detector.RecordSample(0, partition.SampleWork(now));
         detector.RecordNodes(nodes);
@@ -52,37 +71,22 @@ internal sealed class HealthObserver(DateTimeOffset since)
             detector.RecordProbe(node, new ExecutorProbe(now, probe(node)));
         var report = detector.Evaluate(now);
         Stalls = report.Stalls;
-        ApplyAlerts(ClusterIncidentDetector.EvaluateStalls(alertState.StatesBySubject, report, now));
-        ApplyAlerts(incidents.EvaluateNodes(alertState.StatesBySubject, nodes, Times.StallAfter, now));
-
-        var news = journal.Skip(eventsSeen).ToList();
-        eventsSeen += news.Count;
-        var setbacks = (JobsToEvaluate.FromEvents(news, partition.Alerts)?.Jobs ?? []).ToLookup(
-            one => one.Job,
-            one => one.Setback
-        );
-        foreach (var job in partition.Jobs.AllJobs.Where(job => !job.Deleted))
-        {
-            var facts = AlertFactsReader.CreateFacts(job, partition, now) with
-            {
-                RecentFailures = [.. setbacks[job.Name].OfType<RunFailure>()],
-            };
-            ApplyAlerts(
-                JobIncidentDetector.Evaluate(
-                    facts,
-                    alertState.StatesBySubject.GetValueOrDefault(job.Name.Value),
-                    since,
-                    now
-                )
-            );
-        }
-
-        foreach (
-            var watch in alertState.StatesBySubject.Values.Where(watch =>
-                watch.IsOfJob && partition.Jobs.Find(JobId.Parse(watch.Key)) is not { Deleted: false }
+        var news = journal.Skip(entriesSeen).SelectMany(entry => entry.Events).ToList();
+        entriesSeen = journal.Count;
+        foreach (var (job, failure) in JobsToEvaluate.FromEvents(news, partition.Alerts)?.Jobs ?? [])
+            term.Value.Evaluator.Enqueue(job, failure);
+        var found = term
+            .Value.Evaluator.EvaluateAsync(
+                alertState.StatesBySubject,
+                alertState.EvaluationWatermark ?? since,
+                report,
+                CancellationToken.None
             )
-        )
-            ApplyAlerts(JobIncidentDetector.CloseForDeletedJob(watch, now));
+            .GetAwaiter()
+            .GetResult();
+        Raised.AddRange(found.Alerts.Where(alert => alert.Kind != AlertKind.Recovered));
+        Store(Routing.RouteAlerts(alertState, found, Policy, now));
+        while (alertState.Deliveries.Values.Any(delivery => !delivery.IsOver) && DeliverNext(now)) { }
         new FiringAlerts(alertState.StatesBySubject, null).ApplyTo(partition);
     }
 
@@ -91,12 +95,83 @@ internal sealed class HealthObserver(DateTimeOffset since)
     public Finding? GetFinding(JobId id, DateTimeOffset now)
     {
         var view = JobViews.CreateJobView(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);
-        return JobFindings.Evaluate(view, new JobBlockers(nodes, _ => true, now).FindBlockingProblem(view))?.Finding;
+        return JobFindings
+            .Evaluate(
+                view,
+                new JobBlockers(
+                    nodes,
+                    job => term.Value.Partition.Jobs.Find(job) is { Deleted: false },
+                    now
+                ).FindBlockingProblem(view)
+            )
+            ?.Finding;
     }
 
-    private void ApplyAlerts(AlertEntry entry)
+    private void Store(AlertEntry entry)
     {
-        Raised.AddRange(entry.Alerts.Where(alert => alert.Kind != AlertKind.Recovered));
-        alertState.Apply(entry with { Alerts = [] });
+        if (!entry.IsEmpty)
+            alertState.Apply(entry.ToProto().ToCore());
+    }
+
+    private bool DeliverNext(DateTimeOffset now)
+    {
+        HashSet<string> inFlight = [];
+        Store(NotificationQueue.ConsolidatePendingDeliveries(alertState, Policy, inFlight, now));
+        var due = DeliveryScheduler.StartDueDeliveries(alertState, Policy, inFlight, now);
+        Store(due);
+        foreach (var delivery in due.Deliveries)
+        {
+            Received.AddRange(alertState.GetMessage(delivery).Alerts);
+            Store(
+                DeliveryScheduler.RecordDeliveryResult(
+                    alertState,
+                    delivery,
+                    new(DeliveryState.Delivered, ""),
+                    Policy,
+                    now
+                )
+            );
+        }
+
+        return !due.IsEmpty;
+    }
+
+    private AlertEvaluator CreateEvaluator(Partition partition)
+    {
+        var clock = new Clock(this);
+        var alerting = new AlertDependencies(
+            new(Policy),
+            () => throw new NotSupportedException(),
+            DispatchProxy.Create<IDcronClient, EmptyHistory>,
+            _ =>
+                Task.FromResult(
+                    new HealthReport([.. NodeChecks.CheckNodes(nodes, null, lastEvaluatedAt)])
+                    {
+                        Cluster = new("scheduler", "", 1, since, 1, nodes),
+                    }
+                )
+        );
+        return new(new DirectReader(partition, clock), alerting, clock);
+    }
+
+    public class EmptyHistory : DispatchProxy
+    {
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            Task.FromResult<ExecutionView?>(null);
+    }
+
+    private sealed class Clock(HealthObserver observer) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => observer.lastEvaluatedAt;
+    }
+
+    private sealed class DirectReader(Partition partition, TimeProvider clock)
+        : AlertFactsReader([ActorRefs.Nobody], default)
+    {
+        protected override Task<T> AskAsync<T>(
+            int index,
+            Func<Partition, DateTimeOffset, T> read,
+            CancellationToken cancel
+        ) => Task.FromResult(read(partition, clock.GetUtcNow()));
     }
 }

@@ -1,6 +1,7 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Tests.Wire.SampleValues;
 
 namespace Dcron.Actors.Tests.Wire;
@@ -115,6 +116,26 @@ internal static class AlertSamples
                     true,
                     new Acknowledgement(BeforeNoon, "ada", "looking")
                 )
+            ),
+            ("alk.closes", new AcknowledgeAlerts([], "backup", false, new(Noon, "ada", "")) { Closes = true }),
+            (
+                "ale.degraded",
+                new AlertEntry
+                {
+                    Watches =
+                    [
+                        new("stall/clock-skew", Noon, [])
+                        {
+                            Closed =
+                            [
+                                new(AlertKind.Degraded, "clock-skew", Noon, "") { KnownCauses = [7], NodeCount = 3 },
+                            ],
+                            Notices = [new("ops", AlertKind.Degraded, Noon)],
+                        },
+                    ],
+                    Alerts = [RecoveredAlert with { Was = [AlertKind.Degraded] }],
+                    Silences = [MigrationSilence with { Kinds = [AlertKind.Degraded] }],
+                }
             ),
             ("alk.removed", new AcknowledgeAlerts([], "backup", false, null)),
             ("sia", new AddSilence(MigrationSilence)),

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Core.Alerts;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Tests.Alerts;
 

@@ -1,6 +1,8 @@
 using System.Threading.Channels;
 using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
+using Dcron.Core.Findings;
+using Dcron.Core.Health;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -9,7 +11,7 @@ namespace Dcron.Application.Tests.Alerts;
 
 public sealed class HeartbeatSpec
 {
-    private static readonly Outage NoOutage = new(null, null, null);
+    private static readonly ClusterView Cluster = new("a", "", 1, default, 1, []);
 
     [Fact]
     public async Task The_heartbeat_is_sent_only_while_due_work_can_start()
@@ -27,13 +29,18 @@ public sealed class HeartbeatSpec
         await heartbeat.StartAsync(TestContext.Current.CancellationToken);
         var pendingCheck = await probe.WaitForNextCheckAsync();
 
-        (Outage Seen, int Beats)[] steps =
+        static HealthReport With(FindingCode code) => new([new(code, "")]) { Cluster = Cluster };
+        (HealthReport Seen, int Beats)[] steps =
         [
-            (NoOutage, 1),
-            (NoOutage with { IsStalled = true }, 1),
-            (NoOutage with { SchedulerError = "away" }, 1),
-            (NoOutage with { StoreError = "full" }, 1),
-            (NoOutage with { StoreWarning = "slow" }, 2),
+            (new([]) { Cluster = Cluster with { AwaitsAlertEvaluation = true } }, 0),
+            (With(FindingCode.Passed), 1),
+            (With(FindingCode.ForStall(StallCauses.SlotsFull)), 1),
+            (With(FindingCode.SchedulerSilent), 1),
+            (With(FindingCode.HistoryFailing), 1),
+            (With(FindingCode.StateUnavailable), 1),
+            (With(FindingCode.AlertingStopped), 1),
+            (With(FindingCode.NoExecutor), 1),
+            (With(FindingCode.StoreAtRisk), 2),
         ];
         foreach (var (seen, beats) in steps)
         {
@@ -47,20 +54,20 @@ public sealed class HeartbeatSpec
 
     private sealed class FakeOutageProbe : IOutageProbe
     {
-        private readonly Channel<TaskCompletionSource<Outage>> pendingChecks = Channel.CreateUnbounded<
-            TaskCompletionSource<Outage>
+        private readonly Channel<TaskCompletionSource<HealthReport>> pendingChecks = Channel.CreateUnbounded<
+            TaskCompletionSource<HealthReport>
         >();
 
         public bool IsNotifyingNode => true;
 
-        public Task<Outage> CheckAsync(CancellationToken cancel)
+        public Task<HealthReport> CheckAsync(CancellationToken cancel)
         {
-            var check = new TaskCompletionSource<Outage>();
+            var check = new TaskCompletionSource<HealthReport>();
             pendingChecks.Writer.TryWrite(check);
             return check.Task;
         }
 
-        public ValueTask<TaskCompletionSource<Outage>> WaitForNextCheckAsync() =>
+        public ValueTask<TaskCompletionSource<HealthReport>> WaitForNextCheckAsync() =>
             pendingChecks.Reader.ReadAsync(TestContext.Current.CancellationToken);
     }
 }

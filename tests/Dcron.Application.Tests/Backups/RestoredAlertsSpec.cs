@@ -4,6 +4,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Tests.Backups;
 

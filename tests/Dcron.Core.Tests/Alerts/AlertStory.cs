@@ -1,6 +1,7 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Rules;
@@ -23,6 +24,12 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     public JobAlertFacts? Job { get; set; } = new(Story.Definition("* * * * *"), Story.Noon, Story.Noon, []);
 
     public DateTimeOffset Now { get; private set; } = Story.Noon;
+
+    public string Reason { get; set; } = "exit code 1";
+
+    public string Output { get; set; } = "";
+
+    public int FailedNodes { get; set; } = 1;
 
     public List<AlertMessage> Messages { get; } = [];
 
@@ -70,9 +77,11 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     {
         var watch = State.StatesBySubject.GetValueOrDefault("j");
         if (Job is not null)
-            return JobIncidentDetector.Evaluate(Job, watch, Story.Noon, Now);
+            return JobAlerts.Evaluate(Job, watch, Story.Noon, Now, (alert, _) =>
+                AlertFormatter.WithOutput(alert with { NodeCount = FailedNodes }, Output, 10, findsCause: true)
+            );
 
-        return watch is null ? new AlertEntry() : JobIncidentDetector.CloseForDeletedJob(watch, Now);
+        return watch is null ? new AlertEntry() : JobAlerts.CloseForDeletedJob(watch, Now);
     }
 
     /// <summary>Applies the entry, then simulates a failover by rebuilding the state from a snapshot.</summary>
@@ -91,7 +100,12 @@ internal sealed class AlertStory(params AlertChannel[] channels)
         {
             LastOutcomes =
             [
-                new LastOutcome(ExecutionId.Scheduled(Job.Name, Now), outcome, "exit code 1", Now),
+                new LastOutcome(
+                    ExecutionId.Scheduled(Job.Name, Now),
+                    outcome,
+                    outcome == Outcome.Succeeded ? "" : Reason,
+                    Now
+                ),
                 .. Job.LastOutcomes.Take(JobState.MaxLastOutcomes - 1),
             ],
             HasReachedFailureThreshold = failures >= (Job.Definition.Alerts.AfterFailures ?? 1),

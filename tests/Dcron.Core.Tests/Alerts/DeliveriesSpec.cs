@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
+using Dcron.Core.Findings;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
@@ -317,7 +318,7 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Alerts_for_a_node_that_stays_down_unless_it_was_drained()
     {
-        var incidents = new ClusterIncidentDetector();
+        var incidents = new ClusterAlerts();
         var a = Node("a");
         var b = Node("b");
         var c = Node("c");
@@ -335,7 +336,13 @@ public sealed class DeliveriesSpec
             alertState.Apply(
                 Routing.RouteAlerts(
                     alertState,
-                    incidents.EvaluateNodes(alertState.StatesBySubject, view, Policy.NodeDownGracePeriod, Now),
+                    incidents.EvaluateAtScheduler(
+                        alertState.StatesBySubject,
+                        new HealthReport([]) { Cluster = new("a", "", 1, Now, 1, [.. view]) },
+                        new([], true),
+                        Policy.NodeDownGracePeriod,
+                        Now
+                    ),
                     Policy,
                     Now
                 )

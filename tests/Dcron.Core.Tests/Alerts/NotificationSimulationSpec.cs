@@ -1,6 +1,7 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Rules;
@@ -145,16 +146,11 @@ public sealed class NotificationSimulationSpec
     private AlertEntry Evaluate(DateTimeOffset now) =>
         AlertEntry.Merge([
             .. jobs.Select(job =>
-                JobIncidentDetector.Evaluate(
-                    job.Value,
-                    state.StatesBySubject.GetValueOrDefault(job.Key),
-                    Story.Noon,
-                    now
-                )
+                JobAlerts.Evaluate(job.Value, state.StatesBySubject.GetValueOrDefault(job.Key), Story.Noon, now)
             ),
             .. state
                 .StatesBySubject.Values.Where(watch => !jobs.ContainsKey(watch.Key))
-                .Select(watch => JobIncidentDetector.CloseForDeletedJob(watch, now)),
+                .Select(watch => JobAlerts.CloseForDeletedJob(watch, now)),
         ]);
 
     private void Receive(AlertMessage message)

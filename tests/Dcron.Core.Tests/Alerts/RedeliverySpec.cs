@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;

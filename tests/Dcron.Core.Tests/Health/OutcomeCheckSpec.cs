@@ -84,6 +84,8 @@ public sealed class OutcomeCheckSpec
 
         public bool HasConcurrencyLimit(JobDefinition job) => true;
 
+        public DateTimeOffset? GetSlotDeadline(JobDefinition job, DateTimeOffset ready) => null;
+
         public TimeSpan GetMaxWaitForEligibleNode(JobState job) => TimeSpan.Zero;
 
         public string? GetInactiveLineReason(JobState job) => null;

@@ -1,4 +1,5 @@
 using Dcron.Core.Alerts;
+using Dcron.Core.Findings;
 using Dcron.Core.Health;
 using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Rules;
@@ -36,13 +37,42 @@ public sealed class StallAlertsSpec
         Assert.Empty(state.StatesBySubject);
     }
 
+    [Theory]
+    [InlineData(75, 0)]
+    [InlineData(120, 1)]
+    public void A_stall_that_a_store_outage_caused_alerts_only_if_it_outlasts_the_outage(int seconds, int expected)
+    {
+        var alerts = new ClusterAlerts();
+        for (var second = 0; second < seconds; second += 5)
+        {
+            var now = Story.Noon.AddSeconds(second);
+            var stall = SlotsFull with { Cause = second < 60 ? StallCauses.PartitionStuck : StallCauses.NotPlanning };
+            var health = new HealthReport([])
+            {
+                Cluster = new("n1", "", 1, now, 8, []) { PartitionsDown = second < 60 ? 8 : 0 },
+            };
+            state.Apply(
+                Routing.RouteAlerts(
+                    state,
+                    alerts.EvaluateAtScheduler(state.StatesBySubject, health, new([stall], true), default, now),
+                    Policy,
+                    now
+                )
+            );
+        }
+
+        Assert.Equal(expected, state.Alerts.Count);
+    }
+
     private List<Alert> Evaluate(bool isSettled, params Stall[] stalls)
     {
         var entry = Routing.RouteAlerts(
             state,
-            ClusterIncidentDetector.EvaluateStalls(
+            new ClusterAlerts().EvaluateAtScheduler(
                 state.StatesBySubject,
+                new HealthReport([]),
                 new StallReport([.. stalls], isSettled),
+                TimeSpan.Zero,
                 Story.Noon
             ),
             Policy,

@@ -3,6 +3,7 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
+using Dcron.Core.Findings;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;

@@ -167,11 +167,11 @@ public sealed class WatchedViewsSpec
                 FirstUnreportedDueTime = at.AddHours(1),
             };
             var now = isUpload ? reconnected : at;
-            var found = JobIncidentDetector.Evaluate(job, watch, now.AddHours(-1), now);
+            var found = JobAlerts.Evaluate(job, watch, now.AddHours(-1), now);
             raised.AddRange(found.Alerts);
             watch = found.Watches.SingleOrDefault() ?? watch;
             Assert.True(
-                JobIncidentDetector.Evaluate(job, watch, now.AddHours(-1), now).IsEmpty,
+                JobAlerts.Evaluate(job, watch, now.AddHours(-1), now).IsEmpty,
                 "A new scheduler would repeat it."
             );
         }
@@ -187,7 +187,7 @@ public sealed class WatchedViewsSpec
             let job = WatchedJob(node.Name).Definition
             let failure = new LastOutcome(new(job.Name, Later, ""), Outcome.Failed, "exit code 1", Later)
             select Assert.Single(
-                JobIncidentDetector.Evaluate(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts
+                JobAlerts.Evaluate(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts
             );
 
         Assert.Equal(

@@ -1,6 +1,7 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 
@@ -164,7 +165,7 @@ public sealed class MarksSpec
     private AlertEntry EvaluateAlerts(Watch? known)
     {
         var job = chain.Find("extract");
-        return JobIncidentDetector.Evaluate(
+        return JobAlerts.Evaluate(
             new JobAlertFacts(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last),
             known,
             Story.Noon,

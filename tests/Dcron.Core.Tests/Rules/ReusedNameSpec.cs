@@ -1,4 +1,5 @@
 using Dcron.Core.Alerts;
+using Dcron.Core.Findings;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;

@@ -1,6 +1,7 @@
 using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Core.Alerts;
+using Dcron.Core.Primitives;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

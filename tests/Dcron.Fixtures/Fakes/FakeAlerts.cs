@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Alerts;
 using Dcron.Core.Alerts;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Fixtures;
 
@@ -58,7 +59,11 @@ internal sealed class FakeAlerts : IAlertClient
 
     private AlertsShown Store((AlertEntry Entry, AlertsShown Answer) decision)
     {
-        state.Apply(decision.Entry);
+        state.Apply(
+            decision.Entry.Alerts.IsEmpty
+                ? decision.Entry
+                : Routing.RouteAlerts(state, decision.Entry, Policy, FakeClient.Now)
+        );
         return decision.Answer;
     }
 

@@ -124,6 +124,7 @@ internal static class RouteRows
         new(ViewersOfAll, "GET /api/channels/{name}"),
         new(Administrators, "PUT /api/channels/{name}", "{}"),
         new(Administrators, "DELETE /api/channels/{name}"),
+        new(Operators, "POST /api/alerts/close", """{"job": "JOB"}"""),
         new(Operators, "POST /api/alerts/acknowledge", """{"job": "JOB"}"""),
         new(Operators, "POST /api/alerts/unacknowledge", """{"job": "JOB"}"""),
         new(Viewers, "GET /api/silences"),

@@ -64,6 +64,7 @@ public sealed class JobHealthSpec : IAsyncDisposable
         );
 
         await AssertFailedDeliveryCounterStartsAtZeroAsync();
+        await AssertAlertFollowsItsCauseAsync();
 
         async Task AssertFailingAsync()
         {
@@ -102,6 +103,32 @@ public sealed class JobHealthSpec : IAsyncDisposable
         await RunJobsAsync("payroll");
 
         await UntilResponseMatchesAsync("/metrics", Failed + "1");
+    }
+
+    private async Task AssertAlertFollowsItsCauseAsync()
+    {
+        await FailAsync("password expired");
+        await FailAsync("table orders is missing");
+        await DcronAsync("alert close payroll");
+        await UntilResponseMatchesAsync("/api/findings", "\"status\":\"healthy\"");
+        await FailAsync("password expired again");
+        await DcronAsync("job pause payroll");
+        await UntilResponseMatchesAsync("/api/findings", "\"status\":\"healthy\"");
+
+        await DcronAsync("job resume fine");
+        await UntilResponseMatchesAsync("/metrics", MetricPattern("dcron_job_healthy", "fine", "1"));
+        await DcronAsync("node drain n1");
+        await UntilResponseMatchesAsync("/metrics", @"\A(?!.*dcron_job_healthy\{)");
+
+        async Task FailAsync(string error)
+        {
+            await PutJobAsync("payroll", $"echo {error}; exit 4");
+            await RunJobsAsync("payroll");
+            await UntilResponseMatchesAsync("/api/findings", $"exit code 4: {error}");
+            await Until.TrueAsync("the cause is notified", () =>
+                Task.FromResult(hook.Received.Any(body => body.Contains(error, StringComparison.Ordinal)))
+            );
+        }
     }
 
     private Task PutJobAsync(string name, string command, object? expect = null) =>

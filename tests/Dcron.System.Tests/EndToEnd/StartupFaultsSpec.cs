@@ -45,9 +45,10 @@ public sealed class StartupFaultsSpec : IAsyncDisposable
         await CheckMissingCertificateAsync();
         await CheckCorruptHistoryAsync();
         await CheckCorruptJournalAsync();
+        await CheckDamagedStreamAsync();
         await CheckLostSettingAndJournalAsync();
+        await CheckOutageWithoutCrontabsAsync();
 
-        await StopAsync();
         Assert.All(AllJobs, job => Assert.Distinct(ReadRuns(job)));
         Assert.Single(ReadRuns("boot"));
     }
@@ -73,6 +74,8 @@ public sealed class StartupFaultsSpec : IAsyncDisposable
             @every 2s {user} {RecordRunCommand(PerNodeLine)}
             # dcron: once name=once
             @every 2s {user} {RecordRunCommand(OnceLine)}
+            # dcron: name=guarded
+            @every 2s {user} test -x /nonexistent && /nonexistent
             # dcron: name=held
             @yearly {user} true
             # dcron: name=boot
@@ -207,6 +210,33 @@ public sealed class StartupFaultsSpec : IAsyncDisposable
         Assert.Equal(0, await RunStoreCommandAsync("mark-restored"));
         await RestartAsync();
         await AssertResolvedAsync("store-trouble", "journal.db");
+    }
+
+    private async Task CheckDamagedStreamAsync()
+    {
+        const string last = "ordering = (SELECT max(ordering) FROM journal WHERE persistence_id = 'alerts')";
+        await RestartAsync(() => EditJournal($"UPDATE journal SET message = x'ffffff' WHERE {last}"));
+        await UntilAlertAsync("store-trouble", "journal stream");
+        Assert.Matches("state +fail +The journal stream 'alerts' failed", (await DcronAsync("doctor")).Out);
+        await UntilConsecutiveRunsAsync(AllJobs);
+
+        EditJournal($"DELETE FROM journal WHERE {last}");
+        await AssertResolvedAsync("store-trouble", "journal stream");
+
+        void EditJournal(string sql)
+        {
+            using var journal = new SqliteConnection($"Data Source={DataDirectory}/journal.db;Pooling=False");
+            journal.Open();
+            using var command = new SqliteCommand(sql, journal);
+            Assert.Equal(1, command.ExecuteNonQuery());
+        }
+    }
+
+    private async Task CheckOutageWithoutCrontabsAsync()
+    {
+        await RestartAsync(() => CorruptFile("journal.db"));
+        await AssertReportedAsync("store-trouble", "journal.db is corrupt", HttpStatusCode.ServiceUnavailable);
+        Assert.Equal(73, (await node!.WaitForExitAsync()).ExitCode);
     }
 
     private async Task CheckLostSettingAndJournalAsync()

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text.Json;
 using Dcron.Application.Alerts;
 using Dcron.Core.Alerts;
+using Dcron.Core.Primitives;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Storage.EtcdMembers;

@@ -94,7 +94,7 @@ public sealed class CurrentActivitySpec
             Failing("grandchild", "upstream", "", after: "child"),
             Failing("stopped", "quarantined", "unreadable") with
             {
-                Finding = new Finding("work", "quarantined", Severity.Critical, "unreadable", ""),
+                Finding = new Finding(FindingCode.ForReason(MissReason.Quarantined).Ongoing, "unreadable"),
             },
         ];
 
@@ -125,8 +125,13 @@ public sealed class CurrentActivitySpec
 
         return new FailingJob(
             job,
-            code,
-            new Finding("jobs", after is null ? code : MissReason.Upstream.ToCode(), Severity.Warning, cause, "")
+            JobFindings.FromRuns(
+                job.Definition.Name,
+                after is null ? AlertKind.Failed : AlertKind.Skipped,
+                cause,
+                null,
+                MissReasons.FromCode(code)
+            )
         );
     }
 

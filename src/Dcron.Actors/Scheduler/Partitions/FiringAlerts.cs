@@ -10,7 +10,9 @@ internal sealed record FiringAlerts(
     public static readonly FiringAlerts None = new(ImmutableDictionary<string, Watch>.Empty, []);
 
     public bool IsFiring(JobId job) =>
-        !AlertStatesByKey.IsEmpty && AlertStatesByKey.GetValueOrDefault(job.Value) is { Open.IsEmpty: false };
+        !AlertStatesByKey.IsEmpty && AlertStatesByKey.GetValueOrDefault(job.Value) is { HasAlerts: true };
+
+    public bool HasClosedAlert(JobId job) => AlertStatesByKey.GetValueOrDefault(job.Value) is { Closed.IsEmpty: false };
 
     public ImmutableArray<JobAlert> GetAlertsForJob(JobState job) =>
         AlertStatesByKey.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch
@@ -36,7 +38,7 @@ internal sealed record FiringAlerts(
         foreach (var name in names)
             if (
                 partition.Jobs.Find(name) is { Deleted: false } job
-                && !GetAlertsForJob(job).SequenceEqual(before.GetAlertsForJob(job))
+                && (before.HasClosedAlert(name) || !GetAlertsForJob(job).SequenceEqual(before.GetAlertsForJob(job)))
             )
                 partition.JobFeed.MarkChanged(name);
     }

@@ -35,6 +35,7 @@ internal static class JobViews
             ConsecutiveFailures = job.ConsecutiveFailures,
             Problem = partition.OutcomeMonitor.GetCurrentProblem(job, now),
             Alerts = partition.Alerts.GetAlertsForJob(job),
+            HasClosedAlert = partition.Alerts.HasClosedAlert(job.Name),
             NextExcludedDueTimes = excluded,
             CooldownUntil = job.CooldownUntil,
             QuarantineReason = fault,

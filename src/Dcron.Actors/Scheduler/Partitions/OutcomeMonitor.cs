@@ -22,7 +22,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     public IReadOnlyCollection<JobId> JobsWithProblems => confirmedProblems.Keys;
 
     /// <summary>False shortly after a failover, when an ongoing problem may not have been detected yet. See
-    /// <see cref="Core.Alerts.JobAlertFacts.IsProblemDetectionComplete"/>.</summary>
+    /// <see cref="JobAlertFacts.IsProblemDetectionComplete"/>.</summary>
     public bool IsWarmUpOver { get; private set; }
 
     /// <summary>Checks the job again, so that its view shows at once that a problem is resolved.</summary>
@@ -41,6 +41,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         IsWarmUpOver = (now - partition.ActiveSince).Duration() >= 2 * stallThresholds.StallAfter;
         if (firstDueTimeCache.Count > 2 * partition.Jobs.Count)
             firstDueTimeCache.Clear();
+        if (partition.SlotState.HasLimitsOrUsage)
+            RecordSlotHolders();
         var since = new Dictionary<JobId, DateTimeOffset>();
         var lasting = new Dictionary<JobId, JobProblem>();
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
@@ -91,6 +93,12 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
     public bool HasConcurrencyLimit(JobDefinition job) => partition.SlotState.HasConcurrencyLimit(job);
 
+    // A run that became due later has overtaken the waiting one, so its start is no progress.
+    public DateTimeOffset? GetSlotDeadline(JobDefinition job, DateTimeOffset ready) =>
+        partition
+            .SlotState.GetLimitNames(job)
+            .Min(limit => FindSlotHolder(limit, FindSlotHolder(limit, isLatest: true)?.Due <= ready)?.Deadline);
+
     public TimeSpan GetMaxWaitForEligibleNode(JobState job) =>
         partition.Nodes.EligibleNodes.Any(node => Targeting.Matches(job.Definition.EffectiveTarget, node))
             ? TimeSpan.Zero
@@ -102,6 +110,28 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
     public string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt) =>
         StoredReason.ToDisplayText(JobViews.CreateAttemptView(job, open, attempt, partition, Now).Reason);
+
+    private SlotHolder? FindSlotHolder(string limit, bool isLatest) =>
+        partition.Options.SlotHolders.TryGetValue((limit, isLatest), out var holder)
+        && (Now - holder.SeenAt).Duration() <= stallThresholds.StallAfter
+            ? holder
+            : null;
+
+    private void RecordSlotHolders()
+    {
+        foreach (var (attempt, at) in partition.AttemptStartTimes)
+            if (partition.Jobs.Find(attempt.Execution.Job) is { } job)
+                foreach (var limit in partition.SlotState.GetLimitNames(job.Definition))
+                    Record(limit, new(attempt.Execution.Due, at, at + WaitRules.GetMaxStandstill(job), Now));
+
+        void Record(string limit, SlotHolder holder)
+        {
+            if (!(FindSlotHolder(limit, isLatest: true)?.StartedAt > holder.StartedAt))
+                partition.Options.SlotHolders[(limit, true)] = holder;
+            if (!(FindSlotHolder(limit, isLatest: false)?.Deadline < holder.Deadline))
+                partition.Options.SlotHolders[(limit, false)] = holder;
+        }
+    }
 
     // Quarantined jobs have their own finding, and their schedule may throw.
     private JobProblem? DetectProblem(JobState job)

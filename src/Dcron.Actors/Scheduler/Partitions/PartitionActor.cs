@@ -1,3 +1,4 @@
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
@@ -14,7 +15,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Owns one partition of the jobs and is the only writer of their events. Its supervisor restarts it from the
 /// journal after each failed write. It works in rounds: messages that arrive during a journal write are batched into
 /// the next one. No order, reply or update is sent before it is durable.</summary>
-internal sealed class PartitionActor : UntypedPersistentActor
+internal sealed class PartitionActor : JournaledActor
 {
     /// <summary>Keeps a journal entry well below the stores' size limits.</summary>
     private const int MaxEventsInEntry = 4000;
@@ -60,6 +61,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         IActorRef mediator,
         TimeProvider clock
     )
+        : base(FindingCode.JournalDown)
     {
         isFirstStart = Interlocked.Increment(ref options.StartCount.Value) == 1;
         this.index = index;
@@ -85,15 +87,6 @@ internal sealed class PartitionActor : UntypedPersistentActor
             scheduler.Tell(new PartitionDown(index));
         timer.Dispose();
         base.PostStop();
-    }
-
-    // The partition would wait forever for a rejected entry to be persisted, so restart it from the journal.
-    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
-    {
-        Context
-            .GetLogger()
-            .Error(cause, "Partition {0}: the journal rejected entry {1}; restarting without it.", index, sequenceNr);
-        Context.Stop(Self);
     }
 
     protected override void OnRecover(object message)
@@ -147,6 +140,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private void EnterTerm() => Persist(new TermEntered(term), _ =>
         {
             hasEnteredTerm = true;
+            ReportStreamState(null);
             partition.StartSequenceNr = LastSequenceNr;
             partition.BeginTerm(clock.Now());
             if (partition.SlotState.HasLimitsOrUsage)

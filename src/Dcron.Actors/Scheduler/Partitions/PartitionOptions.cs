@@ -23,6 +23,16 @@ internal sealed record PartitionOptions(
 {
     public ReturnGraceLog ReturnGraceLog { get; init; } = new();
 
+    /// <summary>For each concurrency limit, its latest and its most overdue run. All partitions share it.</summary>
+    public ConcurrentDictionary<(string Limit, bool IsLatest), SlotHolder> SlotHolders { get; } = [];
+
     /// <summary>Counts the starts of one partition's actor in one term.</summary>
     public System.Runtime.CompilerServices.StrongBox<int> StartCount { get; init; } = new();
 }
+
+internal sealed record SlotHolder(
+    DateTimeOffset Due,
+    DateTimeOffset StartedAt,
+    DateTimeOffset Deadline,
+    DateTimeOffset SeenAt
+);

@@ -31,6 +31,11 @@ internal sealed class DroppedStartChecker(World world)
             .Select(job => job.Name)
             .ToHashSet();
         var misses = partition.SampleWork(world.Now).MissedRuns.RemoveAll(miss => !unlimitedJobs.Contains(miss.Job));
+        // So is the queue of a job whose commands take longer than its interval.
+        misses = misses.RemoveAll(miss =>
+            miss.Reason is MissReason.QueueFull or MissReason.Hung
+            && partition.Jobs.Find(miss.Job)!.Open.Count(open => open.Due < world.Now - Times.LateThreshold) >= 3
+        );
         Require(
             misses.IsEmpty,
             $"A healthy cluster has problems: {string.Join(", ", misses)}\n{SimulatedScheduler.Describe(partition)}"

@@ -18,7 +18,8 @@ internal sealed class CrontabWorld : IDisposable
     private readonly List<PauseRules> pauses = [];
     private readonly Dictionary<JobId, JobCommand> lastCommands = [];
     private readonly HashSet<JobId> acknowledgedPauses = [];
-    private readonly Dictionary<ExecutionId, (int Number, string Command)> lastStarts = [];
+    private readonly Dictionary<(ExecutionId, string Node), (int Number, string Command)> lastStarts = [];
+    private readonly List<CalendarEntry> calendars = [];
     private long number;
 
     public CrontabWorld() => Scheduler = NewScheduler(1);
@@ -29,6 +30,11 @@ internal sealed class CrontabWorld : IDisposable
 
     /// <summary>The storage format gate that the next scheduler uses, or null to allow every format.</summary>
     public FormatGate? Formats { get; set; }
+
+    /// <summary>Takes effect with the next scheduler.</summary>
+    public DependencyGraph Dependencies { get; } = new();
+
+    public Dictionary<JobId, string> CommandOverrides { get; } = [];
 
     public List<Machine> Machines { get; } = [];
 
@@ -71,11 +77,11 @@ internal sealed class CrontabWorld : IDisposable
         return machine;
     }
 
-    public void Run(double seconds)
+    public void Run(double seconds, double step = 0.25)
     {
         for (var until = Now.AddSeconds(seconds); Now < until; )
         {
-            Now = Now.AddMilliseconds(250);
+            Now = Now.AddSeconds(step);
             Scheduler.Decide(Now);
             Scheduler.Persist(Now);
             foreach (var machine in Machines)
@@ -135,14 +141,15 @@ internal sealed class CrontabWorld : IDisposable
 
     public void RecordStart(AttemptId id, string command)
     {
+        var key = (id.Execution, FindJob(id.Execution.Job)?.Definition.Target is { Nodes: not 1 } ? id.Node : "");
         var isFirstOrRetry =
-            !lastStarts.TryGetValue(id.Execution, out var last) || (last.Command == "fail" && last.Number < id.Number);
+            !lastStarts.TryGetValue(key, out var last) || (last.Command == "fail" && last.Number < id.Number);
         Assert.True(isFirstOrRetry, $"{id} runs its due time a second time.");
         Assert.False(
             id.Execution.Suffix.Length == 0 && acknowledgedPauses.Contains(id.Execution.Job),
             $"{id} starts although its job is paused."
         );
-        lastStarts[id.Execution] = (id.Number, command);
+        lastStarts[key] = (id.Number, command);
         Starts.Add((id, command));
     }
 
@@ -171,7 +178,7 @@ internal sealed class CrontabWorld : IDisposable
             .ToDictionary(machine => machine.Name);
         health.Evaluate(
             Scheduler.Partition,
-            Events,
+            journal,
             [own, .. up.Values.Select(machine => machine.View)],
             node => up.GetValueOrDefault(node)?.Attempts,
             Now
@@ -179,5 +186,5 @@ internal sealed class CrontabWorld : IDisposable
     }
 
     private SimulatedScheduler NewScheduler(long term) =>
-        new(term, journal, [], pauses, new DependencyGraph(), Now, Formats);
+        new(term, journal, calendars, pauses, Dependencies, Now, Formats);
 }

@@ -6,8 +6,8 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Simulation.Crontabs;
 
-/// <summary>A named crontab line. The command <c>fail</c> fails, <c>hang</c> runs until it is killed, and any other
-/// takes 700 ms.</summary>
+/// <summary>A named crontab line. The command <c>fail</c> fails, <c>hang</c> runs until it is killed,
+/// <c>slow</c> takes 25 s, and any other 700 ms.</summary>
 internal sealed record Line(string Name, string Schedule = "*/2 * * * * *", string Command = "work")
 {
     public bool IsOnce { get; init; }

@@ -80,6 +80,8 @@ internal sealed class LineExecutor
             TerminateAttempt(end.Attempt.Id, end.Outcome, end.Reason);
         while (ledger.StartNextDue(now)?.Attempt is { } attempt)
             Start(attempt, now);
+        foreach (var (attempt, reason) in ledger.TakeSkippedAttempts() ?? [])
+            Finish(attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, now));
     }
 
     private void Start(ArmedAttempt attempt, DateTimeOffset now)
@@ -97,8 +99,10 @@ internal sealed class LineExecutor
             work = line.Job.Work;
         }
 
-        var command = machine.CommandOverride ?? ((ShellWork)work).Command!;
-        var end = command == "hang" ? now.AddYears(1) : now.AddMilliseconds(700);
+        var command = machine.CommandOverride
+            ?? machine.World.CommandOverrides.GetValueOrDefault(attempt.Id.Execution.Job)
+            ?? ((ShellWork)work).Command!;
+        var end = command == "hang" ? now.AddYears(1) : now.AddSeconds(command == "slow" ? 25 : 0.7);
         started[attempt.Id] = (
             attempt,
             new AttemptResult(command == "fail" ? Outcome.Failed : Outcome.Succeeded, null, "", now, end)

@@ -87,10 +87,13 @@ internal sealed class Machine(string name, CrontabWorld world)
         )
         {
             MaxRunning = MaxRunning,
+            Problems = NodeProblems.Create(null, Profile, CrontabError),
             Drain = world.Scheduler.Partition.Nodes.IsDrained(member!.Node.Incarnation)
                 ? new Drain(name, "", "", world.Now)
                 : null,
         };
+
+    public NodeProfile? Profile { get; set; }
 
     public bool LosesNextAnswer { get; set; }
 

@@ -17,6 +17,9 @@ public sealed class GeneratedPagesSpec
     public void The_metrics_reference_is_current() => AssertCurrent("metrics.md", MetricsPage.Render());
 
     [Fact]
+    public void The_findings_reference_is_current() => AssertCurrent("findings.md", FindingsPage.Render());
+
+    [Fact]
     public void The_limits_reference_is_current() => AssertCurrent("limits.md", LimitsPage.Render());
 
     [Fact]

@@ -24,7 +24,7 @@ internal static class ChangingControls
         (@"Import \d+ jobs?", "", nameof(JobControlsSpec.Imports_a_crontab_with_its_zone_and_user)),
         (@"Start \d+ runs?|Cancel remaining runs", "", nameof(JobControlsSpec.Starts_and_cancels_a_backfill)),
         (
-            "(Una|A)cknowledge: .*|End silence: .*",
+            "(Una|A)cknowledge: .*|Close alert: .*|End silence: .*",
             "Create silence|Rerun",
             nameof(JobControlsSpec.Acknowledges_silences_and_reruns_a_failure)
         ),

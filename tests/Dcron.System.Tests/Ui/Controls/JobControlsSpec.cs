@@ -316,6 +316,13 @@ public sealed class JobControlsSpec(ProxiedNode node) : ControlsSpec(node)
         await ClickAsync($"Rerun {First}");
         await ConfirmAsync("Rerun");
         await Node.UntilAsync($"jobs/{First}", "Succeeded");
+
+        await PutJobAsync(Second, "false");
+        await Node.PostAsync($"jobs/{Second}/run");
+        await ClickAsync($"Close alert: {Second} failed");
+        await Node.UntilAsync($"alerts?job={Second}", "closed by");
+        await Node.UntilAsync("findings", Second, contains: false);
+        await Node.UntilAsync("audit?action=alert.close", Second);
     }
 
     private async Task SelectAllAndClickAsync(string button)

@@ -2,7 +2,7 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 
-namespace Dcron.Core.Alerts;
+namespace Dcron.Core.Findings;
 
 /// <summary>A snapshot of one job's inputs for alert evaluation.</summary>
 /// <param name="LastOutcomes">As in <see cref="JobState.Last"/>.</param>
@@ -15,7 +15,7 @@ public sealed record JobAlertFacts(
 {
     private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(30);
 
-    /// <inheritdoc cref="Alert.ShortName"/>
+    /// <summary>A watched line's name without its hash. Empty if another job has that name.</summary>
     public string ShortName { get; init; } = "";
 
     public bool IsPaused { get; init; }
@@ -58,12 +58,6 @@ public sealed record JobAlertFacts(
 
     public JobId Name => Definition.Name;
 
-    /// <summary>Set if the job was failing when it was deleted, and has no result since it was restored.</summary>
-    public RunFailure? FailureBeforeRestore =>
-        RunFailure.FindLatestSuccessOrFailure(LastOutcomes) is { } end && end.At < CreatedAt
-            ? RunFailure.FromOutcome(end)
-            : null;
-
     /// <summary>True if the node of a per-node line is still uploading its runs from an outage, so
     /// <see cref="LastOutcomes"/> may be outdated.</summary>
     public bool HasReportBacklog(DateTimeOffset now) =>
@@ -71,31 +65,27 @@ public sealed record JobAlertFacts(
 }
 
 /// <summary>A due time that failed, was lost or was skipped unintentionally.</summary>
-/// <param name="HasExecution">False if the due time was skipped before it had an execution.</param>
-public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool HasExecution = true)
+public sealed record RunFailure(AlertKind Kind, LastOutcome Result, MissReason SkipReason = default)
 {
-    /// <summary>Set only for a skip.</summary>
-    public MissReason SkipReason { get; init; }
-
-    public string Cause => StoredReason.WithoutDependencyPrefix(Result.Reason);
+    /// <summary>False if the due time was skipped before it had an execution.</summary>
+    public bool HasExecution { get; init; } = true;
 
     public static RunFailure? FromOutcome(LastOutcome end) =>
         end.Outcome switch
         {
-            Outcome.Failed or Outcome.TimedOut => new RunFailure(AlertKind.Failed, end),
-            Outcome.Lost => new RunFailure(AlertKind.Lost, end),
-            Outcome.Skipped when StoredReason.Classify(end.Reason) is var reason && !reason.IsIntended() =>
-                new RunFailure(reason == MissReason.NoNode ? AlertKind.NoNode : AlertKind.Skipped, end)
-                {
-                    SkipReason = reason,
-                },
+            Outcome.Failed or Outcome.TimedOut when !IsHealthy(end) => new(AlertKind.Failed, end),
+            Outcome.Lost => new(AlertKind.Lost, end),
+            Outcome.Skipped when StoredReason.Classify(end.Reason) is var reason && !reason.IsIntended() => new(
+                FindingCode.ForReason(reason).Missed.Alert!.Value,
+                end,
+                reason
+            ),
             _ => null,
         };
 
-    /// <summary>Finds the latest result that shows whether the job works. Kills and intended skips do not, so they are
-    /// ignored.</summary>
-    public static LastOutcome? FindLatestSuccessOrFailure(LastOutcomeList last) =>
-        last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || FromOutcome(end) is not null);
+    /// <summary>The latest failure, unless the job has worked since. Kills and intended skips prove nothing.</summary>
+    public static RunFailure? FindLatest(LastOutcomeList last) =>
+        last.TakeWhile(end => !IsHealthy(end)).Select(FromOutcome).FirstOrDefault(failure => failure is not null);
 
     public static RunFailure? FromEvent(JobEvent e) =>
         e switch
@@ -107,15 +97,23 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool HasExec
                 new LastOutcome(x.Execution, Outcome.Skipped, x.Reason, x.At)
             ),
             JobEvent.DueTimesSkipped { IsUnintended: true } x
-                when FromOutcome(
-                    new LastOutcome(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At)
-                )
+                when FromOutcome(new(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At))
                     is { } skip => skip with
             {
                 HasExecution = false,
             },
             _ => null,
         };
+
+    internal static bool IsHealthy(LastOutcome end) =>
+        end.Outcome == Outcome.Succeeded || StoredReason.IsUnmetCondition(end.Reason);
+
+    internal Finding ToFinding()
+    {
+        var cause = StoredReason.WithoutDependencyPrefix(Result.Reason);
+        var found = JobFindings.FromRuns(Result.Execution.Job, Kind, cause, Result.At, SkipReason);
+        return HasExecution ? found with { Execution = Result.Execution } : found;
+    }
 }
 
 /// <summary>The timings of one execution, for SLA evaluation.</summary>

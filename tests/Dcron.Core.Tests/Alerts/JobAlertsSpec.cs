@@ -1,6 +1,7 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
@@ -8,7 +9,7 @@ using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-public sealed class JobIncidentDetectorSpec
+public sealed class JobAlertsSpec
 {
     private static readonly DateTimeOffset Noon = Story.Noon;
     private static readonly Expectations DoneBySix = new() { DoneBy = new TimeOnly(6, 0), TimeZone = "Europe/Berlin" };
@@ -21,7 +22,8 @@ public sealed class JobIncidentDetectorSpec
     [Theory]
     [InlineData("Succeeded Succeeded", "")]
     [InlineData("Succeeded Failed Failed Succeeded", "failed recovered")]
-    [InlineData("TimedOut Cancelled Failed", "failed")]
+    [InlineData("Failed Cancelled Failed", "failed")]
+    [InlineData("TimedOut Cancelled Failed", "failed failed")]
     [InlineData("Lost Failed Succeeded Failed", "lost failed recovered failed")]
     [InlineData("Failed Succeeded Succeeded Succeeded Succeeded Succeeded Succeeded", "failed recovered")]
     public void Alerts_only_on_outcome_changes_regardless_of_the_evaluation_frequency(string outcomes, string kinds)
@@ -410,18 +412,11 @@ public sealed class JobIncidentDetectorSpec
 
     private void Evaluate(JobAlertFacts job, DateTimeOffset now)
     {
-        var found = JobIncidentDetector.Evaluate(
-            job,
-            state.StatesBySubject.GetValueOrDefault(job.Name.Value),
-            Noon,
-            now
-        );
+        var found = JobAlerts.Evaluate(job, state.StatesBySubject.GetValueOrDefault(job.Name.Value), Noon, now);
         raised.AddRange(found.Alerts);
         state.Apply(found with { Alerts = [] });
         Assert.True(
-            JobIncidentDetector
-                .Evaluate(job, state.StatesBySubject.GetValueOrDefault(job.Name.Value), Noon, now)
-                .IsEmpty,
+            JobAlerts.Evaluate(job, state.StatesBySubject.GetValueOrDefault(job.Name.Value), Noon, now).IsEmpty,
             "A new scheduler would tell it again."
         );
     }

@@ -1,9 +1,9 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
-using static Dcron.Core.Alerts.AlertFormatter;
+using static Dcron.Core.Primitives.DurationText;
 
-namespace Dcron.Core.Alerts;
+namespace Dcron.Core.Findings;
 
 /// <summary>Evaluates a job's SLA (<see cref="Expectations"/>).</summary>
 public static class SlaRules
@@ -150,9 +150,8 @@ public static class SlaRules
         {
             var what = start.Duration is null
                 ? "it has not started"
-                : $"it started {FormatDuration(start.StartDelay!.Value)} late";
-            var breach =
-                start.StartDelay > within ? $"{what}; expected to start within {FormatDuration(within)}" : null;
+                : $"it started {FormatElapsed(start.StartDelay!.Value)} late";
+            var breach = start.StartDelay > within ? $"{what}; expected to start within {FormatElapsed(within)}" : null;
             yield return (AlertKind.Late, start, breach);
         }
 
@@ -183,10 +182,10 @@ public static class SlaRules
                     && run.Duration < usual - DurationTolerance;
 
         string DescribeDuration(RunTimes run, RunLength bound, string side) =>
-            $"it {(run.Outcome is null ? "was still running after" : "ran for")} {FormatDuration(run.Duration!.Value)}; "
+            $"it {(run.Outcome is null ? "was still running after" : "ran for")} {FormatElapsed(run.Duration!.Value)}; "
             + (
                 bound.Fixed is null
-                    ? $"the typical duration is {FormatDuration(GetTypicalDuration(runs, run)!.Value)}"
+                    ? $"the typical duration is {FormatElapsed(GetTypicalDuration(runs, run)!.Value)}"
                     : $"expected {side} {bound}"
             );
     }

@@ -1,7 +1,9 @@
+using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
 
-namespace Dcron.Core.Alerts;
+namespace Dcron.Core.Findings;
 
 /// <summary>The default duration limit for a job without <c>expect.runsAtMost</c>: far longer than its longest
 /// successful run.</summary>
@@ -12,35 +14,29 @@ public static class DefaultDurationLimit
 
     private const int LongestRunMultiplier = 3,
         MinSamples = 5;
-    private const string LongestRunReason = "its longest successful run took",
-        LaterRunsDueReason = "three later runs have become due";
 
     // A short job can easily take several times as long on a busy machine.
     private static readonly TimeSpan MinMarginOverLongestRun = TimeSpan.FromMinutes(5);
 
     /// <summary>Describes how the run exceeded the limit, or returns null if it did not. If there are too few recorded
-    /// durations, the run exceeds the limit only once three further due times have passed.</summary>
+    /// durations, the run exceeds the limit only after three further due times or a day.</summary>
     public static string? GetBreachReason(JobDefinition job, Durations? durations, TimeSpan? length, DateTimeOffset now)
     {
         if (durations is not { Longest: var longest } known || length is not { } ran)
             return null;
         if (ran <= MinLimit || ran <= LongestRunMultiplier * longest)
             return null;
-        string? why;
-        if (known.Samples >= MinSamples)
-            why =
-                ran > longest + MinMarginOverLongestRun
-                    ? $"{LongestRunReason} {AlertFormatter.FormatDuration(longest)}"
-                    : null;
-        else
-            why = DueTimes.HaveThreeDueTimesPassed(job, now - ran, now) ? LaterRunsDueReason : null;
-        return why is null ? null : $"it was still running after {AlertFormatter.FormatDuration(ran)}; {why}";
+        // These may start a server that never exits.
+        var isKeepAlive = job.Crontab is not null && known.Samples == 0 && LineConditions.BeginsWithLock(job.Work);
+        var mayRunForDays = job.Schedule is ClusterStartSchedule or ManualSchedule || job.Timeout > ran;
+        var usual = $"its longest successful run took {DurationText.FormatElapsed(longest)}";
+        var why = known.Samples switch
+        {
+            >= MinSamples => ran > longest + MinMarginOverLongestRun ? usual : null,
+            _ when isKeepAlive => null,
+            _ when DueTimes.HaveThreeDueTimesPassed(job, now - ran, now) => "three later runs have become due",
+            _ => ran.TotalDays > 1 && !mayRunForDays ? "set expect.runsAtMost if it needs more than a day" : null,
+        };
+        return why is null ? null : $"it was still running after {DurationText.FormatElapsed(ran)}; {why}";
     }
-
-    internal static bool IsDefaultLimitAlert(Alert alert) =>
-        alert.Kind == AlertKind.TooLong
-        && (
-            alert.Cause.Contains(LongestRunReason, StringComparison.Ordinal)
-            || alert.Cause.EndsWith(LaterRunsDueReason, StringComparison.Ordinal)
-        );
 }

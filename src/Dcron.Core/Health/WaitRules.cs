@@ -1,0 +1,110 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Health;
+
+/// <summary>Decides when an intended wait becomes a problem: its queue grows, stands still, or takes a day.</summary>
+public static class WaitRules
+{
+    private const int MaxArrivalsWithoutProgress = 3;
+
+    private static readonly TimeSpan MinStandstill = TimeSpan.FromMinutes(10),
+        MaxWait = TimeSpan.FromDays(1);
+
+    /// <summary>How long one run of the job may keep others waiting.</summary>
+    public static TimeSpan GetMaxStandstill(JobState job) =>
+        new[] { MinStandstill, job.Definition.Expect.RunsAtMost?.Fixed ?? 2 * job.Counters.Durations.Longest }.Max();
+
+    /// <summary>For an attempt that waits for a concurrency limit, a node or a busy executor.</summary>
+    internal static bool HasWaitedTooLong(
+        JobState job,
+        OpenAttempt attempt,
+        DateTimeOffset ready,
+        IOutcomeContext context
+    )
+    {
+        var moved = Instants.Later(ready, GetEndedRuns(job).FirstOrDefault()?.At ?? ready);
+        if (DueTimes.HaveThreeDueTimesPassed(job.Definition, moved, context.Now))
+            return true;
+        var waited = context.Now - ready;
+        if (waited <= (job.Definition.Expect.StartsWithin ?? MinStandstill))
+            return false;
+        // Without a deadline, nothing is running, and pending retries hold the slots.
+        var isStuck =
+            WaitsForLimit(job, attempt, context) && !(context.Now <= context.GetSlotDeadline(job.Definition, ready));
+        return isStuck || waited > MaxWait;
+    }
+
+    internal static bool WaitsForLimit(JobState job, OpenAttempt attempt, IOutcomeContext context) =>
+        attempt.Phase == AttemptPhase.Unplaced
+        && context.HasConcurrencyLimit(job.Definition)
+        && context.GetMaxWaitForEligibleNode(job) == TimeSpan.Zero;
+
+    /// <summary>Checks the runs that wait for an earlier run of the same job.</summary>
+    internal static JobProblem? CheckOwnQueue(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
+    {
+        // No single run waits long if the next one replaces it or is skipped.
+        if (
+            job.Open is [{ Attempts: [var only] } run]
+            && WaitsForLimit(job, only, context)
+            && only.StartAt <= context.Now
+            && OverlapStreak.Describe(job.Last) is not null
+        )
+            return new(MissReason.LimitFull, $"its runs do not start: {context.GetWaitReason(job, run, only)}");
+        if (job.Open.Length < 2 && job.Open is not [{ Attempts.Length: > 1 }])
+            return null;
+        var pending = job
+            .Open.SelectMany(open => open.Attempts)
+            .Where(one => !one.IsFinished && context.FindStartTime(one.Id) is null)
+            .ToList();
+        var retry = pending.Find(one => one.Id.Number > 1 && one.StartAt > context.Now);
+        var holdsBack = job.Definition is { Overlap: OverlapPolicy.Skip or OverlapPolicy.Queue, Cooldown.Ticks: 0 };
+        if (
+            holdsBack
+            && retry?.PlannedAt is { } failed
+            && DueTimes.HaveThreeDueTimesPassed(job.Definition, failed, cutoff)
+        )
+            return new(
+                MissReason.Hung,
+                $"later runs wait for the retry of {retry.Id.Execution} at {Instants.Format(retry.StartAt)}"
+            )
+            {
+                Since = failed,
+            };
+
+        var waiting = pending.FindAll(one => one.StartAt <= cutoff);
+        if (waiting.MinBy(one => one.StartAt) is not { } first)
+            return null;
+        // Catch-up runs, backfills and manual runs arrive at once, so only due times of the schedule show growth.
+        var arrivals = waiting.Select(one => one.Id.Execution).Where(id => id.Suffix.Length == 0).Distinct().ToList();
+        var ended = GetEndedRuns(job).ToList();
+        if (arrivals.Count >= MaxArrivalsWithoutProgress && IsFallingBehind(ended))
+            return new(MissReason.QueueFull, "its queue is growing, because runs become due faster than they finish");
+
+        var open = job.FindOpenExecution(first.Id.Execution)!;
+        var ready = Instants.Later(first.StartAt, first.PlannedAt ?? first.StartAt);
+        var moved = Instants.Later(ready, ended.FirstOrDefault()?.At ?? ready);
+        var isStuck =
+            arrivals.Count(id => id.Due > moved) >= MaxArrivalsWithoutProgress
+            || context.Now - moved > (job.Definition.Expect.StartsWithin ?? GetMaxStandstill(job))
+            || context.Now - moved > MaxWait;
+        if (!isStuck || !OutcomeCheck.WaitsForEarlierRun(job, open, first, context))
+            return null;
+        var why = context.GetWaitReason(job, open, first) is [_, ..] known ? known : "another run has not finished";
+        return new(MissReason.Hung, $"the run due at {Instants.Format(open.Due)} has not started: {why}")
+        {
+            Since = moved,
+        };
+    }
+
+    private static IEnumerable<LastOutcome> GetEndedRuns(JobState job) =>
+        job.Last.Where(end => end.Outcome != Outcome.Skipped);
+
+    // All of these runs were queued at the same time, and the latest ended later after its due time than the first.
+    private static bool IsFallingBehind(List<LastOutcome> ended) =>
+        ended is [var latest, _, _, _, var first]
+        && ended.TrueForAll(end => end.Execution.Suffix.Length == 0)
+        && first.At > latest.Execution.Due
+        && latest.Execution.Due > first.Execution.Due
+        && latest.At - latest.Execution.Due > first.At - first.Execution.Due;
+}

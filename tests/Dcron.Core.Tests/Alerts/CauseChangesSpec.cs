@@ -1,0 +1,174 @@
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Findings;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Tests.Alerts;
+
+public sealed class CauseChangesSpec
+{
+    private readonly AlertStory story = new(AlertStory.Channel("ops"));
+
+    [Theory]
+    [InlineData("password expired|table orders is missing", 2)]
+    [InlineData("password expired|disk full|password expired|disk full", 2)]
+    [InlineData("error: HTTP 404|error: HTTP 500", 2)]
+    [InlineData("Mon Jan  9 10:00:01 sync[87]: refused|Tue Feb 10 11:30:02 sync[12345]: refused", 1)]
+    [InlineData("2026-03-02T10:00:00.1Z request req-a7Xk failed|2026-03-03T11:00:09.25Z request req-99zQ failed", 1)]
+    [InlineData("lost 3f2b8c1e-abcd-4e6f-8a9b-0c1d2e3f4a5b|lost 00000000-1111-4222-beef-cafebabedead", 1)]
+    [InlineData("no ann|no bob|no cy|no di|no ed|no flo|no gus|no hal|no ian", 6)]
+    public void The_alert_shows_the_latest_error_and_only_a_different_one_notifies(string errors, int notifications)
+    {
+        foreach (var error in errors.Split('|'))
+        {
+            story.Output = error;
+            story.Play("F");
+            Assert.EndsWith(error[^5..], Assert.Single(story.State.StatesBySubject["j"].Open).Cause);
+        }
+
+        Assert.Equal(notifications, story.Messages.Count);
+    }
+
+    [Fact]
+    public void More_than_twice_as_many_failed_nodes_notify_again()
+    {
+        foreach (var nodes in (int[])[2, 3, 4, 5, 1, 9, 400])
+        {
+            story.FailedNodes = nodes;
+            story.Play("F");
+        }
+
+        Assert.Equal([2, 5, 400], story.Messages.Select(message => message.Alerts[0].NodeCount));
+    }
+
+    // F fails silently, E fails with an error, U has an unmet condition, S succeeds, and X closes the alert.
+    [Theory]
+    [InlineData(null, "FXFF", "failed closed")]
+    [InlineData(null, "FXFE", "failed closed failed")]
+    [InlineData(null, "FXSF", "failed closed failed")]
+    [InlineData(null, "EFXE", "failed failed closed failed")]
+    [InlineData("grep ERROR log", "FXSFSF", "failed closed")]
+    [InlineData("grep ERROR log", "FXEFSF", "failed closed failed recovered")]
+    [InlineData("grep ERROR log", "EXSE", "failed closed failed")]
+    [InlineData("backup >/dev/null 2>&1", "FXSF", "failed closed failed")]
+    [InlineData("test -e f && bill", "UUSU", "")]
+    [InlineData("test -e f && bill", "UEUUUUUU", "failed")]
+    [InlineData("test -e f && bill", "UEUS", "failed recovered")]
+    [InlineData("test -e f && bill", "EXUE", "failed closed failed")]
+    public void A_closed_alert_or_unmet_condition_hides_no_other_failure(string? line, string steps, string expected)
+    {
+        var source = new CrontabSource
+        {
+            File = "/etc/crontab",
+            Line = 1,
+            Key = "j",
+            Digest = "",
+            Nodes = ["a"],
+            IsLocal = true,
+        };
+        if (line is not null)
+            story.Edit(job =>
+                job with
+                {
+                    Crontab = source,
+                    Work = new ShellWork { Command = line },
+                }
+            );
+        foreach (var step in steps)
+        {
+            if (step == 'X')
+            {
+                var close = new AcknowledgeAlerts([], "j", false, new(story.Now, "ada", "")) { Closes = true };
+                var entry = AlertCommandRules.DecideAcknowledgement(story.State, close).Entry;
+                story.Store(Routing.RouteAlerts(story.State, entry, story.Policy, story.Now));
+            }
+            else if (step != 'U')
+                story.Output = step == 'E' ? "no such file" : "";
+            story.Reason = step == 'U' ? "exit code 1 (condition not met)" : "exit code 1";
+            story.Play(
+                step switch
+                {
+                    'X' => ".",
+                    'S' => "S",
+                    _ => "F",
+                }
+            );
+        }
+
+        var received = story.Messages.SelectMany(message => message.Alerts);
+        Assert.Equal(expected, string.Join(' ', received.Select(one => one.IsClosed ? "closed" : one.Kind.ToName())));
+    }
+
+    [Theory]
+    [InlineData("S", 0)]
+    [InlineData(".S", 2)]
+    public void A_misfire_that_ends_before_it_is_sent_notifies_nobody(string minutes, int notifications)
+    {
+        var skip = new LastOutcome(
+            ExecutionId.Scheduled(story.Job!.Name, story.Now),
+            Outcome.Skipped,
+            "misfire: suspended",
+            story.Now.AddSeconds(58)
+        );
+        story.Job = story.Job with { LastOutcomes = [skip] };
+
+        Assert.Equal(notifications, story.Play(minutes).Messages.Count);
+    }
+
+    [Fact]
+    public void A_cluster_problem_is_one_alert_that_notifies_of_new_causes_and_many_more_nodes()
+    {
+        var alerts = new ClusterAlerts();
+        Finding Typo(string file, int nodes) =>
+            new Finding(FindingCode.CrontabsProblem, file) { Detail = file }.ForNodes([
+                .. Enumerable.Range(0, nodes).Select(i => $"n{i}"),
+            ]);
+        Finding[][] minutes =
+        [
+            [Typo("a:1: bad", 1)],
+            [Typo("a:2: bad", 2)],
+            [],
+            [Typo("a:2: bad", 50)],
+            [Typo("a:2: bad", 50), Typo("b:1: bad", 1)],
+            [Typo("b:1: bad", 1)],
+            [],
+            [],
+        ];
+        foreach (var findings in minutes)
+        {
+            var found = alerts.Evaluate(story.State.StatesBySubject, findings, "", _ => default, _ => true, story.Now);
+            story.Store(Routing.RouteAlerts(story.State, found, story.Policy, story.Now));
+            story.Play(".");
+        }
+
+        Assert.Equal(
+            ["a:1: bad", "a:2: bad", "b:1: bad | a:2: bad", "after 7m"],
+            story.Messages.Select(message => message.Alerts[0].Cause)
+        );
+        Assert.Empty(story.State.StatesBySubject);
+    }
+
+    [Fact]
+    public void Channels_hear_when_a_missing_node_is_forgotten()
+    {
+        var alerts = new ClusterAlerts();
+        var health = new HealthReport([]) { Cluster = new("a", "", 1, story.Now, 1, []) };
+        story.Store(new AlertEntry { Watches = [new("node/b", story.Now, [])] });
+        foreach (var day in (int[])[0, 6, 8])
+        {
+            var found = alerts.EvaluateAtScheduler(
+                story.State.StatesBySubject,
+                health,
+                new([], true),
+                default,
+                story.Now.AddDays(day)
+            );
+            story.Store(Routing.RouteAlerts(story.State, found, story.Policy, story.Now));
+            story.Play(".");
+        }
+
+        Assert.Equal(["1 ops: Node b is down", "3 ops: The alerts of b were closed"], story.Sent);
+    }
+}
