@@ -59,12 +59,21 @@ public sealed partial class OutageWatch(
         var outages = report.Problems.Where(one => one.Code.Alert?.IsOutage() == true).ToList();
         var isDown = outages.Exists(one => one.Code.StopsHeartbeat);
         wasEverHealthy |= !isDown;
-        // A failing store explains a missing scheduler, and the first finding of a kind explains the others.
+        // A failing store explains a failed join or evaluation, and the first finding of a kind explains the others.
         var isStoreDown = outages.Exists(one => one.Code is { Alert: AlertKind.StoreTrouble, StopsHeartbeat: true });
         var causes =
             from one in outages.OrderByDescending(one => one.Code.StopsHeartbeat).DistinctBy(one => one.Code.Alert)
             let isFiring = State.StatesBySubject.Values.Any(watch => watch.Open.Any(a => a.Kind == one.Code.Alert))
-            where isFiring || (probe.IsNotifyingNode && !(isStoreDown && one.Code.Alert == AlertKind.NoScheduler))
+            where
+                isFiring
+                || (
+                    probe.IsNotifyingNode
+                    && !(
+                        isStoreDown
+                        && one.Code.Alert == AlertKind.NoScheduler
+                        && one.Code != FindingCode.SchedulerSilent
+                    )
+                )
             select one;
         // Only a scheduler can confirm that the journal accepts writes again.
         var found = outageState.Incidents.Evaluate(

@@ -24,7 +24,17 @@ public sealed class OutageProbe(ActorSystem system, ApplicationOptions options, 
         }
     }
 
-    // The requests' own timeouts are shorter, and name the cause.
-    public Task<HealthReport> CheckAsync(CancellationToken cancel) =>
-        reader.ReadAsync(TimeSpan.FromMinutes(1), cancel, queriesHistory: options.IsScheduler);
+    public async Task<HealthReport> CheckAsync(CancellationToken cancel)
+    {
+        // The requests' own timeouts are shorter, and name the cause.
+        var report = await reader.ReadAsync(TimeSpan.FromMinutes(1), cancel, queriesHistory: options.IsScheduler);
+        // Each side of a network partition notifies, so the cause names the observer.
+        var cause =
+            $"node {options.NodeName} cannot reach an active scheduler; "
+            + "armed attempts still start, but nothing new is scheduled";
+        var found = report.Findings.Select(one =>
+            one.Code == FindingCode.SchedulerSilent ? one with { Cause = cause } : one
+        );
+        return new([.. found]) { Cluster = report.Cluster };
+    }
 }
