@@ -61,7 +61,7 @@ internal sealed class RunDetailReader(AlertDependencies alerting)
         // response, does not.
         var hasExited = attempt.Result?.Outcome == Outcome.Failed && job.Work is ShellWork;
         var nodes = run.Attempts.Where(one => one.Result?.Outcome == run.Outcome).DistinctBy(one => one.Id.Node);
-        var withNode = alert with { Node = attempt.Id.Node, NodeCount = job.Target.Nodes == 1 ? 1 : nodes.Count() };
+        var withNode = alert with { Node = attempt.Id.Node, NodeCount = job.Target.Nodes == 1 ? 0 : nodes.Count() };
         return AlertFormatter.WithOutput(withNode, output, alerting.Policy.MaxOutputLines, hasExited);
     }
 }

@@ -54,7 +54,7 @@ internal static partial class WireMapper
             Closed = watch.Closed.ToCoreItems(alert => ToCore(alert)),
             Notices = watch.Notices?.Items.ToCoreItems(notice => new Notice(
                 notice.Channel,
-                ToFilterKind(notice.Kind),
+                watch.Open.Any(alert => alert.IsDegraded) ? AlertKind.Degraded : RequireDefined((AlertKind)notice.Kind),
                 ToInstant(notice.At)
             )),
         };
@@ -75,7 +75,7 @@ internal static partial class WireMapper
         new()
         {
             Channel = notice.Channel,
-            Kind = ToFilterNumber(notice.Kind),
+            Kind = (int)(notice.Kind == AlertKind.Degraded ? AlertKind.Stalled : notice.Kind),
             At = ToMillis(notice.At),
         };
 

@@ -138,7 +138,7 @@ internal static class NodeChecks
         {
             "crontabs" => (
                 FindingCode.CrontabsProblem,
-                "Correct that on the node. 'dcron check FILE' explains a file's errors."
+                "If a file is named, correct it, and test it with 'dcron check FILE'."
             ),
             "certificates" => (FindingCode.CertificateExpiring, "Renew it, as docs/operate/tls.md describes."),
             _ => (check == NodeProblems.SecurityKey ? FindingCode.SecurityProblem : null, ""),

@@ -64,7 +64,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>Hashes of the causes that channels have heard of during this incident.</summary>
     public ImmutableArray<long> KnownCauses { get; init; } = [];
 
-    /// <summary>How many nodes were affected at the latest notification.</summary>
+    /// <summary>How many nodes were affected at the latest notification. 0 for a job that runs on one node.</summary>
     public int NodeCount { get; init; }
 
     public bool IsFromEarlierRelease => KnownCauses.IsEmpty;

@@ -47,8 +47,12 @@ public sealed class ClusterAlerts
             Evaluate(watches.RemoveRange(nodes.Forgotten), findings, "", GetGrace, CanEnd, now),
         ]);
 
-        bool CanEnd(AlertKind kind) =>
-            kind == AlertKind.Stalled ? stalls.IsDetectorWarmedUp : health.Cluster is not null;
+        // A missing node cannot report whether its problem remains.
+        bool CanEnd(Alert alert) =>
+            alert.Kind == AlertKind.Stalled
+                ? stalls.IsDetectorWarmedUp
+                : health.Cluster is not null
+                    && !findings.Exists(one => one.Code == FindingCode.NodeMissing && one.NodeName == alert.Node);
 
         TimeSpan GetGrace(Finding finding) =>
             finding.Code switch
@@ -72,13 +76,13 @@ public sealed class ClusterAlerts
                 );
     }
 
-    /// <param name="canEnd">False if the source of that kind's findings did not respond.</param>
+    /// <param name="canEnd">False if the source of that alert's findings did not respond.</param>
     public AlertEntry Evaluate(
         ImmutableDictionary<string, Watch> watches,
         IReadOnlyList<Finding> findings,
         string cluster,
         Func<Finding, TimeSpan> getGrace,
-        Func<AlertKind, bool> canEnd,
+        Func<Alert, bool> canEnd,
         DateTimeOffset now
     )
     {
@@ -113,11 +117,13 @@ public sealed class ClusterAlerts
 
         foreach (var watch in watches.Values.Where(one => one.HasAlerts && !one.IsOfJob && !present.Contains(one.Key)))
         {
-            var kind = watch.Open.Concat(watch.Closed).First().Kind;
-            absentSince.TryAdd(watch.Key, now);
+            var alert = watch.Open.Concat(watch.Closed).First();
+            var kind = alert.Kind;
+            if (!canEnd(alert) || !absentSince.ContainsKey(watch.Key))
+                absentSince[watch.Key] = now;
             // A restarting node reports its problems again only after a while.
             if (
-                !canEnd(kind)
+                !canEnd(alert)
                 || (kind == AlertKind.Degraded && (now - absentSince[watch.Key]).Duration() < SettlePeriod)
             )
                 continue;

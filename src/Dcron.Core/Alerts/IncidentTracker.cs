@@ -120,6 +120,12 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
         GetCauses(latest, known.KnownCauses).Except(known.KnownCauses).Any()
         || latest.NodeCount > 2 * Math.Max(1, known.NodeCount);
 
+    private static bool HasMoved(Alert latest, Alert closed) =>
+        latest is { IsAboutJob: true, NodeCount: > 0 } && latest.Node != closed.Node;
+
+    private static Alert GuessKnownCauses(Alert old, Alert latest) =>
+        old.IsAboutJob ? latest with { KnownCauses = GetCauses(old, []) } : latest;
+
     private void Open(Alert alert)
     {
         if (State.FindFiringAlert(alert.Kind) is { ClearedAt: not null } damped)
@@ -143,8 +149,19 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
         // An ongoing problem explains the skips that it causes.
         if ((firing ?? closed.FirstOrDefault()) is not { } last || (last.IsOngoing && !alert.IsOngoing) || isSameRun)
             return;
-        if (Enrich(alert, isUpdate: true) is not { } latest || closed.Any(other => !IsNews(latest, other)))
+        if (Enrich(alert, isUpdate: true) is not { } latest)
             return;
+        if (closed.FirstOrDefault(other => !IsNews(latest, other) && !HasMoved(latest, other)) is { } accepted)
+        {
+            // An accepted failure is the job's normal result, so it ends what a success would.
+            if (latest.Kind == AlertKind.Failed)
+                End(
+                    open => open is { IsOngoing: false, Kind: <= AlertKind.Skipped } && !accepted.Equals(open),
+                    latest.At
+                );
+            return;
+        }
+
         if (firing is null)
         {
             Raise(latest);
@@ -154,12 +171,12 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
         var causes = GetCauses(latest, firing.KnownCauses);
         latest = latest with { KnownCauses = [.. causes.Union(firing.KnownCauses.Take(MaxKnownCauses))] };
         var stored = ToFiring(latest) with { At = firing.At, ClearedAt = firing.ClearedAt };
-        if (!firing.IsFromEarlierRelease && IsNews(latest, firing))
+        if (IsNews(latest, firing.IsFromEarlierRelease ? GuessKnownCauses(firing, latest) : firing))
         {
             raised.Add(latest);
             Replace(firing, stored);
         }
-        else if (firing.IsFromEarlierRelease || (stored.Cause, stored.IsOngoing) != (firing.Cause, firing.IsOngoing))
+        else if ((stored.Cause, stored.IsOngoing) != (firing.Cause, firing.IsOngoing))
             Replace(firing, stored with { NodeCount = firing.NodeCount });
     }
 

@@ -2,7 +2,10 @@ namespace Dcron.Core.Alerts;
 
 /// <summary>Records that a channel was notified of a firing alert and has not received its recovery.</summary>
 /// <param name="At">When the latest notification or reminder was queued.</param>
-public sealed record Notice(string Channel, AlertKind Kind, DateTimeOffset At);
+public sealed record Notice(string Channel, AlertKind Kind, DateTimeOffset At)
+{
+    internal static readonly DateTimeOffset Outdated = DateTimeOffset.UnixEpoch;
+}
 
 /// <summary>Decides which channels get the alerts of one entry, and keeps <see cref="Watch.Notices"/> up to
 /// date.</summary>
@@ -61,6 +64,15 @@ internal sealed class NoticeLedger
             isRecovery && watch is not null
                 ? ShouldSendRecovery(alert, watch, channel)
                 : channel.AcceptsAlert(alert) && !IsSilenced(alert, channel);
+        // A new cause that a silence holds back is owed once the silence ends.
+        if (
+            !admits
+            && watch?.Notices?.FirstOrDefault(one => (one.Channel, one.Kind) == (channel.Name, alert.Kind)) is { } sent
+        )
+            changedStates[watch.Key] = watch with
+            {
+                Notices = watch.Notices.Value.Replace(sent, sent with { At = Notice.Outdated }),
+            };
         if (!admits || watch is null)
             return admits;
 
@@ -116,7 +128,14 @@ internal sealed class NoticeLedger
         Alert KeepAcknowledgement(Alert open)
         {
             var same = stored.FindFiringAlert(open.Kind);
-            return same is not null && same.At == open.At ? open with { Acknowledged = same.Acknowledged } : open;
+            var hasNewCause =
+                same is { IsFromEarlierRelease: false } && open.KnownCauses.Except(same.KnownCauses).Any();
+            return same is not null && same.At == open.At && !hasNewCause
+                ? open with
+                {
+                    Acknowledged = same.Acknowledged,
+                }
+                : open;
         }
     }
 }

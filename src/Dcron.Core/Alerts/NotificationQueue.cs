@@ -74,7 +74,7 @@ public sealed class NotificationQueue
         }
 
         current.ExceptWith(FindRefiredAlerts(deliveries, waiting, current));
-        current.ExceptWith(FindBriefMisfires(deliveries, waiting));
+        current.ExceptWith(FindBriefMisfires(deliveries, waiting, now));
         var recovered = GetAlerts(waiting).Where(IsRecovery).Select(GetSubjectKey).ToHashSet();
         bool HasRecovered(string id) => recovered.Contains(GetSubjectKey(state.Alerts[id]));
         queue = queue.ConvertAll(delivery =>
@@ -120,16 +120,31 @@ public sealed class NotificationQueue
     }
 
     /// <summary>The IDs of misfires that ended before they were sent, as after a suspend, with their recoveries.</summary>
-    private IEnumerable<string> FindBriefMisfires(List<Delivery> deliveries, List<Delivery> waiting) =>
-        from same in GetAlerts(waiting.Where(delivery => !delivery.IsReminder)).GroupBy(GetSubjectKey)
-        where
-            same.ToList() is [{ Reason: MissReason.Misfire, KnownCauses: [_] } start, { Was: [AlertKind.Skipped] } end]
-            && (end.At - start.At).TotalMinutes <= 1
-        // The recovery must still go out if it also ends an alert that the receiver has.
-        let sent = GetAlerts(deliveries.Where(one => one.Tries > 0).OrderBy(one => one.FirstTriedAt))
-        where sent.LastOrDefault(one => GetSubjectKey(one) == same.Key) is null or { Kind: AlertKind.Recovered }
-        from alert in same
-        select alert.Id;
+    private IEnumerable<string> FindBriefMisfires(List<Delivery> deliveries, List<Delivery> waiting, DateTimeOffset now)
+    {
+        var unsent = GetAlerts(waiting.Where(delivery => !delivery.IsReminder)).ToList();
+        if (!unsent.Exists(alert => alert.Reason == MissReason.Misfire))
+            return [];
+        var sent = GetAlerts(deliveries.Where(one => one.Tries > 0).OrderBy(one => one.FirstTriedAt))
+            .ToLookup(GetSubjectKey);
+        return unsent
+            .GroupBy(GetSubjectKey)
+            .Where(same => IsBrief([.. same], same.Key))
+            .SelectMany(same => same, (_, alert) => alert.Id);
+
+        bool IsBrief(List<Alert> same, string key) =>
+            same[0] is { Reason: MissReason.Misfire or MissReason.Upstream, KnownCauses: [_] }
+            && (now - same[0].At).TotalMinutes <= 1
+            && same switch
+            {
+                // Another firing alert withholds the recovery.
+                [_] => state.StatesBySubject.GetValueOrDefault(key) is { Open: [_, ..] } watch
+                    && watch.FindFiringAlert(AlertKind.Skipped) is null,
+                // The recovery must still go out if it also ends an alert that the receiver has.
+                [_, { Was: [AlertKind.Skipped] }] => sent[key].LastOrDefault() is null or { Kind: AlertKind.Recovered },
+                _ => false,
+            };
+    }
 
     /// <summary>The IDs of alerts that fired again before their recovery was sent. The receiver still considers them
     /// firing.</summary>

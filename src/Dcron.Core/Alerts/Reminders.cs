@@ -15,7 +15,7 @@ public static class Reminders
             from alert in watch.Open
             where alert is { Acknowledged: null, ClearedAt: null } && state.FindSilence(alert, now) is null
             from channel in policy.Channels
-            let notices = NoticeLedger.GetNotices(watch, policy)
+            let notices = NoticeLedger.GetNotices(watch, policy).Where(notice => notice.At != Notice.Outdated)
             let notice = notices.FirstOrDefault(notice => notice.Channel == channel.Name && notice.Kind == alert.Kind)
             let isDue = channel.ReminderInterval > TimeSpan.Zero && now - notice?.At >= channel.ReminderInterval
             where notice is null || (isDue && !queued.Contains((channel.Name, watch.Key)))

@@ -21,10 +21,12 @@ internal static partial class CauseGrouping
 
     /// <summary>Equal for one job's repetitions of an error, whose counts, dates and IDs vary.</summary>
     public static string ToRecurrenceKey(string line) =>
-        VaryingWordRegex().Replace(ToGroupingKey(line), word => word.Groups["code"].Value);
+        VaryingWordRegex().Replace(line[..Math.Min(line.Length, MaxLineLength)], word => word.Groups["kept"].Value);
 
+    // It keeps codes such as ORA-01017 and hosts such as db1. Kubernetes generates names without vowels.
     [GeneratedRegex(
-        @"(?<code>\b(code|signal|status|error|http)\W{1,3}\d{1,3}\b)|[\w-]*[\d#][\w#-]*|\s"
+        @"(?<kept>\b((code|signal|status|error|http)\W{1,3}\d{1,3}|(?-i:[A-Z]{3,5})-\d{4,5}|[a-z]{2,}\d\d?)(?![\w-]))"
+            + @"|/tmp/\S+|(?<![\w-])[\w-]*(\d|-[b-z-[eiouy]]{5}\b)[\w-]*|\s"
             + @"|\b(mon|tue|wed|thu|fri|sat|sun|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|am|pm)\b",
         PatternOptions,
         Timeout.Infinite

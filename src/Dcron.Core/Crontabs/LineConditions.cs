@@ -8,7 +8,8 @@ public static partial class LineConditions
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
 
-    private const string Start = @"^[\s({]*(cd\s+[^\s;&|]+\s*(&&|;)\s*|\w+=\S*\s+)*(!\s+)?(/\S*/)?";
+    private const string Start =
+        @"^[\s({]*(cd\s+[^\s;&|]+\s*(&&|;)\s*|(\w+=\S*|(/\S*/)?(io)?nice(\s+[-\d]\S*)*)\s+)*(!\s+)?(/\S*/)?";
 
     /// <summary>Gives a line's silent exit 1 a reason that health checks accept. Its outcome and code stay.</summary>
     /// <remarks>dash's <c>command -v</c> exits with 127 instead. A missing command does too, but not silently.</remarks>
@@ -33,7 +34,11 @@ public static partial class LineConditions
     private static string GetCommand(WorkSpec work) =>
         work is ShellWork { Command: { Length: <= 2000 } text } ? text : "";
 
-    [GeneratedRegex(Start + @"(test|\[\[?|command\s+-[vV]|which|type|hash)\s.*?(&&|\|\|)", Options, Timeout.Infinite)]
+    [GeneratedRegex(
+        @"^(?=.*(&&|exit))" + Start + @"(test|\[\[?|command\s+-[vV]|which|type|hash)\s.*?(&&|\|\|)",
+        Options,
+        Timeout.Infinite
+    )]
     private static partial Regex TestRegex();
 
     [GeneratedRegex(

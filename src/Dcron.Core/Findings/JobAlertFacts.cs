@@ -106,7 +106,9 @@ public sealed record RunFailure(AlertKind Kind, LastOutcome Result, MissReason S
         };
 
     internal static bool IsHealthy(LastOutcome end) =>
-        end.Outcome == Outcome.Succeeded || StoredReason.IsUnmetCondition(end.Reason);
+        end.Outcome == Outcome.Succeeded
+        || StoredReason.IsUnmetCondition(end.Reason)
+        || (end.Outcome == Outcome.Skipped && StoredReason.Classify(end.Reason) == MissReason.Duplicate);
 
     internal Finding ToFinding()
     {

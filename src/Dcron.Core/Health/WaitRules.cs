@@ -12,8 +12,13 @@ public static class WaitRules
         MaxWait = TimeSpan.FromDays(1);
 
     /// <summary>How long one run of the job may keep others waiting.</summary>
-    public static TimeSpan GetMaxStandstill(JobState job) =>
-        new[] { MinStandstill, job.Definition.Expect.RunsAtMost?.Fixed ?? 2 * job.Counters.Durations.Longest }.Max();
+    public static TimeSpan GetMaxStandstill(JobState job)
+    {
+        var usual = job.Counters.Durations.Samples == 0 ? job.Definition.Timeout : 2 * job.Counters.Durations.Longest;
+        return (job.Definition.Expect.RunsAtMost?.Fixed ?? usual) is { } limit && limit > MinStandstill
+            ? limit
+            : MinStandstill;
+    }
 
     /// <summary>For an attempt that waits for a concurrency limit, a node or a busy executor.</summary>
     internal static bool HasWaitedTooLong(

@@ -124,7 +124,7 @@ internal static class AlertSamples
                 {
                     Watches =
                     [
-                        new("stall/clock-skew", Noon, [])
+                        new("stall/clock-skew", Noon, [new(AlertKind.Degraded, "clock-skew", Noon, "")])
                         {
                             Closed =
                             [

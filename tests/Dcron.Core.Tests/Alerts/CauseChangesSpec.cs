@@ -14,6 +14,11 @@ public sealed class CauseChangesSpec
     [Theory]
     [InlineData("password expired|table orders is missing", 2)]
     [InlineData("password expired|disk full|password expired|disk full", 2)]
+    [InlineData("ORA-01017: failed|ORA-01653: failed", 2)]
+    [InlineData("cannot open /etc/app/optional.conf|cannot open /etc/app/license.key", 2)]
+    [InlineData("cannot connect to db1|cannot connect to redis2", 2)]
+    [InlineData("cannot open /in/orders-20260302.csv|cannot open /in/orders-20260303.csv", 1)]
+    [InlineData("pod worker-xkqzp failed in /tmp/tmp.aBcD|pod worker-b7tsw failed in /tmp/tmp.EfGh", 1)]
     [InlineData("error: HTTP 404|error: HTTP 500", 2)]
     [InlineData("Mon Jan  9 10:00:01 sync[87]: refused|Tue Feb 10 11:30:02 sync[12345]: refused", 1)]
     [InlineData("2026-03-02T10:00:00.1Z request req-a7Xk failed|2026-03-03T11:00:09.25Z request req-99zQ failed", 1)]
@@ -43,6 +48,55 @@ public sealed class CauseChangesSpec
         Assert.Equal([2, 5, 400], story.Messages.Select(message => message.Alerts[0].NodeCount));
     }
 
+    [Theory]
+    [InlineData("exit code 1 (condition not met)", "3 ops: j recovered")]
+    [InlineData("exit code 2", "3 ops: j failed")]
+    public void An_alert_of_an_earlier_release_follows_its_cause(string reason, string expected)
+    {
+        var watch = story.Play("F").State.StatesBySubject["j"];
+        story.Store(new AlertEntry { Watches = [watch with { Open = [watch.Open[0] with { KnownCauses = [] }] }] });
+        story.Play("F").Reason = reason;
+
+        Assert.Equal(["1 ops: j failed", expected], story.Play("FF").Sent);
+    }
+
+    [Fact]
+    public void A_cause_that_changed_during_a_silence_is_notified_after_it()
+    {
+        story.Play("F").Reason = "exit code 2";
+        story.Store(
+            new AlertEntry { Silences = [new("s", story.Now, story.Now.AddMinutes(3), "", "") { Jobs = ["j"] }] }
+        );
+
+        Assert.Equal(["1 ops: j failed", "4 ops: j failed"], story.Play("FFFFF").Sent);
+        Assert.Equal("exit code 2", story.Messages[1].Alerts[0].Cause);
+    }
+
+    [Fact]
+    public void A_problem_of_a_node_does_not_end_while_the_node_is_missing()
+    {
+        var alerts = new ClusterAlerts();
+        story.Store(new AlertEntry { Watches = [new("node/b", story.Now, [])] });
+        for (var minute = 0; minute < 6; minute++)
+        {
+            var health = new HealthReport(minute < 2 ? [new Finding(FindingCode.ClockSkew, "").ForNodes("b")] : [])
+            {
+                Cluster = new("a", "", 1, story.Now, 1, []),
+            };
+            var found = alerts.EvaluateAtScheduler(
+                story.State.StatesBySubject,
+                health,
+                new([], true),
+                TimeSpan.FromHours(1),
+                story.Now
+            );
+            story.Store(Routing.RouteAlerts(story.State, found, story.Policy, story.Now));
+            story.Play(".");
+        }
+
+        Assert.Equal(["2 ops: The cluster is degraded (clock-skew)"], story.Sent);
+    }
+
     // F fails silently, E fails with an error, U has an unmet condition, S succeeds, and X closes the alert.
     [Theory]
     [InlineData(null, "FXFF", "failed closed")]
@@ -51,6 +105,8 @@ public sealed class CauseChangesSpec
     [InlineData(null, "EFXE", "failed failed closed failed")]
     [InlineData("grep ERROR log", "FXSFSF", "failed closed")]
     [InlineData("grep ERROR log", "FXEFSF", "failed closed failed recovered")]
+    [InlineData("grep ERROR log", "FXEF", "failed closed failed recovered")]
+    [InlineData("grep ERROR log", "FXEXFE", "failed closed failed closed failed")]
     [InlineData("grep ERROR log", "EXSE", "failed closed failed")]
     [InlineData("backup >/dev/null 2>&1", "FXSF", "failed closed failed")]
     [InlineData("test -e f && bill", "UUSU", "")]

@@ -14,6 +14,8 @@ public sealed class LineConditionsSpec
     [InlineData("command -v tool >/dev/null 2>&1 && tool 1 1", true)]
     [InlineData("/usr/bin/flock -xn /run/a.lock sync 2>&1", true)]
     [InlineData("cd /srv/app && LANG=C flock -w 0 a.lock -c sync", true)]
+    [InlineData("cd /tmp && nice -n 19 ionice -c3 flock -n a.lock sync", true)]
+    [InlineData("test -e /run/systemd/system || scrub", false)]
     [InlineData("flock /run/a.lock sort -n", false)]
     [InlineData("flock -w 60 /run/a.lock sync", false)]
     [InlineData("flock -n /run/a.lock backup >/dev/null 2>&1", false)]

@@ -39,14 +39,18 @@ public sealed class CrontabWatcherSpec : IDisposable
     }
 
     [Fact]
-    public void Misnamed_files_and_syntax_hints_are_listed_but_do_not_count_as_problems()
+    public void A_misnamed_file_is_a_problem_but_leftovers_and_syntax_hints_are_not()
     {
         machine.Write(SystemCrontab, "@daily root date +%F\n");
         foreach (var name in new[] { ".cron", ".dpkg-old", "~" })
             machine.Write(SystemCrontab + name, "@daily root b\n");
 
         Assert.Equal("date +", machine.Settle());
-        Assert.Empty(machine.LastResult.Problems);
+        Assert.Contains(
+            "jobs.cron: the file does not run",
+            Assert.Single(machine.LastResult.Problems),
+            StringComparison.Ordinal
+        );
         Assert.EndsWith("jobs.cron", Assert.Single(machine.LastResult.MisnamedFiles), StringComparison.Ordinal);
         Assert.Contains("jobs:1: the first %", Assert.Single(machine.LastResult.LogHints), StringComparison.Ordinal);
     }
