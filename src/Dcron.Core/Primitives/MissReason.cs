@@ -93,7 +93,8 @@ public static class MissReasons
             MissReason.NotStarted =>
                 "If 'dcron doctor' reports its node as stalled, follow that remedy. Otherwise read the node's log, and restart it.",
             MissReason.LimitFull =>
-                "Find the runs that hold the limit with 'dcron job list --state running'; pending retries hold it too. Kill one, or raise the limit in dcron.limits.",
+                "Find the runs that hold the limit with 'dcron job list --state running'; pending retries hold it too. "
+                    + "Kill one, or raise the limit in dcron.limits.",
             MissReason.Hung =>
                 $"Kill the run with 'dcron job kill {job}' and give the job a timeout, or schedule it less often.",
             MissReason.ClockSetBack => "If the clock is correct now, run 'dcron cluster reset-clock'.",
