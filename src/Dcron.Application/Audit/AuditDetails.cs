@@ -43,8 +43,11 @@ internal static class AuditDetails
             PauseAnswer pause => WithChangeOutcome(entry, pause.Change),
             ChannelAnswer { Refusal: [_, ..] why } => Failed(entry, why),
             ChannelAnswer { Changed: false } => WithChangeOutcome(entry, JobChange.None),
-            AlertsShown { Open.IsEmpty: true } when entry.Action.EndsWith("acknowledge", StringComparison.Ordinal) =>
-                Failed(entry, "no alert is firing"),
+            AlertsShown { Open.IsEmpty: true }
+                when entry.Action is "alert.acknowledge" or "alert.unacknowledge" or "alert.close" => Failed(
+                entry,
+                "no alert is firing"
+            ),
             OutputDeletionResult deleted => Done(entry, $"executions with output: {deleted.ExecutionCount}"),
             null when entry.Action == "job.delete-output" => Failed(entry, "not found"),
             DrainAnswer drain => WithChangeOutcome(entry, drain.Change),

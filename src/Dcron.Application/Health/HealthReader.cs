@@ -76,7 +76,7 @@ public sealed class HealthReader(
         {
             firing = (await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), run.Token)).OpenCount;
             var paused = view.Jobs.CurrentWithoutRefresh.Jobs.Where(job => JobFindings.IsIntentionallyStopped(job));
-            return JobChecks.CheckAlerts(firing - paused.Sum(job => job.Alerts.Length));
+            return JobChecks.CheckAlerts(firing, paused.Sum(job => job.Alerts.Length));
         }
     }
 

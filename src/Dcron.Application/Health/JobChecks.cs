@@ -42,10 +42,11 @@ internal static class JobChecks
     public static IEnumerable<Finding> WithOkFindings(List<Finding> found, int checks = int.MaxValue) =>
         found.Concat(OkFindings.Take(checks).Where(passed => !found.Exists(one => one.CheckName == passed.CheckName)));
 
-    public static IEnumerable<Finding> CheckAlerts(int firing)
+    public static IEnumerable<Finding> CheckAlerts(int firing, int ofPausedJobs)
     {
+        var cause = $"{firing} firing{(ofPausedJobs > 0 ? $", {ofPausedJobs} of them for paused jobs" : "")}";
         const string remedy = "Run 'dcron alert status' to list them.";
-        return firing <= 0 ? [] : [new(FindingCode.AlertsFiring, $"{firing} firing", remedy)];
+        return firing <= ofPausedJobs ? [] : [new(FindingCode.AlertsFiring, cause, remedy)];
     }
 
     public static IEnumerable<Finding> CheckChannels(IReadOnlyList<ChannelInfo> channels)

@@ -58,11 +58,12 @@ public static class JobAlerts
         return tracker.Changes with { Alerts = [.. tracker.Changes.Alerts.Select(alert => QuoteMark(job, alert))] };
     }
 
-    // A line such as grep succeeds now and then, which must not bring its closed alert back. An edit does.
+    // A line such as grep succeeds now and then, which must not bring its closed alert back. Another command
+    // does, but only a line with an explicit name keeps its job when its command changes.
     private static bool IsExitCodeUsedAsCondition(JobAlertFacts job, Alert closed) =>
         closed is { Kind: AlertKind.Failed, Cause.Length: > 0 }
         && job.Definition.Crontab is not null
-        && closed.ClearedAt >= job.UpdatedAt
+        && (closed.ClearedAt >= job.UpdatedAt || WatchedNames.GetShortName(job.Name.Value) != job.Name.Value)
         && !LineConditions.DiscardsErrors(job.Definition.Work);
 
     private static Alert QuoteMark(JobAlertFacts job, Alert alert)

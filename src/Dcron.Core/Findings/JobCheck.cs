@@ -55,6 +55,8 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
             || RunFailure.FindLatest(job.LastOutcomes)?.Result.Outcome == Outcome.Skipped;
         if (job.CurrentProblem is { } problem)
             Report(JobFindings.FromProblem(job.Name, problem) with { Since = now });
+        else if (job.IsPaused)
+            log.Withdraw(open => open.IsOngoing, "the job was paused");
         else if (job.IsProblemDetectionComplete && hasMissed)
             log.AwaitSuccess();
         else if (job.IsProblemDetectionComplete)

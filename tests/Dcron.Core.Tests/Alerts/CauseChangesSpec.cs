@@ -227,4 +227,13 @@ public sealed class CauseChangesSpec
 
         Assert.Equal(["1 ops: Node b is down", "3 ops: The alerts of b were closed"], story.Sent);
     }
+
+    [Fact]
+    public void Pausing_a_blocked_job_closes_its_alert_without_claiming_a_recovery()
+    {
+        story.Job = story.Job! with { CurrentProblem = new(MissReason.UpstreamMissing, "no upstream job") };
+        story.Play(".").Job = story.Job with { CurrentProblem = null, IsPaused = true };
+
+        Assert.Equal(["1 ops: j is not running", "2 ops: The alerts of j were closed"], story.Play(".").Sent);
+    }
 }
