@@ -174,6 +174,7 @@ internal static partial class WireMapper
             Was = [.. earlierKinds.Select(ToKind)],
             KnownCauses = [.. alert.KnownCauses],
             NodeCount = alert.NodeCount,
+            CommandHash = alert.CommandHash,
             Labels = alert.Labels.ToCoreItems(),
             Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
             Execution = alert.Execution,

@@ -67,6 +67,9 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>How many nodes were affected at the latest notification. 0 for a job that runs on one node.</summary>
     public int NodeCount { get; init; }
 
+    /// <summary>Tells an edit of a crontab line from a move within its file. 0 for other jobs.</summary>
+    public long CommandHash { get; init; }
+
     public bool IsFromEarlierRelease => KnownCauses.IsEmpty;
 
     /// <summary>The kinds of incident that this alert starts or resolves.</summary>
@@ -118,7 +121,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
             .Where(label => (room -= label.Key.Length + label.Value.Length) < 0);
         return this with
         {
-            Cause = Excerpt.TakeAndAppendEllipsis(Cause, 500),
+            Cause = Excerpt.TakeAndAppendEllipsis(Cause, Kind == AlertKind.Degraded ? 2500 : 500),
             Labels = Labels.RemoveRange([.. beyond.Select(label => label.Key)]),
         };
     }

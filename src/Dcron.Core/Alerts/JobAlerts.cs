@@ -1,6 +1,7 @@
 using Dcron.Core.Crontabs;
 using Dcron.Core.Findings;
 using Dcron.Core.Rules;
+using Dcron.Core.Work;
 
 namespace Dcron.Core.Alerts;
 
@@ -58,12 +59,11 @@ public static class JobAlerts
         return tracker.Changes with { Alerts = [.. tracker.Changes.Alerts.Select(alert => QuoteMark(job, alert))] };
     }
 
-    // A line such as grep succeeds now and then, which must not bring its closed alert back. Another command
-    // does, but only a line with an explicit name keeps its job when its command changes.
+    // A line such as grep succeeds now and then, which must not bring its closed alert back. An edit does.
     private static bool IsExitCodeUsedAsCondition(JobAlertFacts job, Alert closed) =>
         closed is { Kind: AlertKind.Failed, Cause.Length: > 0 }
         && job.Definition.Crontab is not null
-        && (closed.ClearedAt >= job.UpdatedAt || WatchedNames.GetShortName(job.Name.Value) != job.Name.Value)
+        && (closed.ClearedAt >= job.UpdatedAt || closed.CommandHash == CreateTemplate(job).CommandHash)
         && !LineConditions.DiscardsErrors(job.Definition.Work);
 
     private static Alert QuoteMark(JobAlertFacts job, Alert alert)
@@ -84,6 +84,9 @@ public static class JobAlerts
             ShortName = job.ShortName,
             Description = Excerpt.TakeAndAppendEllipsis(description.ReplaceLineEndings(" "), MaxDescriptionLength),
             Runbook = definition.Runbook,
+            CommandHash = definition is { Crontab: not null, Work: ShellWork { Command: { } line } }
+                ? (uint)StableHash.Compute(line)
+                : 0,
             Downstream = job.DownstreamJobs,
         };
     }

@@ -98,6 +98,7 @@ public sealed class CauseChangesSpec
     }
 
     // F fails silently, E fails with an error, U has an unmet condition, S succeeds, and X closes the alert.
+    // M moves the line, and C changes its command.
     [Theory]
     [InlineData(null, "FXFF", "failed closed")]
     [InlineData(null, "FXFE", "failed closed failed")]
@@ -105,6 +106,8 @@ public sealed class CauseChangesSpec
     [InlineData(null, "EFXE", "failed failed closed failed")]
     [InlineData("grep ERROR log", "FXSFSF", "failed closed")]
     [InlineData("grep ERROR log", "FXEFSF", "failed closed failed recovered")]
+    [InlineData("grep ERROR log", "FXMSF", "failed closed")]
+    [InlineData("grep ERROR log", "FXCSF", "failed closed failed")]
     [InlineData("grep ERROR log", "FXEF", "failed closed failed recovered")]
     [InlineData("grep ERROR log", "FXEXFE", "failed closed failed closed failed")]
     [InlineData("grep ERROR log", "EXSE", "failed closed failed")]
@@ -140,13 +143,17 @@ public sealed class CauseChangesSpec
                 var entry = AlertCommandRules.DecideAcknowledgement(story.State, close).Entry;
                 story.Store(Routing.RouteAlerts(story.State, entry, story.Policy, story.Now));
             }
+            else if (step == 'M')
+                story.Edit(job => job with { Crontab = source with { Line = 2 } });
+            else if (step == 'C')
+                story.Edit(job => job with { Work = new ShellWork { Command = "backup" } });
             else if (step != 'U')
                 story.Output = step == 'E' ? "no such file" : "";
             story.Reason = step == 'U' ? "exit code 1 (condition not met)" : "exit code 1";
             story.Play(
                 step switch
                 {
-                    'X' => ".",
+                    'X' or 'M' or 'C' => ".",
                     'S' => "S",
                     _ => "F",
                 }
