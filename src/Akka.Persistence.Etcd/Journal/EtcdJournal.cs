@@ -88,7 +88,11 @@ public sealed class EtcdJournal : AsyncWriteJournal
 
         void Submit()
         {
-            writes.Add(committer.WriteAsync(new Write(id!, writer ?? string.Empty, records, firstFree)));
+            writes.Add(
+                committer.WriteAsync(
+                    new Write(id!, writer ?? string.Empty, records, firstFree) { ForbidsGaps = settings.ForbidsGaps }
+                )
+            );
             records = [];
         }
     }

@@ -12,6 +12,8 @@ internal sealed record JournalSettings
     public required int MaxTransactionOperations { get; init; }
     public required int MaxTransactionSize { get; init; }
     public required int MaxTransactionsInFlight { get; init; }
+    public bool ForbidsGaps { get; init; }
+
     public required int ChunkSize { get; init; }
     public required int MaxReplayPageEvents { get; init; }
     public required int ReplayPageBytes { get; init; }
@@ -33,6 +35,7 @@ internal sealed record JournalSettings
             MaxTransactionOperations = ConfigCheck.GetIntInRange(whole, path, "max-operations", 8, 100_000),
             MaxTransactionSize = ConfigCheck.GetByteSize(whole, path, "max-transaction-size", MinChunkSize),
             MaxTransactionsInFlight = ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64),
+            ForbidsGaps = whole.GetBoolean("forbid-gaps"),
             ChunkSize = ConfigCheck.GetByteSize(whole, path, "chunk-size", MinChunkSize),
             MaxReplayPageEvents = ConfigCheck.GetIntInRange(whole, path, "replay-page-events", 1, 100_000),
             ReplayPageBytes = ConfigCheck.GetByteSize(whole, path, "replay-page-size", MinChunkSize),

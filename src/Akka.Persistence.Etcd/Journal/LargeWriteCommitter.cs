@@ -51,7 +51,8 @@ internal sealed class LargeWriteCommitter(
     private TxnRequest BuildRequest(Part part, Proto.Large large)
     {
         var id = part.Write.PersistenceId;
-        var request = new TxnRequest { Compare = { Transaction.CreateFencingCondition(part, keys) } };
+        var request = new TxnRequest();
+        Transaction.AddConditions(request, part, keys);
         Transaction.AddPut(request, part.LastRecord.Key, new Proto.Entry { Large = large }.ToByteString());
         if (part.StartIndex == 0 && part.Write.RegistersPersistenceId)
             Transaction.AddPut(request, keys.PersistenceIdKey(id), ByteString.Empty);

@@ -66,7 +66,7 @@ internal sealed class Transaction(JournalSettings settings)
         var index = 0;
         foreach (var part in parts)
         {
-            request.Compare.Add(CreateFencingCondition(part, keys));
+            AddConditions(request, part, keys);
             if (part.StartIndex == 0 && part.Write.RegistersPersistenceId)
                 AddPut(request, keys.PersistenceIdKey(part.Write.PersistenceId), ByteString.Empty);
             for (var i = part.StartIndex; i < part.EndIndex; i++, index++)
@@ -85,9 +85,24 @@ internal sealed class Transaction(JournalSettings settings)
         return request;
     }
 
+    public static void AddConditions(TxnRequest request, Part part, EtcdKeys keys)
+    {
+        request.Compare.Add(CreateFencingCondition(part, keys));
+        if (!part.Write.ForbidsGaps || part.FirstFreeSequenceNr == 1)
+            return;
+        var predecessorExists = new Compare
+        {
+            Key = keys.EventKey(part.Write.PersistenceId, part.FirstFreeSequenceNr - 1),
+            Target = Compare.Types.CompareTarget.Version,
+            Result = Compare.Types.CompareResult.Greater,
+            Version = 0,
+        };
+        request.Compare.Add(predecessorExists);
+    }
+
     /// <summary>The condition that no event key exists at or after the first free sequence number. Only one of two
     /// competing writers can pass it, even after all events were deleted.</summary>
-    public static Compare CreateFencingCondition(Part part, EtcdKeys keys) =>
+    private static Compare CreateFencingCondition(Part part, EtcdKeys keys) =>
         new()
         {
             Key = keys.EventKey(part.Write.PersistenceId, part.FirstFreeSequenceNr),
@@ -115,7 +130,8 @@ internal sealed class Transaction(JournalSettings settings)
 
     private static (int End, int Operations, long Bytes) MeasureAtomicWrite(Write write, int from)
     {
-        var operations = from == 0 && write.RegistersPersistenceId ? 1 : 0;
+        // etcd limits conditions as it does operations, and a part that forbids gaps has a second one.
+        var operations = write.ForbidsGaps || (from == 0 && write.RegistersPersistenceId) ? 1 : 0;
         var bytes = 0L;
         var end = from;
         bool ends;

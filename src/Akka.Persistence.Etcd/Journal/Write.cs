@@ -23,6 +23,8 @@ internal sealed class Write(
     /// <summary>Whether the first transaction also puts the index key of the persistence id.</summary>
     public bool RegistersPersistenceId => FirstFreeSequenceNr == 1;
 
+    public bool ForbidsGaps { get; init; }
+
     public int CommittedRecordCount { get; set; }
 
     /// <summary>Completes when all records are committed, and fails when one cannot be.</summary>

@@ -53,6 +53,21 @@ public sealed class TransactionRunnerSpec : IDisposable
         Assert.Null(outcomes[1]);
     }
 
+    [Theory]
+    [InlineData(4, true, true)]
+    [InlineData(5, true, false)]
+    [InlineData(5, false, true)]
+    public async Task A_write_after_a_gap_fails_if_gaps_are_forbidden(int number, bool forbidsGaps, bool succeeds)
+    {
+        await commit.RunAsync(CreateTransaction(NewWrite("a", 1, 3, "x")));
+        var next = new Write("a", "x", [.. NewWrite("a", number, number, "x").Records], number)
+        {
+            ForbidsGaps = forbidsGaps,
+        };
+
+        Assert.Equal(succeeds, Assert.Single(await commit.RunAsync(CreateTransaction(next))) is null);
+    }
+
     [Fact]
     public async Task Records_duration_size_and_conflict_metrics()
     {
