@@ -217,7 +217,7 @@ public static class DcronHosting
         {
             ChecksRevocations = contact.Trust is not null,
         };
-        var effects = new MembershipEffects(system, contact.Trust, settings.RollbackFile, clock);
+        var effects = new MembershipEffects(system, contact.Trust);
         var warmUp = system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up");
         system.EventStream.Subscribe(warmUp, typeof(MemberList));
         var props = Props.Create(() =>

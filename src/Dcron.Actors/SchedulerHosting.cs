@@ -58,6 +58,11 @@ public static class SchedulerHosting
             .WithFeature(ChannelActor.Feature)
             .WithFeature(AlertStartupGate.WrapAlertsFeature(AlertActor.CreateFeature(alerting), channels));
 
+    public static AkkaConfigurationBuilder WithStoreMonitor(
+        this AkkaConfigurationBuilder builder,
+        Func<Task> forbidGaps
+    ) => builder.WithFeature(StoreMonitor.CreateFeature(forbidGaps));
+
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);
 

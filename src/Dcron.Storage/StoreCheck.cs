@@ -30,7 +30,7 @@ public static class StoreCheck
             return [];
         var warnings = await CheckAccessAsync(config, cancel);
         await CheckNoIncompleteCopyAsync(config, cancel);
-        await CheckClusterNameAsync(config, cancel);
+        await CheckOwnerAsync(config, cancel);
         return await PrepareHistoryAsync(config, cancel) is { } damage ? [.. warnings, damage] : warnings;
     }
 
@@ -84,7 +84,7 @@ public static class StoreCheck
         }
     }
 
-    private static async Task CheckClusterNameAsync(StorageOptions config, CancellationToken cancel)
+    private static async Task CheckOwnerAsync(StorageOptions config, CancellationToken cancel)
     {
         await using var store = MemberStore.Create(config);
         if (store is null)
@@ -95,6 +95,8 @@ public static class StoreCheck
             var stored = await store.HeartbeatAndReadAsync(own: null, cancel);
             if (stored.Table is { Members.IsEmpty: false } found && found.Name != own)
                 throw StoreError($"{store.Description}: {MemberList.DescribeClusterMismatch(found.Name, own)}.");
+            if (!stored.IsNewStore)
+                await StoreOwnership.CheckAtStartAsync(config, cancel);
         }
         catch (Exception e) when (e is DbException or EtcdException or TimeoutException)
         {

@@ -23,6 +23,8 @@ internal sealed class TokenActor(
     private readonly Dictionary<string, DateTimeOffset> lastUsedAtByTokenId = [];
     private readonly List<PendingReply> pendingReplies = [];
     private TokenState tokens = TokenState.Empty;
+
+    // Includes the store's epoch, because replicas ignore a lower version, and a rollback lowers the sequence number.
     private long version;
 
     public static SchedulerFeature Feature { get; } =
@@ -48,7 +50,7 @@ internal sealed class TokenActor(
 
     protected override void OnTermEntered()
     {
-        version = LastSequenceNr;
+        version = StoreEpoch + LastSequenceNr;
         SaveStateSnapshot(tokens.Snapshot);
         PublishExpiries();
     }
@@ -110,7 +112,7 @@ internal sealed class TokenActor(
             Persist(entry, _ =>
             {
                 Apply(entry);
-                version = LastSequenceNr;
+                version = StoreEpoch + LastSequenceNr;
                 foreach (var token in entry.Kept.Where(token => token.Use == TokenUse.Api))
                 {
                     var holder = token.Holder;

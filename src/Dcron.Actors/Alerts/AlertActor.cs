@@ -3,6 +3,7 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Stores;
 
 namespace Dcron.Actors.Alerts;
 
@@ -18,8 +19,9 @@ internal sealed class AlertActor(
     AlertFactsReader factsReader,
     AlertDependencies alerting,
     AlertProgress progress,
-    TimeProvider clock
-) : ClusterStateActor("alerts", term, clock)
+    TimeProvider clock,
+    StoreIncident? storeIncident = null
+) : ClusterStateActor(StoredStreams.Alerts, term, clock)
 {
     private const int EventsPerSnapshot = 200;
 
@@ -55,7 +57,9 @@ internal sealed class AlertActor(
         var progress = new AlertProgress(term.Clock);
         term.Scheduler.Tell(new StatusPart("alerts", progress.AddToStatus));
         return Props
-            .Create(() => new AlertActor(term.Number, term.StartedAt, partitions, alerting, progress, term.Clock))
+            .Create(() =>
+                new AlertActor(term.Number, term.StartedAt, partitions, alerting, progress, term.Clock, term.Incident)
+            )
             .WithBackoffSupervisor();
     }
 
@@ -75,8 +79,7 @@ internal sealed class AlertActor(
         return true;
     }
 
-    protected override void OnTermEntered() =>
-        PersistAndContinue(new AlertEntry { Floor = state.EvaluationWatermark ?? termStartedAt }, () =>
+    protected override void OnTermEntered() => PersistAndContinue(CreateFirstEntry(), () =>
         {
             for (var index = 0; index < factsReader.PartitionCount; index++)
                 factsReader.PublishAllFiringAlerts(index, state.StatesBySubject);
@@ -149,6 +152,11 @@ internal sealed class AlertActor(
 
         return true;
     }
+
+    private AlertEntry CreateFirstEntry() =>
+        storeIncident is { Kind: StoreIncident.Adopted, At: var at } && !(state.EvaluationWatermark >= at)
+            ? AlertCommandRules.SilenceAdoptedStore(state, at)
+            : new AlertEntry { Floor = state.EvaluationWatermark ?? termStartedAt };
 
     private void OnPartitionUp(int index)
     {
@@ -276,6 +284,7 @@ internal sealed class AlertActor(
         PersistAndContinue(entry with { Floor = state.EvaluationWatermark }, () => { });
         PersistAndContinue(new AlertEntry { Floor = state.EvaluationWatermark }, () =>
         {
+            PurgeWithNextSnapshot();
             SaveStateSnapshot(state.Snapshot);
             asker.Tell(answer);
         });

@@ -21,6 +21,9 @@ internal sealed class AlertStartupGate(long term, Props alertActorProps, Channel
         {
             CreateProps = term =>
             {
+                // An emptied store has lost the channels that must report it, but this node has a copy.
+                if (term.Incident is { Kind: StoreIncident.Emptied } emptied && emptied.At == term.StartedAt)
+                    term.Scheduler.Tell(new ChannelCommand.Restore(copy.Current.Value.Channels), ActorRefs.NoSender);
                 var inner = alerts.CreateProps(term);
                 return Props.Create(() => new AlertStartupGate(term.Number, inner, copy));
             },

@@ -525,6 +525,14 @@ public sealed class DcronClient(
     public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel) =>
         requests.AskSchedulerAsync<DrainAnswer>(drain, cancel);
 
+    // Checks first, because a scheduler of an earlier release would not reply.
+    public async Task<StoreAccepted> AcceptStoreAsync(CancellationToken cancel) =>
+        (await GetClusterStatusAsync(cancel)).Problems.Any(one =>
+            one.Code == FindingCode.StoreRolledBack.Name || one.Code == FindingCode.StoreEmptied.Name
+        )
+            ? await requests.AskSchedulerAsync<StoreAccepted>(new AcceptStore(), cancel)
+            : new("");
+
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
         requests.AskSchedulerAsync<DrainAnswer>(new UndrainNode(node), cancel);
 

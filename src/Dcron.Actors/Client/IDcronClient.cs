@@ -147,4 +147,7 @@ public interface IDcronClient
 
     /// <summary>Lets a drained node receive attempts again.</summary>
     Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel);
+
+    /// <summary>Ends the finding about a store that was rolled back or emptied.</summary>
+    Task<StoreAccepted> AcceptStoreAsync(CancellationToken cancel);
 }

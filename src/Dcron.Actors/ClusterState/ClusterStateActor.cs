@@ -16,15 +16,16 @@ internal abstract class ClusterStateActor(
     long term,
     TimeProvider clock,
     IActorRef? schedulerFactsSource = null
-) : JournaledActor(FindingCode.StateUnavailable)
+) : JournaledActor(term, FindingCode.StateUnavailable, clock)
 {
     private SchedulerFacts? facts;
 
     public sealed override string PersistenceId => stateName;
 
-    protected long Term => term;
+    protected long Term { get; } = term;
 
-    protected TimeProvider Clock { get; } = clock;
+    /// <inheritdoc cref="StoreState.Epoch"/>
+    protected long StoreEpoch => Guard?.Term.Epoch ?? 0;
 
     /// <summary>Sends <see cref="Wake"/> to <see cref="TryHandleMessage"/>.</summary>
     protected WakeTimer Timer { get; } = new(clock, Context.Self);
@@ -38,9 +39,6 @@ internal abstract class ClusterStateActor(
     /// <summary>Called after recovery, once the actors of earlier terms are fenced off from the journal.</summary>
     protected abstract void OnTermEntered();
 
-    /// <summary>Applies a journal entry or snapshot. Returns false for an unknown type.</summary>
-    protected abstract bool TryApplyStoredEntry(object entry);
-
     /// <summary>Returns false if the message is not handled.</summary>
     protected abstract bool TryHandleMessage(object message);
 
@@ -50,55 +48,17 @@ internal abstract class ClusterStateActor(
         base.PostStop();
     }
 
-    protected sealed override void OnRecover(object message)
+    protected sealed override void OnRecovered()
     {
-        switch (message)
-        {
-            case TermEntered entered when entered.Term > term:
-                throw CreateTermEndedException(entered.Term);
-            case TermEntered:
-                break;
-            case RecoveryCompleted:
-                Persist(new TermEntered(term), _ => EnterTermOrSubscribeToFacts());
-                break;
-            case SnapshotOffer { Snapshot: ClusterStateSnapshot { Term: var taken } } when taken > term:
-                throw CreateTermEndedException(taken);
-            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: var state } } when TryApplyStoredEntry(state):
-                break;
-            default:
-                if (!TryApplyStoredEntry(message))
-                    throw new InvalidOperationException(
-                        $"Cluster state ({stateName}): unknown journal entry {message.GetType().FullName}. Was it written by a newer version?"
-                    );
-                break;
-        }
-    }
-
-    private void EnterTermOrSubscribeToFacts()
-    {
-        ReportStreamState(null);
         if (schedulerFactsSource is null)
             OnTermEntered();
         else
             schedulerFactsSource.Tell(new SubscribeToFacts());
     }
 
-    protected void SaveStateSnapshot(object state) => SaveSnapshot(new ClusterStateSnapshot(term, state));
+    protected void SaveStateSnapshot(object state) => SaveSnapshot(new ClusterStateSnapshot(Term, state));
 
-    private InvalidOperationException CreateTermEndedException(long present) =>
-        new($"Cluster state ({stateName}) belongs to term {present}; this scheduler's term {term} has ended.");
-
-    // Old data can hold what a user has just deleted, such as a password in an alert's output.
-    private void WarnThatOldDataStays(Exception cause, string failedAction) =>
-        Log.Warning(
-            cause,
-            "Cluster state ({0}): could not {1}. Old data stays in the store until the next snapshot. Check the store.",
-            stateName,
-            failedAction
-        );
-
-    // Only the latest snapshot is kept: it is small and holds the entire state.
-    protected sealed override void OnCommand(object message)
+    protected sealed override void OnMessage(object message)
     {
         switch (message)
         {
@@ -112,21 +72,6 @@ internal abstract class ClusterStateActor(
                 break;
             case var _ when schedulerFactsSource is not null && facts is null:
                 Stash.Stash();
-                break;
-            case SaveSnapshotSuccess m:
-                DeleteMessages(m.Metadata.SequenceNr - 1);
-                DeleteSnapshots(new SnapshotSelectionCriteria(m.Metadata.SequenceNr - 1));
-                break;
-            case SaveSnapshotFailure m:
-                WarnThatOldDataStays(m.Cause, "save a snapshot");
-                break;
-            case DeleteMessagesFailure m:
-                WarnThatOldDataStays(m.Cause, "delete old journal entries");
-                break;
-            case DeleteSnapshotsFailure m:
-                WarnThatOldDataStays(m.Cause, "delete old snapshots");
-                break;
-            case DeleteMessagesSuccess or DeleteSnapshotsSuccess:
                 break;
             default:
                 if (!TryHandleMessage(message))

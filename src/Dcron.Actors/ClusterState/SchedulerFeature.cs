@@ -31,4 +31,8 @@ internal sealed record SchedulerTerm(
     ActorSystem System,
     TimeProvider Clock,
     FormatGate? StoreFormatGate
-);
+)
+{
+    /// <summary>The store's open incident when the feature starts.</summary>
+    public StoreIncident? Incident { get; init; }
+}

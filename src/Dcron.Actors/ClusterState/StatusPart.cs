@@ -11,12 +11,4 @@ internal sealed record StatusPart(string FeatureName, Func<SchedulerShown, Sched
 {
     public static StatusPart ForProblems(string name, Func<IEnumerable<SchedulerProblem>> find) =>
         new(name, status => status with { Problems = status.Problems.AddRange(find()) });
-
-    /// <param name="failure">Null once the stream has recovered.</param>
-    public static StatusPart ForStream(string stream, FindingCode code, Exception? failure)
-    {
-        var error = NodeProblems.TruncateAndSanitize(Redaction.RedactText(failure?.GetBaseException().Message ?? ""));
-        SchedulerProblem problem = new(code.Name, $"The journal stream '{stream}' failed: {error}", "");
-        return ForProblems($"stream/{stream}", () => failure is null ? [] : [problem]);
-    }
 }

@@ -4,6 +4,7 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
+using Dcron.Actors.Stores;
 using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Executor;
@@ -21,6 +22,7 @@ internal sealed class ExecutorActor : UntypedActor
     private readonly TimeProvider clock;
     private readonly ExecutorLedger ledger = new();
     private readonly StartLedger startLedger;
+    private readonly StoreMemory storeMemory = StoreMemory.For(Context.System);
     private readonly RunningWork runningWork;
     private readonly OrphanMonitor orphans;
     private readonly SchedulerConnection connection;
@@ -243,7 +245,13 @@ internal sealed class ExecutorActor : UntypedActor
             return;
         if (!connection.SchedulerAwaitsNodeRestart)
             adopter.TerminateUnconfirmedAttempts();
-        connection.SendLedger(hello, previousTerm, adopter.Predecessors, crontabs.IsWatchingCrontabs);
+        connection.SendLedger(
+            hello,
+            previousTerm,
+            adopter.Predecessors,
+            crontabs.IsWatchingCrontabs,
+            storeMemory.Witness
+        );
         crontabs.ConnectPlanner(hello, Self);
         reports.RequeueAll(clock.Now());
         drain.SendDrainNoticeIfNeeded();
@@ -255,6 +263,8 @@ internal sealed class ExecutorActor : UntypedActor
             return;
         if (connection.TryAdvanceBatchSequence(batch))
         {
+            if (batch.Witness is { } witness)
+                storeMemory.Remember(witness);
             foreach (var order in batch.Orders)
                 ExecuteOrder(order);
             if (batch.SequenceNumber == 1)
@@ -273,6 +283,9 @@ internal sealed class ExecutorActor : UntypedActor
             case Order.Arm x:
                 runners.PrepareFor(x.Attempt.Work);
                 starter.Arm(x.Attempt);
+                // A local planner has no store to lose, and may repeat a due time after a clock reset.
+                if (!peers.IsLocalPlannerOnly && ledger.HasRunRecently(x.Attempt.Id, clock.Now()))
+                    starter.StopAttempt(x.Attempt.Id, Outcome.Lost, Rollbacks.MayHaveRunReason);
                 break;
             case Order.Disarm x:
                 reports.Add(ledger.Disarm(x.Attempt, x.RevocationId));

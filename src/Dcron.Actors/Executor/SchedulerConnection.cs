@@ -56,7 +56,8 @@ internal sealed class SchedulerConnection(
         Hello hello,
         long previousTerm,
         ImmutableArray<Incarnation> predecessors,
-        bool watchesCrontabs
+        bool watchesCrontabs,
+        StoreWitness? witness
     )
     {
         // A repeated hello gets the ledger again, but the session keeps its original profile, because the scheduler may
@@ -81,6 +82,7 @@ internal sealed class SchedulerConnection(
                 Profile = profile.Value,
                 ReturnGrace = settings.IsAdoptionEnabled ? settings.NodeReturnGrace : TimeSpan.Zero,
                 WatchesCrontabs = watchesCrontabs,
+                Witness = witness,
             };
             Scheduler.Tell(report);
         }

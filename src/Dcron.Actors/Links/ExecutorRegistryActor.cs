@@ -46,7 +46,20 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         return true;
     }
 
+    // Gateways ignore a version below theirs, so after a store rollback the whole registry gets a higher one.
     protected override void OnTermEntered()
+    {
+        if (registration.Registry.Version >= StoreEpoch)
+            Start();
+        else
+            Persist(registration.Registry.ToSnapshotChange() with { Version = StoreEpoch }, change =>
+            {
+                registration.Apply(change);
+                Start();
+            });
+    }
+
+    private void Start()
     {
         scheduler.Tell(new RegistryPersisted(registration.Registry, []));
         SaveSnapshotIfDue();

@@ -167,8 +167,7 @@ internal sealed class MembershipActor : UntypedActor
                     stored.Heartbeats,
                     asked,
                     TimeSinceBoot - asked,
-                    stored.IsNewStore,
-                    stored.OwnHeartbeatCount
+                    stored.IsNewStore
                 );
                 return new PollCompleted(observation, null);
             }
@@ -315,8 +314,6 @@ internal sealed class MembershipActor : UntypedActor
     {
         isShuttingDown = true;
         log.Error("This node is shutting down: {0}.", step.Reason);
-        if (step.StoreRolledBack)
-            effects.RecordRollback();
         ShutdownCause.For(Context.System).Reason = step.Reason;
         // A member downs itself through gossip, which informs any reachable members.
         if (coordinator.IsMember)

@@ -1,16 +1,9 @@
-using Dcron.Actors.Settings;
 using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Membership;
 
-/// <summary>The steps of the <see cref="MembershipActor"/> that involve the node's certificate and data
-/// directory.</summary>
-internal sealed class MembershipEffects(
-    ActorSystem system,
-    NodeTrust? trust,
-    RollbackFile? rollbackFile,
-    TimeProvider clock
-)
+/// <summary>The steps of the <see cref="MembershipActor"/> that involve the node's certificate.</summary>
+internal sealed class MembershipEffects(ActorSystem system, NodeTrust? trust)
 {
     private bool hasWarnedOfReadFailure;
 
@@ -44,25 +37,6 @@ internal sealed class MembershipEffects(
                 );
             hasWarnedOfReadFailure = true;
             return null;
-        }
-    }
-
-    /// <summary>Records a store rollback on disk. This must finish before the shutdown begins, because only this
-    /// process knows of the rollback.</summary>
-    public void RecordRollback()
-    {
-        if (rollbackFile is not { } file)
-            return;
-        try
-        {
-            file.Write(new RollbackNotice(clock.Now(), CatchUp: false, Paused: file.Read() is { Paused: true }));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            system.Log.Error(
-                "Cannot record the store rollback, so jobs may run again. Run 'dcrond store mark-restored' before the next start: {0}",
-                e.Message
-            );
         }
     }
 }

@@ -128,6 +128,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
         var offset = clockOffsets.AddSampleAndEstimate(m.From, m.Clock - clock.Now());
         if (clockOffsets.ShouldWarn(m.From, offset))
             log.Warning("Node {0}: {1}.", m.Node, NodeView.FormatClockWarning(offset));
+        ClockLeads.For(Context.System).Record(m.From, offset);
         loads[m.From] = new Load(m, offset);
         Context.System.EventStream.Publish(new ClockOffsetMeasured(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);

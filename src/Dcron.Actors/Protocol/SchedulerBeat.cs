@@ -10,7 +10,11 @@ public sealed record SchedulerBeat(
     DateTimeOffset At,
     ImmutableArray<string> Silent,
     ImmutableArray<ExpectedDue> Expected
-);
+)
+{
+    /// <summary>For the standby nodes to remember. A node answers with its own if that is of another term.</summary>
+    public StoreWitness? Witness { get; init; }
+}
 
 /// <param name="Schedule">The schedule expression, for computing further due times.</param>
 public sealed record ExpectedDue(JobId Job, DateTimeOffset Due, string Schedule, string? TimeZone);

@@ -60,6 +60,9 @@ public sealed record TermBegan(long Term, string Node, DateTimeOffset At)
 {
     /// <summary>The latest known store rollback, if any.</summary>
     public StoreRollback? Rollback { get; init; }
+
+    /// <summary>Null if a release before 0.5.0 wrote the entry. A change repeats the entry within its term.</summary>
+    public StoreState? Store { get; init; }
 }
 
 /// <summary>First journal entry of the scheduler. It fixes the cluster's partition count permanently.</summary>
@@ -224,3 +227,9 @@ public sealed record RecordFromScheduler(
 
 /// <summary>History actor to partition: that batch is durable.</summary>
 public sealed record SchedulerRecorded(long Number);
+
+/// <summary>Ends the store's open incident. Answered by <see cref="StoreAccepted"/>.</summary>
+public sealed record AcceptStore;
+
+/// <param name="Incident">Its description, or empty if there was none.</param>
+public sealed record StoreAccepted(string Incident);

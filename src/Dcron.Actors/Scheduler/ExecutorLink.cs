@@ -2,6 +2,7 @@ using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Stores;
 using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Scheduler;
@@ -34,6 +35,8 @@ internal sealed class ExecutorLink : UntypedActor
     private readonly List<LedgerReport> ledgerParts = [];
     private readonly ResendBackoff backoff = new(MaxResendBackoff, Random.Shared);
     private readonly WakeTimer resendTimer;
+    private readonly StoreGuard? storeGuard;
+    private readonly Dictionary<string, StreamPosition> unsentPositions = [];
     private NodeInfo node;
     private ICanTell executor;
     private bool isLinkedExecutor;
@@ -64,6 +67,7 @@ internal sealed class ExecutorLink : UntypedActor
         this.partitions = partitions;
         this.clock = clock;
         resendTimer = new WakeTimer(clock, Self);
+        storeGuard = term == LocalPlannerTerm ? null : StoreMemory.For(Context.System).Guard;
     }
 
     protected override void PreStart() => StartHandshake();
@@ -75,6 +79,8 @@ internal sealed class ExecutorLink : UntypedActor
         switch (message)
         {
             case SendOrders m when m.Session == sessionNumber:
+                if (m.Position is { } position)
+                    unsentPositions[position.Stream] = position;
                 EnqueueOrders(m.Orders);
                 break;
             case SendOrders:
@@ -178,7 +184,7 @@ internal sealed class ExecutorLink : UntypedActor
         else if (report.Part != ledgerParts.Count)
             return;
         ledgerParts.Add(report);
-        if (report.More)
+        if (report.More || storeGuard?.VerifyWitness(report.Witness) == false)
             return;
         CompleteHandshake(report, [.. ledgerParts.SelectMany(part => part.Entries)]);
         ledgerParts.Clear();
@@ -280,7 +286,15 @@ internal sealed class ExecutorLink : UntypedActor
 
     private void SendBatch(ImmutableArray<Order> orders, int bytes)
     {
-        var batch = new OrderBatch(term, node.Incarnation, ++lastBatchNumber, orders);
+        var witness = storeGuard is null
+            ? null
+            : storeGuard.Term with
+            {
+                At = clock.Now(),
+                Positions = [.. unsentPositions.Values],
+            };
+        unsentPositions.Clear();
+        var batch = new OrderBatch(term, node.Incarnation, ++lastBatchNumber, orders) { Witness = witness };
         inFlightBatches.Enqueue((batch, bytes));
         executor.Tell(batch, Self);
         if (inFlightBatches.Count == 1)

@@ -12,7 +12,10 @@ internal sealed record LinkEnded(NodeGone? NodeGoneMessage);
 /// <summary>Partition to link: orders for its executor. They are dropped if the link is down or if they predate this
 /// session's ledger. Each ledger therefore reflects all orders sent before it, and reconciliation covers the
 /// rest.</summary>
-internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders);
+internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders, StreamPosition? Position = null);
+
+/// <summary>Partition to scheduler, after a store rollback: the jobs that may have run.</summary>
+internal sealed record RollbackAffects(ImmutableArray<string> Jobs, DateTimeOffset LastEventAt);
 
 /// <summary>Link to partitions: the executor has sent its ledger and can accept work. Each partition gets the entries
 /// of its own jobs.</summary>

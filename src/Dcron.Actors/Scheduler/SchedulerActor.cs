@@ -4,6 +4,7 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
+using Dcron.Actors.Stores;
 
 namespace Dcron.Actors.Scheduler;
 
@@ -11,13 +12,12 @@ namespace Dcron.Actors.Scheduler;
 /// its journal fails. It begins a term, supervises the partitions, executor links and features, and routes client
 /// requests. It owns the term and the partition count. Its successor begins a higher term and recovers the partitions
 /// from the journal.</summary>
-internal sealed class SchedulerActor : UntypedPersistentActor
+internal sealed class SchedulerActor : JournaledActor
 {
     private readonly DcronSettings settings;
     private readonly PartitionOptions options;
     private readonly ReturnGraceLog returnGraceLog = new();
     private readonly FeatureRouter featureRouter;
-    private readonly TimeProvider clock;
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly IActorRef mediator = DistributedPubSub.Get(Context.System).Mediator;
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -34,9 +34,9 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private readonly RollbackRecovery rollbackRecovery;
     private readonly SortedDictionary<int, JournalView> journalsByPartition = [];
     private readonly HashSet<int> runningPartitionIndexes = [];
-    private bool isMembershipVerified;
+    private readonly StoreMemory storeMemory = StoreMemory.For(Context.System);
+    private WitnessWait? witnessWait;
     private TimeSpan? termWriteDuration;
-    private long snapshotSequenceNr;
 
     public SchedulerActor(
         DcronSettings settings,
@@ -44,10 +44,10 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         IReadOnlyList<SchedulerFeature> features,
         TimeProvider clock
     )
+        : base(term: null, FindingCode.StateUnavailable, clock)
     {
         this.settings = settings;
         this.options = options;
-        this.clock = clock;
         this.featureRouter = new FeatureRouter(features, StartFeature);
         dependencies = new DependencyState(state.JobParents);
         commandRouter = new JobCommandRouter(
@@ -61,11 +61,11 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         );
         executors = new ExecutorLinks(Context, settings, state, partitions, SetTimer, clock);
         slotAllocator = new SlotAllocator(settings.ConcurrencyLimits, state, partitions, clock);
-        rollbackRecovery = new RollbackRecovery(settings, log);
+        rollbackRecovery = new RollbackRecovery(settings, storeMemory, log);
         timer = new WakeTimer(clock, Self);
     }
 
-    public override string PersistenceId => "scheduler";
+    public override string PersistenceId => StoredStreams.Scheduler;
 
     private DateTimeOffset TermStartedAt => state.RecentTerms[^1].At;
 
@@ -81,65 +81,96 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         base.PostStop();
     }
 
-    // The rejected entry may be the term's first, and only a restart retries it.
-    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
-    {
-        log.Error(cause, "Scheduler: the journal rejected entry {0}; restarting.", sequenceNr);
-        Context.Stop(Self);
-    }
+    protected override bool TryApplyStoredEntry(object entry) => state.Apply(entry);
 
-    protected override void OnRecover(object message)
+    // Without its own stream the scheduler has no status, so its node reports the damage.
+    protected override void ReportStreamState(SchedulerProblem? problem)
     {
-        switch (message)
-        {
-            case SnapshotOffer { Snapshot: SchedulerSnapshot saved }:
-                state.Recover(saved);
-                break;
-            case RecoveryCompleted:
-                VerifyMembershipAndBeginTerm();
-                break;
-            default:
-                if (!state.Apply(message))
-                    throw new InvalidOperationException(
-                        $"Scheduler: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?"
-                    );
-                break;
-        }
+        if (problem is not null && problem.Code != FindingCode.StateUnavailable.Name)
+            featureRouter.UpdateStatus(StatusPart.ForProblems(PersistenceId, () => [problem]));
+        else if (problem is { Remedy.Length: > 0 })
+            storeMemory.Refusal = new(problem.Cause, IsHealthy: false, IsCritical: true, problem.Remedy);
     }
 
     // A node that was suspended may not know that another scheduler is active. The journal would still let it begin a
-    // term, which would fence that scheduler.
-    private void VerifyMembershipAndBeginTerm()
+    // term, which would fence that scheduler. The check also writes, so the reads after it come from a primary.
+    protected override void OnRecovered()
     {
         if (settings.UsesMembershipTable)
             Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership());
         else
-            BeginTerm();
-        isMembershipVerified = !settings.UsesMembershipTable;
+            ReadPositions();
     }
 
-    private void BeginTerm(MemberList? table)
+    private void ReadPositions()
     {
-        isMembershipVerified = true;
-        executors.MembershipTable = table;
-        Stash.UnstashAll();
-        BeginTerm();
+        var seen = storeMemory.Witness;
+        _ = new JournalReader(Context.System)
+            .ReadPositionsAsync(seen?.Positions ?? [])
+            .PipeTo(
+                Self,
+                success: read => new PositionsRead(seen, read),
+                failure: e => new StoreInDoubt($"it cannot be read ({e.Message})")
+            );
     }
 
-    private void BeginTerm()
+    private void BeginTerm(PositionsRead read)
     {
+        var now = Clock.Now();
+        if (rollbackRecovery.CreateTerm(state, read, now) is not { Store: { } store } began)
+        {
+            Context.Stop(Self);
+            return;
+        }
+
         // Ask which term this process has seen. An earlier term means that this is a failover and not a cluster start.
         NodeDirectoryActor.Tell(new AskTerm());
-        var now = clock.Now();
         if (state.PartitionCount == 0)
             Persist(new ClusterCreated(settings.PartitionCount, now), e => state.Apply(e));
-        var lastRollback = rollbackRecovery.ReadRollback(state.RecentTerms, now);
-        Persist(new TermBegan(state.Term + 1, settings.NodeName, now) { Rollback = lastRollback }, e =>
+        Persist(began, e =>
         {
             state.Apply(e);
-            termWriteDuration = clock.Now() - e.At;
+            termWriteDuration = Clock.Now() - e.At;
+            var self = Self;
+            storeMemory.Guard = Guard = new(storeMemory, new(store.Id, store.Epoch, e.Term, now), m =>
+                self.Tell(m, ActorRefs.NoSender)
+            );
+            Guard.RecordWrite(PersistenceId, LastSequenceNr, [], now);
+            witnessWait = new(cluster.State, settings.AcceptsLinkedExecutors, Clock.Now() + settings.WitnessTimeout);
+            EndWitnessWaitIfDue();
             OnTermBegan();
+            Stash.UnstashAll();
         });
+    }
+
+    private void EndWitnessWaitIfDue()
+    {
+        if (
+            witnessWait is not { } wait
+            || !(wait.HaveAllReported || Clock.Now().HasReachedDeadline(wait.Deadline, settings.WitnessTimeout))
+        )
+            return;
+        witnessWait = null;
+        Guard!.StopWaitingForNodes();
+        partitions.TellAll(Wake.Instance);
+    }
+
+    private void SaveIncident(StoreIncident? incident, Action? then = null)
+    {
+        if (incident == state.Store!.Incident)
+            then?.Invoke();
+        else
+            Persist(state.WithStore(state.Store with { Incident = incident }), e =>
+            {
+                state.Apply(e);
+                then?.Invoke();
+            });
+    }
+
+    private void AcceptIncident(IActorRef asker)
+    {
+        var accepted = new StoreAccepted(state.Store!.Incident?.ToProblem()?.Cause ?? "");
+        SaveIncident(null, () => asker.Tell(accepted));
     }
 
     private void OnTermBegan()
@@ -182,12 +213,14 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             Rollback = state.RecentTerms[^1].Rollback,
             StartsPaused = rollbackRecovery.InitialPause is not null,
             ReturnGraceLog = returnGraceLog,
+            Incident = state.Store?.Incident,
+            ClockLeads = ClockLeads.For(Context.System),
             StartCount = new(),
             ShouldReportFailures = () => featureRouter.AnyFeatureAccepts(new JobsToEvaluate([])),
         };
         var current = settings with { ConcurrencyLimits = slotAllocator.Limits };
         var props = Props.Create(() =>
-            new PartitionActor(index, term, current, ofTerm, self, history, mediator, clock)
+            new PartitionActor(index, term, current, ofTerm, self, history, mediator, Clock)
         );
         var partition = Context.ActorOf(props.WithBackoffSupervisor(), $"partition-{index}");
         // The partition must know the drains before it learns of any node.
@@ -204,20 +237,37 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             partitions.Partitions,
             settings,
             Context.System,
-            clock,
+            Clock,
             options.FormatGate
-        );
+        )
+        {
+            Incident = state.Store?.Incident,
+        };
         return Context.ActorOf(feature.CreateProps(term), feature.Name);
     }
 
-    protected override void OnCommand(object message)
+    protected override void OnMessage(object message)
     {
-        if (isMembershipVerified)
-            Dispatch(message);
-        else if (message is MembershipVerified m)
-            BeginTerm(m.MembershipTable);
-        else
-            Stash.Stash();
+        switch (message)
+        {
+            case StoreInDoubt m:
+                log.Warning("The scheduler is restarting to check its store: {0}.", m.Why);
+                Context.Stop(Self);
+                break;
+            case var _ when Guard is not null:
+                Dispatch(message);
+                break;
+            case MembershipVerified m:
+                executors.MembershipTable = m.MembershipTable;
+                ReadPositions();
+                break;
+            case PositionsRead m:
+                BeginTerm(m);
+                break;
+            default:
+                Stash.Stash();
+                break;
+        }
     }
 
     private void Dispatch(object message)
@@ -267,7 +317,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
             // From clients, about the cluster.
             case DrainNode m:
-                ApplyDrainDecision(DrainRules.Decide(state.Drains, m, clock.Now()));
+                ApplyDrainDecision(DrainRules.Decide(state.Drains, m, Clock.Now()));
                 break;
             case UndrainNode m:
                 ApplyDrainDecision(DrainRules.Decide(state.Drains, m));
@@ -329,8 +379,19 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 slotAllocator.OnLimitsChanged(m);
                 break;
             case LoadsWanted:
-                nodeLoadPolling.Enable(clock.Now());
+                nodeLoadPolling.Enable(Clock.Now());
                 SetTimer();
+                break;
+
+            // About the store.
+            case AcceptStore:
+                AcceptIncident(Sender);
+                break;
+            case RollbackAffects m:
+                SaveIncident(state.Store!.Incident?.WithAffectedJobs(m.Jobs, m.LastEventAt));
+                break;
+            case EarlierStoreReported:
+                SaveIncident(state.Store!.Incident ?? new(StoreIncident.Emptied, TermStartedAt));
                 break;
 
             // About nodes.
@@ -345,6 +406,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 break;
             case RegistryPersisted m:
                 executors.HandleRegistryPersisted(m);
+                witnessWait?.RecordRegistry(m.Registry);
+                EndWitnessWaitIfDue();
                 featureRouter.Publish(FactsForFeatures);
                 SetTimer();
                 break;
@@ -370,7 +433,7 @@ internal sealed class SchedulerActor : UntypedPersistentActor
                 NodeDirectoryActor.Tell(new TermKnown(state.Term));
                 break;
 
-            // Timers and journal events.
+            // Timers.
             case Wake:
                 OnWake();
                 break;
@@ -380,21 +443,6 @@ internal sealed class SchedulerActor : UntypedPersistentActor
             case HeartbeatPing m:
                 Sender.Tell(new HeartbeatPong(m.TargetIndex, m.PingNumber, null));
                 slotAllocator.GrantSlots();
-                break;
-            case SaveSnapshotSuccess m:
-                snapshotSequenceNr = m.Metadata.SequenceNr;
-                TrimJournalBefore(snapshotSequenceNr);
-                break;
-            case SaveSnapshotFailure m:
-                log.Warning(m.Cause, "The scheduler's snapshot could not be saved.");
-                break;
-            case DeleteMessagesFailure m:
-                log.Warning(m.Cause, "The scheduler's old journal entries could not be deleted. Check the store.");
-                break;
-            case DeleteSnapshotsFailure m:
-                log.Warning(m.Cause, "The scheduler's old snapshots could not be deleted. Check the store.");
-                break;
-            case DeleteMessagesSuccess or DeleteSnapshotsSuccess:
                 break;
             default:
                 if (!featureRouter.TryForward(message))
@@ -515,6 +563,8 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         if (ready.PreviousTerm < state.Term)
             clusterStartDetector.RecordEarlierTerm(ready.PreviousTerm);
         executors.RecordExecutorReady(ready.Node.Incarnation);
+        witnessWait?.RecordReport(ready);
+        EndWitnessWaitIfDue();
         clusterStartDetector.RecordNodeUp();
         CheckClusterStart();
     }
@@ -522,14 +572,15 @@ internal sealed class SchedulerActor : UntypedPersistentActor
     private void CheckClusterStart()
     {
         var areAllPartitionsUp = runningPartitionIndexes.Count == partitions.Count;
-        clusterStartDetector.ScheduleDecisionIfReady(areAllPartitionsUp, clock.Now());
+        clusterStartDetector.ScheduleDecisionIfReady(areAllPartitionsUp, Clock.Now());
         SetTimer();
     }
 
     private void OnWake()
     {
-        var now = clock.Now();
+        var now = Clock.Now();
         executors.ReportExpiredLeases(now);
+        EndWitnessWaitIfDue();
         if (clusterStartDetector.TryDetectClusterStart(now, awaitsJobs: !settings.FirstStartCrontabLoaded.IsCompleted))
             partitions.TellAll(new ClusterStarted());
         if (nodeLoadPolling.TryBeginPoll(now))
@@ -539,7 +590,12 @@ internal sealed class SchedulerActor : UntypedPersistentActor
 
     private void SetTimer() =>
         timer.WakeAt(
-            Instants.Earliest(executors.NextLeaseExpiry, clusterStartDetector.DecideAt, nodeLoadPolling.NextPollAt)
+            Instants.Earliest(
+                executors.NextLeaseExpiry,
+                clusterStartDetector.DecideAt,
+                nodeLoadPolling.NextPollAt,
+                witnessWait?.Deadline
+            )
         );
 
     private void SaveStateSnapshot()
@@ -548,20 +604,15 @@ internal sealed class SchedulerActor : UntypedPersistentActor
         SaveSnapshot(state.Snapshot);
     }
 
-    private void TrimJournalBefore(long saved)
-    {
-        DeleteMessages(saved - 1);
-        DeleteSnapshots(new SnapshotSelectionCriteria(saved - 1));
-    }
-
     private SchedulerShown BuildStatus()
     {
         var address = ClusterMembers.AddressOf(cluster.SelfAddress);
         var down = partitions.Count - runningPartitionIndexes.Count;
-        var journal = new JournalView(PersistenceId, LastSequenceNr, snapshotSequenceNr, termWriteDuration);
+        var journal = new JournalView(PersistenceId, LastSequenceNr, LastSnapshotSequenceNr, termWriteDuration);
         var status = new SchedulerShown(settings.NodeName, address, state.Term, TermStartedAt, partitions.Count, down)
         {
             Terms = state.RecentTerms,
+            Problems = state.Store?.Incident?.ToProblem() is { } problem ? [problem] : [],
             Members = executors.MembershipTable,
             // Use an empty list, because null would mean a release without stall detection. Empty is correct until the
             // monitor's first report, because no stall can be old enough before then.

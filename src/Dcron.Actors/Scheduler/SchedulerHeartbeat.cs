@@ -1,6 +1,7 @@
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Stores;
 using Dcron.Actors.Watchdog;
 
 namespace Dcron.Actors.Scheduler;
@@ -16,6 +17,7 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     private readonly Func<IReadOnlyList<ICanTell>> getWatchdogs;
     private readonly TimeProvider clock;
     private readonly ITimer heartbeatTimer;
+    private readonly StoreMemory storeMemory = StoreMemory.For(Context.System);
     private readonly long[] lastAnsweredPingByTarget;
     private readonly ExpectedDue?[] nextDueTimeByTarget;
     private long lastPingNumber;
@@ -66,6 +68,9 @@ internal sealed class SchedulerHeartbeat : UntypedActor
             case Beat:
                 SendHeartbeatAndPings();
                 break;
+            case StoreWitness m:
+                storeMemory.Guard?.VerifyWitness(m);
+                break;
             case HeartbeatPong m:
                 var lastAnswered = lastAnsweredPingByTarget[m.TargetIndex];
                 lastAnsweredPingByTarget[m.TargetIndex] = Math.Max(lastAnswered, m.PingNumber);
@@ -84,7 +89,10 @@ internal sealed class SchedulerHeartbeat : UntypedActor
             .Where(i => lastPingNumber - lastAnsweredPingByTarget[i] > WatchdogActor.HeartbeatTimeout.TotalSeconds)
             .Select(GetTargetName);
         var dueTimes = nextDueTimeByTarget.OfType<ExpectedDue>();
-        var beat = new SchedulerBeat(term, node, clock.Now(), [.. silent], [.. dueTimes]);
+        var beat = new SchedulerBeat(term, node, clock.Now(), [.. silent], [.. dueTimes])
+        {
+            Witness = storeMemory.Guard is { AllowsPlanning: true } ? storeMemory.Witness : null,
+        };
         // Send no heartbeat if the scheduler itself is stuck, or the watchdogs would consider it healthy.
         if (!beat.Silent.Contains(GetTargetName(pingTargets.Count - 1)))
             foreach (var watchdog in getWatchdogs())

@@ -14,6 +14,11 @@ internal sealed class SchedulerState
     /// <summary>The latest term, or 0 if there has been none.</summary>
     public long Term { get; private set; }
 
+    public StoreState? Store { get; private set; }
+
+    /// <summary>The journal entry that records the current term with this state of the store.</summary>
+    public TermBegan WithStore(StoreState? store) => RecentTerms[^1] with { Store = store };
+
     public Drains Drains { get; private set; } = Drains.None;
 
     public PersistedDependencies JobParents { get; } = new();
@@ -22,7 +27,7 @@ internal sealed class SchedulerState
         new(PartitionCount, Term, RecentTerms[^1].Node, RecentTerms[^1].At)
         {
             Follows = JobParents.Snapshot,
-            Terms = RecentTerms,
+            Terms = [.. RecentTerms[..^1], WithStore(Store)],
             Drains = Drains,
         };
 
@@ -30,7 +35,8 @@ internal sealed class SchedulerState
     {
         PartitionCount = snapshot.Partitions;
         Term = snapshot.Term;
-        RecentTerms = snapshot.Terms;
+        foreach (var term in snapshot.Terms)
+            AddTerm(term);
         Drains = snapshot.Drains;
         JobParents.Recover(snapshot.Follows);
     }
@@ -40,12 +46,15 @@ internal sealed class SchedulerState
     {
         switch (entry)
         {
+            case SchedulerSnapshot e:
+                Recover(e);
+                return true;
             case ClusterCreated e:
                 PartitionCount = e.Partitions;
                 return true;
             case TermBegan e:
                 Term = e.Term;
-                RecentTerms = [.. RecentTerms.TakeLast(SchedulerSnapshot.MaxRecentTerms - 1), e];
+                AddTerm(e);
                 return true;
             case Drains e:
                 Drains = e;
@@ -56,5 +65,14 @@ internal sealed class SchedulerState
             default:
                 return false;
         }
+    }
+
+    private void AddTerm(TermBegan term)
+    {
+        Store = term.Store ?? Store;
+        var earlier = RecentTerms
+            .Where(other => other.Term != term.Term)
+            .TakeLast(SchedulerSnapshot.MaxRecentTerms - 1);
+        RecentTerms = [.. earlier, term with { Store = null }];
     }
 }

@@ -72,6 +72,12 @@ public sealed record DcronSettings
     /// <summary>Records a store rollback until a scheduler has applied it. Null without a data directory.</summary>
     public RollbackFile? RollbackFile { get; init; }
 
+    /// <summary>The cluster ID in the node's certificate, or empty without one.</summary>
+    public string ClusterId { get; init; } = "";
+
+    /// <summary>How long a new term plans nothing while an executor has not said what it knows of the store.</summary>
+    public TimeSpan WitnessTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>The cluster's display name.</summary>
     public string ClusterName { get; init; } = "dcron";
 

@@ -2,11 +2,6 @@ using System.Text.Json;
 
 namespace Dcron.Actors.Settings;
 
-/// <summary>A store rollback that no scheduler has applied yet.</summary>
-/// <param name="CatchUp">The operator wants the missing window to run by each job's misfire policy.</param>
-/// <param name="Paused">The operator wants all jobs paused before anything runs.</param>
-public sealed record RollbackNotice(DateTimeOffset At, bool CatchUp, bool Paused);
-
 /// <summary>Keeps a <see cref="RollbackNotice"/> in the data directory across the restart after a rollback.</summary>
 public sealed record RollbackFile(string Path)
 {

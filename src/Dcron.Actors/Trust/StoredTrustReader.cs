@@ -1,4 +1,5 @@
-using Dcron.Actors.Protocol;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Stores;
 
 namespace Dcron.Actors.Trust;
 
@@ -16,33 +17,29 @@ internal static class StoredTrust
 }
 
 /// <summary>Replays the <see cref="TrustActor"/> journal and stops. Read-only, so needs no term or cluster.</summary>
-internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> result) : UntypedPersistentActor
+internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> result)
+    : JournaledActor(term: null, FindingCode.StateUnavailable, TimeProvider.System)
 {
     private ClusterTrust? latestTrust;
 
-    public override string PersistenceId => TrustActor.JournalId;
+    public override string PersistenceId => StoredStreams.Trust;
 
-    protected override void OnRecover(object message)
+    protected override bool TryApplyStoredEntry(object entry)
     {
-        switch (message)
-        {
-            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: TrustState saved } }:
-                latestTrust = saved.Cluster;
-                break;
-            case TrustState state:
-                latestTrust = state.Cluster;
-                break;
-            case RecoveryCompleted:
-                result.TrySetResult(latestTrust);
-                Context.Stop(Self);
-                break;
-        }
+        latestTrust = (entry as TrustState)?.Cluster ?? latestTrust;
+        return true;
+    }
+
+    protected override void OnRecovered()
+    {
+        result.TrySetResult(latestTrust);
+        Context.Stop(Self);
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
         result.TrySetException(reason);
 
-    protected override void OnCommand(object message) => Unhandled(message);
+    protected override void OnMessage(object message) => Unhandled(message);
 
     protected override void PostStop()
     {

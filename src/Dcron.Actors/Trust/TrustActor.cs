@@ -1,6 +1,7 @@
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Stores;
 
 namespace Dcron.Actors.Trust;
 
@@ -8,10 +9,8 @@ namespace Dcron.Actors.Trust;
 /// if its node has a certificate. It holds no key and signs nothing. Nodes report every few seconds, so a restarted
 /// actor soon knows its subscribers again.</summary>
 internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust, TimeProvider clock)
-    : ClusterStateActor(JournalId, term, clock, schedulerFactsSource: scheduler)
+    : ClusterStateActor(StoredStreams.Trust, term, clock, schedulerFactsSource: scheduler)
 {
-    public const string JournalId = "trust";
-
     private const int EventsPerSnapshot = 20;
     private const int MaxReportFieldLength = 300;
 

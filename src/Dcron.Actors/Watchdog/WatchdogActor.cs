@@ -1,4 +1,5 @@
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Stores;
 using Dcron.Actors.Telemetry;
 
 namespace Dcron.Actors.Watchdog;
@@ -23,6 +24,7 @@ internal sealed class WatchdogActor : UntypedActor
     private readonly WatchdogMeters meters = new();
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly ITimer checkTimer;
+    private readonly StoreMemory storeMemory = StoreMemory.For(Context.System);
     private long lastHeartbeatTimestamp;
     private SchedulerBeat? lastHeartbeat;
     private long? lastAlarmTimestamp;
@@ -51,6 +53,8 @@ internal sealed class WatchdogActor : UntypedActor
         switch (message)
         {
             case SchedulerBeat m when lastHeartbeat is null || m.Term >= lastHeartbeat.Term:
+                if (m.Witness is { } witness)
+                    ExchangeWitnesses(witness);
                 OnHeartbeat(m);
                 break;
             case SchedulerBeat:
@@ -62,6 +66,16 @@ internal sealed class WatchdogActor : UntypedActor
                 Unhandled(message);
                 break;
         }
+    }
+
+    // A new scheduler has one heartbeat interval to check what this node knows, before its own witness replaces that.
+    private void ExchangeWitnesses(StoreWitness active)
+    {
+        var isFirstOfTerm = lastHeartbeat?.Witness?.TermStartedAt != active.TermStartedAt;
+        if (isFirstOfTerm && storeMemory.Witness is { } own && own.TermStartedAt != active.TermStartedAt)
+            Sender.Tell(own);
+        else
+            storeMemory.Remember(active);
     }
 
     private void OnHeartbeat(SchedulerBeat beat)

@@ -153,4 +153,10 @@ internal static partial class WireMapper
 
     private static ImmutableArray<Silence> ReadList(RepeatedField<Proto.AlertSilence?> items) =>
         items.ToCoreItems(ToCore);
+
+    private static ImmutableArray<StreamPosition> ReadList(RepeatedField<Proto.StreamPosition?> items) =>
+        items.ToCoreItems(ToCore);
+
+    private static ImmutableArray<WitnessedChange> ReadList(RepeatedField<Proto.WitnessedChange?> items) =>
+        items.ToCoreItems(ToCore);
 }

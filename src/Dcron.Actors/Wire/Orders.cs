@@ -33,10 +33,14 @@ internal static partial class WireMapper
             To = batch.Recipient.Value,
             Number = batch.SequenceNumber,
             Orders = { batch.Orders.ToProtoItems(ToProto) },
+            Witness = batch.Witness?.ToProto(),
         };
 
     public static OrderBatch ToCore(this Proto.OrderBatch batch) =>
-        new(batch.Term, ToIncarnation(batch.To), batch.Number, batch.Orders.ToCoreItems(ToCore));
+        new(batch.Term, ToIncarnation(batch.To), batch.Number, batch.Orders.ToCoreItems(ToCore))
+        {
+            Witness = batch.Witness?.ToCore(),
+        };
 
     public static Proto.ReportBatch ToProto(this ReportBatch batch) =>
         new()

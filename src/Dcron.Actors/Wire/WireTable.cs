@@ -111,6 +111,9 @@ internal static class WireTable
             // Drains, and a node's attempts.
             CreateWireType("nl", WireMapper.ToProto, Proto.Drains.Parser, WireMapper.ToCore),
             CreateWireType("nd", WireMapper.ToProto, Proto.DrainNode.Parser, WireMapper.ToCore),
+            CreateWireType("stw", WireMapper.ToProto, Proto.StoreWitness.Parser, WireMapper.ToCore),
+            CreateWireType("sta", WireMapper.ToProto, Proto.AcceptStore.Parser, WireMapper.ToCore),
+            CreateWireType("str", WireMapper.ToProto, Proto.StoreAccepted.Parser, WireMapper.ToCore),
             CreateWireType("nu", WireMapper.ToProto, Proto.UndrainNode.Parser, WireMapper.ToCore),
             CreateWireType("na", WireMapper.ToProto, Proto.DrainAnswer.Parser, WireMapper.ToCore),
             CreateWireType("nq", WireMapper.ToProto, Proto.AskAttempts.Parser, WireMapper.ToCore),

@@ -23,6 +23,13 @@ internal static class ClusterApi
                 """
             )
             .Returns(200, "ClockReset");
+        api.MapPost("/cluster/accept-store", AcceptStoreAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "acceptStore",
+                "Accepts that the store was rolled back or emptied, which ends that finding. It runs and restores nothing."
+            )
+            .Returns(200, "StoreAccepted");
     }
 
     private static async Task<IResult> ResetClockAsync(HttpContext http, JobService service, IJobProjection jobs)
@@ -35,6 +42,12 @@ internal static class ClusterApi
         var reset = await service.ResetScheduleCursorsAsync(synced.Jobs, http.RequestAborted);
         return JsonReply.Create(new ClockResetResponse(reset.ToNameArray()));
     }
+
+    private static async Task<IResult> AcceptStoreAsync(HttpContext http, IDcronClient client) =>
+        QueryReader.ValidateNoParameters(http.Request)
+        ?? (await StringFieldsBody.ReadAsync(http.Request)).Error
+        ?? (IResult)
+            JsonReply.Create(new StoreAcceptedResponse((await client.AcceptStoreAsync(http.RequestAborted)).Incident));
 
     private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs)
     {

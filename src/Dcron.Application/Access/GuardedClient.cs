@@ -238,6 +238,15 @@ public sealed class GuardedClient(
         );
     }
 
+    public Task<StoreAccepted> AcceptStoreAsync(CancellationToken cancel) =>
+        ApplyOrSimulateAsync(
+            Right.Administer,
+            new Change("store.accept", "cluster"),
+            () => unguardedClient.AcceptStoreAsync(cancel),
+            simulate: null,
+            cancel
+        );
+
     private static string GetAuditAction(JobCommand command) =>
         command switch
         {

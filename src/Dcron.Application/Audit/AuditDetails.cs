@@ -50,6 +50,8 @@ internal static class AuditDetails
             ),
             OutputDeletionResult deleted => Done(entry, $"executions with output: {deleted.ExecutionCount}"),
             null when entry.Action == "job.delete-output" => Failed(entry, "not found"),
+            StoreAccepted { Incident: "" } => WithChangeOutcome(entry, JobChange.None),
+            StoreAccepted accepted => Done(entry, accepted.Incident),
             DrainAnswer drain => WithChangeOutcome(entry, drain.Change),
             TrustAnswer { Refusal: { } why } => Failed(entry, why),
             TokenAnswer { Refusal: { } why, Fault: TokenFault.Denied } => entry.WithOutcome(AuditOutcome.Denied, why),

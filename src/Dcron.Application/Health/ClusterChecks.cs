@@ -47,7 +47,14 @@ internal static class ClusterChecks
         var cause =
             $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. "
             + "Armed attempts still run, but their jobs make no other progress";
-        if (cluster.Problems.FirstOrDefault(one => one.Code == FindingCode.JournalDown.Name) is { } stream)
+        var streams = cluster.Problems.Where(one => one.Code == FindingCode.JournalDown.Name).ToList();
+        if (streams.Find(one => one.Remedy.Length > 0) is { } damaged)
+            return new(
+                FindingCode.JournalDown,
+                $"The jobs of {cluster.PartitionsDown} of {cluster.Partitions} partitions have stopped. {damaged.Cause}",
+                damaged.Remedy
+            );
+        if (streams is [var stream, ..])
             cause += $". {stream.Cause}";
         return CreateNoResponseFinding("journal", cause) with { Code = FindingCode.JournalDown };
     }
@@ -58,7 +65,7 @@ internal static class ClusterChecks
         let code = FindingCode.All.FirstOrDefault(one => one.Name == problem.Code, FindingCode.NodeProblem)
         where code != FindingCode.JournalDown
         let remedy = problem.Remedy is "" ? $"{StoreRemedy} and the log of the active scheduler." : problem.Remedy
-        select new Finding(code, problem.Cause, remedy) { Detail = problem.Cause };
+        select new Finding(code, problem.Cause, remedy) { Detail = problem.Key is "" ? problem.Cause : problem.Key };
 
     public static Finding CheckStoreHealth(StoreStatus store)
     {

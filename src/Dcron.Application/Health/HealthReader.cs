@@ -37,7 +37,10 @@ public sealed class HealthReader(
         var reader = new ClusterHealthReader(view.Client, clock, services.GetService<StoreHealth>());
         var report = await reader.ReadAsync(timeout, cancel, isProbe);
         var found = report
-            .Findings.Where(one => !caller.IsLimitedToLabels || one.Code != FindingCode.TokenExpiring)
+            .Findings.Where(one =>
+                !caller.IsLimitedToLabels
+                || (one.Code != FindingCode.TokenExpiring && one.Code != FindingCode.StoreRolledBack)
+            )
             .ToList();
         // These rows follow those of the store.
         var position = found.FindLastIndex(one => one.CheckName is "settings" or "store") + 1;

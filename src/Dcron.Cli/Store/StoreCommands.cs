@@ -6,7 +6,7 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Store;
 
-/// <summary><c>dcron store</c>. It runs dcrond instead of calling the API, because the node is stopped and only dcrond
+/// <summary><c>dcron store</c>. A copy runs dcrond instead of calling the API, because the node is stopped and only dcrond
 /// can access stores.</summary>
 internal static class StoreCommands
 {
@@ -14,7 +14,30 @@ internal static class StoreCommands
         DcrondConfigExitCode = 78;
 
     public static Command Build(GlobalOptions options) =>
-        CommandGroup.Create("store", "Manages the store of a stopped local node.", BuildCopyVerb(options));
+        CommandGroup.Create(
+            "store",
+            "Migrates the store, or accepts a loss of its data.",
+            BuildCopyVerb(options),
+            BuildAcceptVerb(options)
+        );
+
+    private static Verb BuildAcceptVerb(GlobalOptions options) =>
+        new(
+            "accept",
+            "Accepts that the store was rolled back or emptied, which ends the alert. It runs and restores nothing.",
+            "dcron store accept",
+            options,
+            async (_, session, cancel) =>
+            {
+                var answer = await session.Api.AcceptStoreAsync(cancel);
+                var incident = answer.Value.Incident;
+                session.PrintMessage(
+                    answer,
+                    "store",
+                    incident is "" ? "the store has no open incident" : $"accepted: {incident}"
+                );
+            }
+        );
 
     private static Verb BuildCopyVerb(GlobalOptions options)
     {

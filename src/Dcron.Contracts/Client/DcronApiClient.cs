@@ -542,6 +542,9 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
     public Task<Response<FindingsResponse>> GetFindingsAsync(CancellationToken cancel = default) =>
         GetAsync<FindingsResponse>("api/findings", cancel);
 
+    public Task<Response<StoreAcceptedResponse>> AcceptStoreAsync(CancellationToken cancel = default) =>
+        PostWithoutTimeoutAsync<StoreAcceptedResponse>("api/cluster/accept-store", null, cancel);
+
     public Task<Response<ClockResetResponse>> ResetClockAsync(CancellationToken cancel = default) =>
         PostWithoutTimeoutAsync<ClockResetResponse>("api/cluster/reset-clock", null, cancel);
 

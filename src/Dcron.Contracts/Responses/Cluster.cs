@@ -149,6 +149,10 @@ public sealed record FindingResponse(
     DateTimeOffset? Since
 );
 
+public sealed record StoreAcceptedResponse(
+    [property: Description("What was accepted. Empty if the store had no open incident.")] string Incident
+);
+
 public sealed record ClockResetResponse(
     [Description("The jobs that are scheduled from the present time again.")] IReadOnlyList<string> Jobs
 );

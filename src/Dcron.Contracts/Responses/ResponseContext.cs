@@ -23,6 +23,7 @@ namespace Dcron.Contracts.Responses;
 [
     JsonSerializable(typeof(MarkedResponse)),
     JsonSerializable(typeof(FindingsResponse)),
+    JsonSerializable(typeof(StoreAcceptedResponse)),
     JsonSerializable(typeof(ClockResetResponse))
 ]
 [

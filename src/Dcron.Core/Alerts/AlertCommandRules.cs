@@ -121,4 +121,23 @@ public static class AlertCommandRules
         var entry = new AlertEntry { Forgotten = [.. removed.Select(silence => silence.RemovalKey)] };
         return (entry, new AlertsShown { Silences = removed });
     }
+
+    /// <summary>Forgets the other cluster's incidents and unsent messages, and silences all alerts.</summary>
+    public static AlertEntry SilenceAdoptedStore(AlertState state, DateTimeOffset at) =>
+        new()
+        {
+            Floor = at,
+            Forgotten = [.. state.StatesBySubject.Keys],
+            Deliveries = [.. state.Deliveries.Values.Where(one => !one.IsOver).Select(one => one.Withdraw())],
+            Silences =
+            [
+                new(
+                    "adopted",
+                    at,
+                    at + Silence.MaxDuration,
+                    "store recovery",
+                    "the store is a copy of another cluster's"
+                ),
+            ],
+        };
 }

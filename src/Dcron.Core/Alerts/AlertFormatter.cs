@@ -29,6 +29,7 @@ public static class AlertFormatter
             return $"The alerts of {job} were closed";
         return (alert.Troubles[0], Over: alert.Kind == AlertKind.Recovered) switch
         {
+            (_, false) when alert.Reason == MissReason.MayHaveRun => $"{job} may have run before a store rollback",
             (AlertKind.Failed, false) => $"{job} failed",
             (AlertKind.Lost, false) => $"{job} {were} lost",
             (AlertKind.NoNode, false) => $"{job} {have} no eligible node",

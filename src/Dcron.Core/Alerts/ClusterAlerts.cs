@@ -62,6 +62,8 @@ public sealed class ClusterAlerts
                     ? SettlePeriod
                     : TimeSpan.Zero,
                 { Alert: AlertKind.NodeGone } or { StopsHeartbeat: true } => nodeGrace,
+                // The next evaluation has the affected jobs of all partitions.
+                _ when finding.Code == FindingCode.StoreRolledBack => TimeSpan.FromSeconds(2),
                 _ => SettlePeriod,
             };
 
@@ -146,9 +148,10 @@ public sealed class ClusterAlerts
             };
     }
 
-    // One outage fails one check after another, so only its severity distinguishes causes.
+    // One outage fails one check after another, so only its severity distinguishes causes. A store that returns empty
+    // is news.
     internal static string GetCauseKey(Finding finding) =>
-        finding.Code.Alert!.Value.IsOutage()
+        finding.Code.Alert!.Value.IsOutage() && finding.Code != FindingCode.StoreEmptied
             ? $"{finding.Code.StopsHeartbeat}"
             : finding.Code.Name + string.Concat(finding.Detail.Split(':', ' ').Where(word => !word.All(char.IsDigit)));
 

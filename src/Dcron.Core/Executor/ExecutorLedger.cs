@@ -9,6 +9,7 @@ namespace Dcron.Core.Executor;
 public sealed class ExecutorLedger
 {
     private readonly LedgerItems items = new();
+    private readonly RecentRuns recentRuns = new();
 
     // Most attempts start on the same whole seconds, so this queues distinct start times, each with its attempts in
     // arming order.
@@ -234,6 +235,9 @@ public sealed class ExecutorLedger
     public ArmedAttempt? FindArmed(AttemptId id) =>
         items.Find(id) is { Phase: LedgerPhase.Armed } item ? item.Attempt : null;
 
+    /// <summary>Whether the attempt has run here and was acknowledged, so that it must not start again.</summary>
+    public bool HasRunRecently(AttemptId id, DateTimeOffset now) => recentRuns.Contains(id, now);
+
     public bool IsRunning(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Running };
 
     /// <summary>Records the acknowledgement. Returns true if both the scheduler and the history have now acknowledged,
@@ -301,6 +305,8 @@ public sealed class ExecutorLedger
         if (item is not { IsAckedByScheduler: true, IsAckedByHistory: true })
             return false;
         Remove(item);
+        if (item.StartedAt is not null)
+            recentRuns.Add(item.Attempt.Id, item.Result!.FinishedAt);
         // Clear the reference: the item is in an old GC generation by now, and would keep the newer result object alive
         // until that generation is collected.
         item.Result = null;

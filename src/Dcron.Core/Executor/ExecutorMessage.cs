@@ -1,6 +1,7 @@
 using Dcron.Core.Executions;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Dcron.Core.Stores;
 
 namespace Dcron.Core.Executor;
 
@@ -49,12 +50,19 @@ public sealed record LedgerReport(
 
     /// <summary>If false, the node has no crontab lines and sends no <see cref="CrontabReport"/>.</summary>
     public bool WatchesCrontabs { get; init; }
+
+    /// <summary>Null if the node has not used a store yet.</summary>
+    public StoreWitness? Witness { get; init; }
 }
 
 /// <summary>Scheduler to executor: a batch of orders, numbered from 1 per link. Batches are resent until acknowledged,
 /// and executed once and in order.</summary>
 public sealed record OrderBatch(long Term, Incarnation Recipient, long SequenceNumber, ImmutableArray<Order> Orders)
-    : ExecutorMessage;
+    : ExecutorMessage
+{
+    /// <summary>The journal entries that these orders follow from.</summary>
+    public StoreWitness? Witness { get; init; }
+}
 
 /// <summary>Executor to scheduler: acknowledges all batches up to this number.</summary>
 public sealed record OrdersTaken(long Term, Incarnation From, long Number) : ExecutorMessage

@@ -1,4 +1,5 @@
 using Dcron.Core.Health;
+using Dcron.Core.Stores;
 
 namespace Dcron.Core.Findings;
 
@@ -27,4 +28,25 @@ public static class ClusterFindings
         new Finding(FindingCode.ForStall(stall.Cause), stall.Summary, stall.Remedy) { Since = stall.Since }.ForNodes(
             stall.Node
         );
+
+    /// <summary>Null for an adoption, which is intended.</summary>
+    public static SchedulerProblem? ToProblem(this StoreIncident incident)
+    {
+        var problem = incident.Kind switch
+        {
+            StoreIncident.RolledBack => new SchedulerProblem(
+                FindingCode.StoreRolledBack.Name,
+                incident.DescribeRollback(),
+                "Check the effects of each job before you rerun or backfill it, and repeat the changes made in that window. Then run 'dcron store accept'."
+            ),
+            StoreIncident.Emptied => new SchedulerProblem(
+                FindingCode.StoreEmptied.Name,
+                $"The store was found empty at {Instants.Format(incident.At)}, so its earlier jobs are gone",
+                "Check the store's address, or restore the database. To continue on this store, get a token with 'dcrond admin-token', "
+                    + "run 'dcron backup restore' if you have a backup, and then 'dcron store accept'."
+            ),
+            _ => null,
+        };
+        return problem is null ? null : problem with { Key = $"at{incident.At.ToUnixTimeMilliseconds()}" };
+    }
 }

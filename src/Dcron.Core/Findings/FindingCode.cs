@@ -12,6 +12,7 @@ public sealed class FindingCode
         NodeAlert = "Leads to `node-gone`",
         StoreAlert = "Leads to an outage alert",
         Fixed = "The cause is corrected",
+        Accepted = "`dcron store accept`",
         Responds = "It responds",
         Returns = "The node returns",
         Succeeds = "A run succeeds",
@@ -28,10 +29,13 @@ public sealed class FindingCode
         StoreDown = Outage("store", "store-unhealthy", Critical, StoreTrouble, StoreWorks),
         JournalDown = Outage("journal", "journal-down", Critical, StoreTrouble, StoreWorks),
         StateUnavailable = Outage("state", "state-unavailable", Critical, StoreTrouble, "The stream recovers"),
+        StoreEmptied = Outage("store", "store-emptied", Critical, StoreTrouble, Accepted),
         HistoryFailing = Outage("history", "history-failing", Warning, StoreTrouble, StoreWorks),
         NoExecutor = Outage("nodes", "no-executor", Critical, Degraded, "An executor joins"),
         RestoreUnfinished = Outage("restore", "restore-unfinished", Critical, Degraded, "The restore finishes"),
         StoreAtRisk = new("store", "store-unhealthy", Warning, StoreTrouble, Fixed),
+        StoreRolledBack = new("store", "store-rollback", Warning, Degraded, Accepted),
+        SnapshotMissing = new("state", "snapshot-missing", Warning, Degraded, "A scheduler recovers from a snapshot"),
         HistoryIncomplete = new("history", "history-incomplete", Warning, Degraded, Fixed),
         NodeMissing = new("nodes", "node-gone", Warning, NodeGone, "The node returns, or 7 days pass"),
         ClockSkew = new("clocks", "clock-skew", Warning, Degraded, "The clocks agree"),
@@ -61,6 +65,7 @@ public sealed class FindingCode
         AlertsFiring = Quiet("alerts", "alerts-firing", Warning, "A summary", "The alerts end"),
         MoreJobs = Quiet("", "more-jobs", Warning, "A summary", "Fewer jobs are affected"),
         ClockUnknown = Quiet("clocks", "clock-unknown", Advice, JobsRun, "It is measured"),
+        SnapshotDamaged = Quiet("state", "snapshot-damaged", Advice, JobsRun, "The scheduler restarts"),
         NoChannel = Quiet("channels", "no-channel", Advice, JobsRun, "One is added"),
         SecurityProblem = Quiet("security", "security-problem", Advice, JobsRun, Fixed),
         EnvironmentInherited = Quiet("environment", "environment-inherited", Advice, JobsRun, Fixed),
@@ -145,7 +150,10 @@ public sealed class FindingCode
         var (name, kind) = (reason.ToCode(), reason == MissReason.NoNode ? NoNode : Skipped);
         return (
             new(check, name, severity, kind, Fixed) { StatusText = status ?? "cannot run", BlocksJob = status is null },
-            new("work", name, Warning, kind, Succeeds) { StatusText = "did not run" }
+            new("work", name, Warning, kind, Succeeds)
+            {
+                StatusText = reason == MissReason.MayHaveRun ? "may have run" : "did not run",
+            }
         );
     }
 }

@@ -110,10 +110,13 @@ public static class JobFindings
     {
         if (kind == AlertKind.NoNode)
             reason = MissReason.NoNode;
+        if (kind == AlertKind.Lost && StoredReason.Classify(cause) == MissReason.MayHaveRun)
+            reason = MissReason.MayHaveRun;
         var remedy = kind switch
         {
             // The line or node is available again, or the job would be blocked. Only the missed run is left to fix.
             _ when reason is MissReason.LineInactive or MissReason.NoNode => MissReason.Misfire.GetRemedy(job.Value),
+            _ when reason == MissReason.MayHaveRun => reason.GetRemedy(job.Value),
             AlertKind.Skipped => reason.GetRemedy(job.Value),
             AlertKind.Paused => $"Correct the cause, then run 'dcron job resume {job}'.",
             AlertKind.Late => $"Run 'dcron why {job}' for its start delays.",

@@ -41,7 +41,11 @@ public sealed record ClusterView(
 
 /// <summary>A problem that only the active scheduler can see.</summary>
 /// <param name="Code">The name of its finding code.</param>
-public sealed record SchedulerProblem(string Code, string Cause, string Remedy);
+public sealed record SchedulerProblem(string Code, string Cause, string Remedy)
+{
+    /// <summary>Identifies a problem whose cause gains details. If empty, the cause does.</summary>
+    public string Key { get; init; } = "";
+}
 
 /// <param name="Node">The node that was the active scheduler in this term.</param>
 public sealed record TermView(long Term, string Node, DateTimeOffset StartedAt);

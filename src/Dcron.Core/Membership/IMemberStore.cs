@@ -20,10 +20,4 @@ public interface IMemberStore : IAsyncDisposable
 
 /// <param name="IsNewStore">Whether nothing has ever been scheduled from this store. Set only if there is no membership
 /// table.</param>
-/// <param name="OwnHeartbeatCount">The store's count of heartbeats under the calling node's name.</param>
-public sealed record StoredMembers(
-    MemberList? Table,
-    ImmutableArray<StoreHeartbeat> Heartbeats,
-    bool IsNewStore,
-    long OwnHeartbeatCount = 0
-);
+public sealed record StoredMembers(MemberList? Table, ImmutableArray<StoreHeartbeat> Heartbeats, bool IsNewStore);

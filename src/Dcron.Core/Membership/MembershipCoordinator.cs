@@ -34,9 +34,6 @@ public sealed class MembershipCoordinator(
     // Staggers writes, so that the oldest member normally writes a change.
     private static readonly TimeSpan WriteDelayPerOlderMember = TimeSpan.FromSeconds(1);
 
-    // Heartbeats are written without a disk flush, so a store crash may lose those of this period.
-    private static readonly TimeSpan MaxUnflushedTime = TimeSpan.FromSeconds(3);
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(350);
 
@@ -122,16 +119,6 @@ public sealed class MembershipCoordinator(
         // meanwhile.
         if (seen.Duration > StoreTimeout)
             return;
-        // The table may stay unchanged for months, so a store rollback is detected by a drop in this node's heartbeat
-        // count. The count cannot drop for another reason, because only the heartbeats of nodes that are not in the
-        // table are ever deleted.
-        var isStillListed = Table?.Contains(self.Process) == true && seen.Table?.Number == Table.Number;
-        var lostHeartbeats = isStillListed ? lastStoreRead!.OwnHeartbeatCount - seen.OwnHeartbeatCount : 0;
-        var missing = lostHeartbeats * IdlePollInterval;
-        if (missing > MaxUnflushedTime)
-            storeRollbackReason ??=
-                "the store has reverted to an older state, possibly after a restore: "
-                + $"about {(long)missing.TotalSeconds} s of data is missing";
         lastStoreRead = seen;
         heartbeats.RecordObservation(seen);
         if (
@@ -198,7 +185,7 @@ public sealed class MembershipCoordinator(
         if (lastStoreRead is null || now - lastStoreRead.StartedAt > MaxObservationAge + lastStoreRead.Duration)
             return [];
         if (GetShutdownReason(now) is { } why)
-            return [new MembershipStep.StopProcess(why, StoreRolledBack: storeRollbackReason is not null)];
+            return [new MembershipStep.StopProcess(why)];
         if (isWriteInFlight)
             return [];
         if (hasLeft)

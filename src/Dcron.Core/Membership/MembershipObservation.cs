@@ -11,8 +11,7 @@ public sealed record MembershipObservation(
     ImmutableArray<StoreHeartbeat> Heartbeats,
     TimeSpan StartedAt,
     TimeSpan Duration,
-    bool StoreIsNew,
-    long OwnHeartbeatCount = 0
+    bool StoreIsNew
 );
 
 /// <summary>The heartbeat that a scheduler node writes to the store with each poll.</summary>

@@ -23,6 +23,5 @@ public abstract record MembershipStep
     public sealed record ReadRevocations : MembershipStep;
 
     /// <summary>Stop the process, because it is no longer a member.</summary>
-    /// <param name="StoreRolledBack">The store has lost writes, so work that it does not know of may have run.</param>
-    public sealed record StopProcess(string Reason, bool StoreRolledBack = false) : MembershipStep;
+    public sealed record StopProcess(string Reason) : MembershipStep;
 }

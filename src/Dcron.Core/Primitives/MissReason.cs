@@ -48,6 +48,9 @@ public enum MissReason
     /// <summary>The clock was set back, so the job's cursor is far ahead of it, and the due times before the cursor
     /// must not run again.</summary>
     ClockSetBack,
+
+    /// <summary>A store rollback lost the record of whether it ran.</summary>
+    MayHaveRun,
 }
 
 public static class MissReasons
@@ -79,6 +82,8 @@ public static class MissReasons
             MissReason.NoNode =>
                 "Start or undrain a matching node, or correct target.tags of the job or dcron.node.tags of a node.",
             MissReason.Misfire => $"If the run is still needed, start it with 'dcron run {job}'.",
+            MissReason.MayHaveRun =>
+                $"Check its effects before you rerun or backfill it. If it did run, end this with 'dcron alert close {job}'.",
             MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
             MissReason.Upstream => "Repair and rerun the upstream job.",
             MissReason.UpstreamMissing =>

@@ -7,6 +7,8 @@ public static class StoredReason
 {
     internal const string NotAllowedPrefix = "not allowed on node ";
     internal const string UnmetConditionSuffix = " (condition not met)";
+    internal const string RolledBack =
+        "the store was rolled back to an earlier state; this may have run before the rollback";
     internal const string CooldownPrefix = "cooldown: ";
 
     private const string DependencyPrefix = "after: ";
@@ -51,6 +53,8 @@ public static class StoredReason
     /// <summary>Classifies the reason text of a skipped due time.</summary>
     public static MissReason Classify(string reason)
     {
+        if (reason.Contains(RolledBack, StringComparison.Ordinal))
+            return MissReason.MayHaveRun;
         if (IsUnrecorded(reason))
             return MissReason.NoRecord;
         if (reason.Contains(", and no more may", StringComparison.Ordinal))

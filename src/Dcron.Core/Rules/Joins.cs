@@ -281,7 +281,10 @@ public static class Joins
                 : Cause.FromUpstreamOutcome(end.Parent, end.Outcome);
         var on = ((AfterSchedule)job.Definition.Schedule).On;
         var unless = on == AfterOn.Success ? "" : $": it runs on {JobDocumentWords.AfterOn.Format(on)}";
-        SkipJoin(decision, join, $"after: {cause.Text}, so '{job.Name}' did not run{unless}", cause);
+        if (!cause.Expected && end.Outcome is Outcome.Lost or Outcome.Skipped && Rollbacks.MayHaveRun(decision, join))
+            SkipJoin(decision, join, Rollbacks.MayHaveRunReason);
+        else
+            SkipJoin(decision, join, $"after: {cause.Text}, so '{job.Name}' did not run{unless}", cause);
     }
 
     private static void SkipJoin(Decision decision, Join join, string reason, bool expected = false) =>

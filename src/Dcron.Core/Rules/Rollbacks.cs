@@ -9,8 +9,49 @@ namespace Dcron.Core.Rules;
 /// paused job needs them when it is resumed.</summary>
 public static class Rollbacks
 {
-    public const string MayHaveRunReason =
-        "the store was rolled back to an earlier state; this may have run before the rollback";
+    public const string MayHaveRunReason = StoredReason.RolledBack;
+
+    // Upstream results from before the rollback are delivered again within this time.
+    private static readonly TimeSpan RedeliveryPeriod = TimeSpan.FromSeconds(20);
+
+    /// <summary>The restored jobs with work that was pending or due in the missing window, and their dependent
+    /// jobs.</summary>
+    public static IEnumerable<JobId> FindJobsThatMayHaveRun(
+        IEnumerable<JobState> jobs,
+        IReadOnlyDictionary<JobId, ImmutableArray<JobId>> dependents,
+        DateTimeOffset through
+    )
+    {
+        var pending = new Stack<JobId>();
+        foreach (var job in jobs.Where(job => job is { Deleted: false, Definition.IsLocal: false }))
+        {
+            var hasWork =
+                (job.Pause is null && job.NextDue <= through)
+                || job.Open.Any(open => open.Due <= through)
+                || job.DependentInbox.Joins.Any(join => !join.Settled && join.Due <= through);
+            if (hasWork)
+                pending.Push(job.Name);
+            foreach (
+                var waiting in job
+                    .ParentOutbox.Undelivered.Where(end => end.Due <= through)
+                    .SelectMany(end => end.Dependents)
+            )
+                pending.Push(waiting);
+        }
+
+        var found = new HashSet<JobId>();
+        while (pending.TryPop(out var job))
+        {
+            if (!found.Add(job))
+                continue;
+            yield return job;
+            foreach (var dependent in dependents.GetValueOrDefault(job, []))
+                pending.Push(dependent);
+        }
+    }
+
+    internal static bool MayHaveRun(Decision decision, Join join) =>
+        FindApplicableRollback(decision) is { } rollback && MayHaveRun(join, rollback);
 
     /// <summary>Skips or ends all work without an executor that may have started in the missing window.</summary>
     internal static void DiscardPossiblyStartedWork(Decision decision)
@@ -51,7 +92,11 @@ public static class Rollbacks
     {
         if (FindApplicableRollback(decision) is not { } rollback)
             return false;
-        if (attempt.StartAt > rollback.Through || attempt.PlannedAt > rollback.At)
+        // A retry may be armed beyond the window, and its executor may have run it during the outage.
+        if (
+            attempt.StartAt > Instants.Later(rollback.Through, rollback.At + RedeliveryPeriod)
+            || attempt.PlannedAt > rollback.At
+        )
             return false;
         var lost = new AttemptResult(Outcome.Lost, null, MayHaveRunReason, null, decision.Now);
         AttemptResultRules.FinishAttempt(decision, attempt.Id, lost);
@@ -67,5 +112,10 @@ public static class Rollbacks
 
     // Rerunning a parent for the missing window must not trigger this job again, but a later manual run does.
     private static bool MayHaveRun(Join join, StoreRollback rollback) =>
-        join.At <= rollback.At || (join is { Suffix.Length: 0, Again: false } && join.Due <= rollback.Through);
+        join.At <= rollback.At
+        || (join is { Suffix.Length: 0, Again: false } && join.Due <= rollback.Through)
+        || (
+            join.Due <= Instants.Earlier(rollback.At, rollback.Through)
+            && (join.At <= rollback.At + RedeliveryPeriod || join.Ends.Any(end => end.Outcome == Outcome.Lost))
+        );
 }

@@ -65,6 +65,7 @@ internal sealed record NodeConfig
     public DcronSettings ActorSettings =>
         DcronSettings.FromConfig(Hocon) with
         {
+            ClusterId = Trust?.Identity.Cluster ?? "",
             HasNotifier = Webhooks.IsAnyConfigured && HasRole(NodeRoles.Scheduler),
             UsesMembershipTable = UsesMembershipTable,
             UsesDefaultStableAfter = ConfigLayers.UsesDefaultStableAfter(RawSettings),

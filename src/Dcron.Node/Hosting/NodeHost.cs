@@ -10,6 +10,7 @@ using Dcron.Actors.Channels;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Remoting;
+using Dcron.Actors.Stores;
 using Dcron.Actors.Upgrades;
 using Dcron.Api;
 using Dcron.Api.Dkron;
@@ -167,15 +168,25 @@ internal static class NodeHost
             .AddSingleton<FirstStartCrontabImporter>()
             .AddSingleton<Readiness>()
             .AddHostedService<ReadinessNotifier>();
-        if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler))
-            builder.Services.AddSingleton(services => new StoreHealth(() =>
-                EtcdStatus.FromHealth(
-                    EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth,
+        if (config.HasRole(NodeRoles.Scheduler))
+            builder.Services.AddSingleton(services => CreateStoreHealth(config, services));
+    }
+
+    private static StoreHealth CreateStoreHealth(NodeConfig config, IServiceProvider services)
+    {
+        var files = SqliteFolder.CreateHealthCheck(config.Storage);
+        return new(() =>
+        {
+            var system = services.GetRequiredService<ActorSystem>();
+            if (StoreMemory.For(system).Refusal is { } refusal)
+                return refusal;
+            return config.Etcd is null
+                ? files?.LatestStatus
+                : EtcdStatus.FromHealth(
+                    EtcdPersistence.Get(system).LatestHealth,
                     config.Etcd.ManagedSettings?.KnownEtcdMembers
-                )
-            ));
-        else if (SqliteFolder.CreateHealthCheck(config.Storage) is { } files)
-            builder.Services.AddSingleton(files);
+                );
+        });
     }
 
     private static void ConfigureAkka(
@@ -190,6 +201,7 @@ internal static class NodeHost
                 HoconAddMode.Prepend
             )
             .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
+            .AddHocon("akka.persistence.journal.etcd.forbid-gaps = on", HoconAddMode.Append)
             .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
             .AddSetup(new EtcdPersistenceSetup().With(EtcdStoreOptions.Section, config.Etcd?.Settings.Client ?? new()))
             .WithNodeLog(log, services)
@@ -261,6 +273,7 @@ internal static class NodeHost
                 )
                 .WithRetention()
                 .WithHealthMonitoring()
+                .WithStoreMonitor(() => JournalGapTrigger.CreateAsync(config.Storage))
                 .WithTokens()
                 .WithScheduler(settings, formats, traces, clock);
         }

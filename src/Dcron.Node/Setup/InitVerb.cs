@@ -10,7 +10,12 @@ namespace Dcron.Node.Setup;
 internal static class InitVerb
 {
     /// <param name="store">The value of <c>--store</c>, or null to use the settings.</param>
-    public static async Task RunAsync(SetupArguments call, string? store, CancellationToken cancel)
+    public static async Task RunAsync(
+        SetupArguments call,
+        string? store,
+        CancellationToken cancel,
+        bool adoptsStore = false
+    )
     {
         var draft = new NodeDraft(call);
         if (draft.FindExistingCredentials() is { } there)
@@ -41,7 +46,16 @@ internal static class InitVerb
             await StoreSetup.EnsureMemberCanRunAsync(config.Storage, grant);
         else if (config.JournalSqlStore is not { IsSqlite: true })
             await StoreCheck.CheckAccessAsync(config.Storage, cancel);
+        if (adoptsStore)
+        {
+            PrivateFile.CreateFolder(draft.DataDir);
+            await StoreOwnership.AdoptAsync(config.Storage, call.Clock, cancel);
+        }
+        else if (grant is null)
+            await StoreOwnership.CheckBeforeInitAsync(config.Storage, cancel);
         CreateCluster(call, draft, config, grant);
+        if (adoptsStore)
+            await call.Out.WriteLineAsync($"\n{StoreOwnership.AdoptionMessage}");
     }
 
     private static void CreateCluster(SetupArguments call, NodeDraft draft, NodeConfig config, string? grant)

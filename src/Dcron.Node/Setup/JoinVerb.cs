@@ -1,3 +1,4 @@
+using Dcron.Actors.Stores;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
@@ -60,6 +61,8 @@ internal static class JoinVerb
             await StoreSetup.EnsureMemberCanRunAsync(config.Storage, grant);
         var storeMessage = draft.Commit(config, answer.Issued, key, answer.StoreGrant);
         File.Delete(keyFile);
+        // The node uses the store of its new cluster from now on.
+        File.Delete(WitnessFile.GetPath(config.DataDir, config.Name));
         ReportJoined(call.Out, draft, config, answer.Issued.Cluster, storeMessage);
     }
 
@@ -200,6 +203,10 @@ internal static class JoinVerb
         else if (new SqliteFolder(draft.DataDir).UnmigratedJournalWarning is not null)
             output.WriteLine(
                 "The jobs in that directory's journal.db are not part of the cluster: the file is kept, but they no longer run."
+            );
+        if (config.HasRole(NodeRoles.Executor))
+            output.WriteLine(
+                "Jobs without target tags will also run here. Install their programs and secrets before you start the node."
             );
         draft.WarnAboutKeyAccess(config);
         output.WriteLine($"\nNext:\n  Start the node:  {draft.StartCommand}");

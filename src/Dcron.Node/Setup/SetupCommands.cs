@@ -28,6 +28,10 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
             Description = "Storage backend; etcd runs an etcd managed by dcrond. Default: sqlite",
         };
         store.AcceptOnlyFromAmong("sqlite", "etcd", "postgresql");
+        var adopt = new Option<bool>("--adopt-store")
+        {
+            Description = "Use a copy of another cluster's store, with its jobs paused and its alerts silenced",
+        };
         var command = new Command(
             "init",
             "Set up the first node of a cluster: certificate authority (CA), certificate, settings and an administrator token"
@@ -36,8 +40,11 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
             addressOption,
             nodeNameOption,
             store,
+            adopt,
         };
-        return WithAction(command, (call, parsed, cancel) => InitVerb.RunAsync(call, parsed.GetValue(store), cancel));
+        return WithAction(command, (call, parsed, cancel) =>
+            InitVerb.RunAsync(call, parsed.GetValue(store), cancel, parsed.GetValue(adopt))
+        );
     }
 
     public Command CreateJoinCommand()

@@ -67,6 +67,17 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 MarkRestoredAsync
             ),
             WithAction(
+                new(
+                    "adopt",
+                    "Let this stopped node use a copy of another cluster's store, with its jobs paused and its alerts silenced"
+                ),
+                AdoptAsync
+            ),
+            WithAction(
+                new("reset-alerts", "Set damaged alert state aside, including the silences. The nodes may be running"),
+                ResetAlertsAsync
+            ),
+            WithAction(
                 new("reset-history", "Set a stopped node's damaged SQLite history aside. Jobs are kept"),
                 ResetHistoryAsync
             ),
@@ -158,6 +169,21 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         var message = $"{restore.Description}\nStart {config.Name} before the other scheduler nodes.";
         return GetOutputWriter(parsed).WriteLineAsync(message.AsMemory(), cancel);
     }
+
+    private async Task AdoptAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
+    {
+        await StoreOwnership.AdoptAsync(config.Storage, clock, cancel);
+        GetOutputWriter(parsed)
+            .WriteLine($"{StoreOwnership.AdoptionMessage}\nStart {config.Name} before the other scheduler nodes.");
+    }
+
+    private async Task ResetAlertsAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel) =>
+        GetOutputWriter(parsed)
+            .WriteLine(
+                await AlertStateReset.RunAsync(config.Storage, clock.GetUtcNow(), cancel)
+                    ? "The alert state was set aside, and alerting resumes by itself. Add your silences again."
+                    : "The alert state is readable; nothing was changed."
+            );
 
     private Task ResetHistoryAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
     {

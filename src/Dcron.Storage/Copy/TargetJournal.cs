@@ -48,6 +48,9 @@ internal sealed class TargetJournal : IAsyncDisposable
         akka.persistence.etcd.compaction.interval = off
         """;
 
+    private static readonly Config ExistingTablesConfig =
+        "akka.persistence { journal.sql.auto-initialize = off, snapshot-store.sql.auto-initialize = off }";
+
     private readonly Channel<object> replies = Channel.CreateUnbounded<object>();
     private readonly ActorSystem system;
     private readonly IActorRef journal,
@@ -55,9 +58,10 @@ internal sealed class TargetJournal : IAsyncDisposable
         replyListener;
     private readonly NpgsqlDataSource? database;
 
-    public TargetJournal(StorageOptions config)
+    public TargetJournal(StorageOptions config, bool createsTables = true)
     {
         var hocon = PersistenceOnlyConfig
+            .WithFallback(createsTables ? Config.Empty : ExistingTablesConfig)
             .WithFallback(config.Hocon)
             .WithFallback(SqlPersistence.DefaultConfiguration)
             .WithFallback(EtcdPersistence.DefaultConfiguration);
@@ -67,7 +71,7 @@ internal sealed class TargetJournal : IAsyncDisposable
         journal = plugins.JournalFor("");
         snapshotStore = plugins.SnapshotStoreFor("");
         replyListener = system.ActorOf(Props.Create(() => new Listener(replies.Writer)));
-        database = config.SqlJournal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
+        database = createsTables && config.SqlJournal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
     }
 
     /// <param name="events">Events of a single stream.</param>
@@ -110,6 +114,25 @@ internal sealed class TargetJournal : IAsyncDisposable
         for (; answer is ReplayedMessage replayed; answer = await ReceiveReplyAsync(cancel))
             events.Add(replayed.Persistent);
         return (events, ((RecoverySuccess)answer).HighestSequenceNr);
+    }
+
+    /// <summary>The decoded latest snapshot of a stream, followed by the entries since.</summary>
+    public async Task<List<object>> ReadStateAsync(string id, CancellationToken cancel)
+    {
+        var snapshot = await LoadSnapshotAsync(id, long.MaxValue, cancel);
+        var (events, _) = await ReadEventsAsync(id, (snapshot?.Metadata.SequenceNr ?? 0) + 1, long.MaxValue, cancel);
+        var serializer = new DcronSerializer((ExtendedActorSystem)system);
+        var stored = events.Select(e => e.Payload).Prepend(snapshot?.Snapshot).OfType<RawPayload>();
+        return [.. stored.Select(raw => serializer.FromBinary(raw.Bytes, raw.Manifest))];
+    }
+
+    /// <summary>Saves a snapshot after the stream's last entry, so that no recovery reads the older data.</summary>
+    public async Task ReplaceStateAsync(string id, object state, DateTimeOffset now, CancellationToken cancel)
+    {
+        var (_, highest) = await ReadEventsAsync(id, 0, 0, cancel);
+        var serializer = new DcronSerializer((ExtendedActorSystem)system);
+        var raw = new RawPayload(serializer.Manifest(state), serializer.ToBinary(state));
+        await SaveSnapshotAsync(new(new(id, highest, now.UtcDateTime), raw), cancel);
     }
 
     public Task SaveSnapshotAsync(SelectedSnapshot snapshot, CancellationToken cancel) =>

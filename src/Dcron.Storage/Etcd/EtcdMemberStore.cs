@@ -50,10 +50,9 @@ internal sealed class EtcdMemberStore : IMemberStore
         var found = answers[0].Kvs.SingleOrDefault();
         var read = found is null ? null : StoredMemberList.Deserialize(found.Value.ToStringUtf8());
         lastReadVersion = new TableVersion(read?.Number ?? 0, found?.ModRevision ?? 0);
-        var taken = own is null ? 0 : answers[1].Kvs.Single(b => b.Key == GetHeartbeatKey(own.Node.Name)).Version;
         var isNew = read is null && answers[2].Count == 0;
         var heartbeats = answers[1].Kvs.Select(b => StoredMemberList.DeserializeHeartbeat(b.Value.ToStringUtf8()));
-        return new StoredMembers(read, [.. heartbeats], isNew, taken);
+        return new StoredMembers(read, [.. heartbeats], isNew);
     }
 
     public async Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel)

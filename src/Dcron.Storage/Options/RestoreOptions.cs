@@ -1,9 +1,10 @@
 using Dcron.Actors.Settings;
+using Dcron.Core.Stores;
 
 namespace Dcron.Storage.Options;
 
 /// <summary>How the cluster resumes after its store was restored to an earlier state.</summary>
-public sealed record RestoreOptions(bool CatchUpMissedRuns = false, bool StartPaused = false)
+public sealed record RestoreOptions(bool CatchUpMissedRuns = false, bool StartPaused = false, bool Adopt = false)
 {
     public string Description
     {
@@ -11,7 +12,7 @@ public sealed record RestoreOptions(bool CatchUpMissedRuns = false, bool StartPa
         {
             var missedRuns = CatchUpMissedRuns
                 ? "Due times missing from the restored store will follow each job's misfire policy, even if they already ran."
-                : "At-most-once jobs will skip due times missing from the restored store; use 'dcron job backfill' to run them.";
+                : "At-most-once jobs will skip due times missing from the restored store. They may have run, so check before you use 'dcron job backfill'.";
             var resumption = StartPaused
                 ? "All jobs stay paused until you run 'dcron cluster resume'."
                 : "Jobs will run as soon as the node starts, unless you add --paused.";
@@ -32,6 +33,6 @@ public sealed record RestoreOptions(bool CatchUpMissedRuns = false, bool StartPa
                 NodeExitCode.ConfigurationError,
                 $"{config.DataDir} is not the data directory of a scheduler node. Check --data-dir."
             );
-        file.Write(new RollbackNotice(now, CatchUpMissedRuns, StartPaused));
+        file.Write(new RollbackNotice(now, CatchUpMissedRuns, StartPaused, Adopt));
     }
 }

@@ -77,7 +77,8 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
     {
         await using var connection = await dataSource.OpenConnectionAsync(cancel);
         // The heartbeat has its own transaction, so that other nodes can see it before this node reads the table.
-        var taken = own is null ? 0 : await WriteHeartbeatAsync(connection, own, cancel);
+        if (own is not null)
+            await WriteHeartbeatAsync(connection, own, cancel);
         await using var batch = new NpgsqlBatch(connection);
         batch.BatchCommands.Add(CreateBatchCommand("SELECT list FROM dcron_cluster"));
         batch.BatchCommands.Add(CreateBatchCommand("SELECT beat FROM dcron_beats"));
@@ -88,7 +89,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         await rows.ReadAsync(cancel);
         var isNew = lists.Count == 0 && rows.GetBoolean(0);
         var table = lists is [var list] ? StoredMemberList.Deserialize(list) : null;
-        return new StoredMembers(table, [.. beats.Select(StoredMemberList.DeserializeHeartbeat)], isNew, taken);
+        return new StoredMembers(table, [.. beats.Select(StoredMemberList.DeserializeHeartbeat)], isNew);
     }
 
     private static async Task<long> WriteHeartbeatAsync(

@@ -1,3 +1,4 @@
+using Dcron.Actors.Stores;
 using Dcron.Core.Health;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
@@ -19,7 +20,7 @@ public sealed class SqliteFolder(string dataDir)
     private string LostJournalMarkerFile { get; } = Path.Combine(dataDir, "journal.db.lost");
 
     // An empty file does not count: SQLite creates one when a running node reconnects to a deleted journal.
-    private bool HasJournal => new FileInfo(JournalFile) is { Exists: true, Length: > 0 };
+    internal bool HasJournal => new FileInfo(JournalFile) is { Exists: true, Length: > 0 };
 
     public string? MigrationTarget =>
         File.Exists(MigratedMarkerFile) && File.Exists(JournalFile)
@@ -48,10 +49,12 @@ public sealed class SqliteFolder(string dataDir)
         );
     }
 
-    /// <summary>Call before the journal is created. A history without a journal is the only evidence that the node had
-    /// jobs.</summary>
+    /// <summary>Call before the journal is created. A node that last ran an earlier release has no witness, so a history
+    /// without a journal is the only evidence that it had jobs.</summary>
     public static void MarkIfJournalLost(StorageOptions config)
     {
+        if (WitnessFile.Read(WitnessFile.GetPath(config.DataDir, config.NodeName)) is not null)
+            return;
         var folder = new SqliteFolder(config.DataDir);
         if (IsUsedBy(config) && !folder.HasJournal && File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName)))
             PrivateFile.CreateIfMissing(folder.LostJournalMarkerFile);

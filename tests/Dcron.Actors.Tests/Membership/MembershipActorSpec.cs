@@ -21,9 +21,6 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
 {
     private readonly ActorSystem other = ActorSystem.Create("members", Settings("b"));
     private readonly InMemoryMemberStore store = new();
-    private readonly RollbackFile rollback = new(
-        Path.Combine(Path.GetTempPath(), $"dcron-{Guid.NewGuid():n}.rollback")
-    );
 
     [Fact]
     public async Task Founds_a_cluster_that_others_join_and_deregisters_on_leaving()
@@ -72,7 +69,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     }
 
     [Fact]
-    public async Task Records_a_store_rollback_and_names_it_as_the_cause_of_the_shutdown()
+    public async Task Names_a_reverted_table_as_the_cause_of_the_shutdown()
     {
         var cause = ShutdownCause.For(Sys);
         await StartAsync();
@@ -81,7 +78,6 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
 
         await Until.TrueAsync("the node downs itself", () => cause.Reason is not null);
         Assert.StartsWith("the store has reverted to an older state", cause.Reason, StringComparison.Ordinal);
-        Assert.True(rollback.Read() is { CatchUp: false, Paused: false });
     }
 
     // An API-only node, for example, has no store access.
@@ -114,7 +110,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     protected override void AfterAll()
     {
         Shutdown(other);
-        File.Delete(rollback.Path);
+
         base.AfterAll();
     }
 
@@ -150,7 +146,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         );
         var coordinator = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
         var stableAfter = TimeSpan.FromSeconds(2);
-        var effects = new MembershipEffects(Sys, trust: null, rollback, TimeProvider.System);
+        var effects = new MembershipEffects(Sys, trust: null);
         var membership = Sys.ActorOf(
             Props.Create(() =>
                 new MembershipActor(

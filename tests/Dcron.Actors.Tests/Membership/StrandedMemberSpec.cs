@@ -94,7 +94,7 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
         var address = Cluster.Get(node).SelfUniqueAddress;
         var self = new ListedNode(new Incarnation(address.Uid), name, ClusterMembers.AddressOf(address.Address));
         var coordinator = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
-        var effects = new MembershipEffects(node, trust: null, rollbackFile: null, TimeProvider.System);
+        var effects = new MembershipEffects(node, trust: null);
         node.ActorOf(
             Props.Create(() =>
                 new MembershipActor(

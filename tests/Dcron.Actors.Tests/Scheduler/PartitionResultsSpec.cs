@@ -228,4 +228,18 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
 
         Assert.Equal(AttemptIdFor("a", "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
     }
+
+    [Fact]
+    public async Task Does_not_move_an_attempt_that_was_due_by_the_clock_of_a_lost_node()
+    {
+        var partition = await StartAsync();
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        ConnectNode2(partition);
+        Options.ClockLeads.Record(N1.Incarnation, armed.StartAt - Clock.GetUtcNow());
+
+        partition.Tell(new NodeGone(N1.Incarnation));
+
+        var open = Assert.Single((await FindAsync(partition, "a"))!.OpenExecutions);
+        Assert.Equal(armed.Id, Assert.Single(open.Attempts).Id);
+    }
 }

@@ -1,15 +1,16 @@
-using Dcron.Actors.Protocol;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Stores;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
 public sealed class PartitionStoreCheckSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    // A partition restarts automatically after a store failover, and may recover from a stale replica.
     [Fact]
-    public async Task A_recovered_partition_decides_nothing_until_the_node_has_checked_the_store()
+    public async Task A_recovered_partition_decides_nothing_until_the_executors_have_vouched_for_the_store()
     {
-        Settings = Settings with { UsesMembershipTable = true };
+        var memory = StoreMemory.For(Sys);
+        memory.Guard = new(memory, new("store", 0, 1, DateTimeOffset.UnixEpoch), _ => { });
         var partition = await StartAsync();
 
         var asker = SendCommand(partition, new JobCommand.Put(Job("a")));
@@ -17,7 +18,8 @@ public sealed class PartitionStoreCheckSpec(ITestOutputHelper output) : Partitio
         Assert.Empty(Events);
         await AssertNoMessageAsync(asker);
 
-        partition.Tell(new MembershipVerified(null), TestActor);
+        memory.Guard.StopWaitingForNodes();
+        partition.Tell(Wake.Instance, TestActor);
         await asker.ExpectMsgAsync<JobReply.Accepted>(cancellationToken: TestContext.Current.CancellationToken);
     }
 }

@@ -47,6 +47,7 @@ public abstract class SingleNodeTest : TestKit
             NodeName = "n1",
             ArmAhead = TimeSpan.FromSeconds(2),
             PartitionCount = 3,
+            WitnessTimeout = TimeSpan.Zero,
             NoEligibleNodeGrace = TimeSpan.FromDays(1),
         };
     private protected PartitionOptions Options { get; set; } = new();

@@ -36,10 +36,11 @@ internal sealed class SimulatedScheduler
         List<PauseRules> pauses,
         DependencyGraph dependencies,
         DateTimeOffset now,
-        FormatGate? formats = null
+        FormatGate? formats = null,
+        StoreRollback? rollback = null
     )
     {
-        Partition = new(Settings, Log, options: new PartitionOptions(formats));
+        Partition = new(Settings, Log, options: new PartitionOptions(formats, Rollback: rollback));
         Term = term;
         this.journal = journal;
         this.calendars = calendars;

@@ -4,6 +4,7 @@ using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
+using Dcron.Core.Stores;
 using static Dcron.Actors.Tests.Wire.SampleValues;
 using Drain = Dcron.Core.Nodes.Drain;
 
@@ -19,6 +20,34 @@ internal static class OperationSamples
         [
             ("nl", new Drains(3, [NodeDrain])),
             ("nd", new DrainNode("node-1", "new disk", "ada")),
+            ("sta", new AcceptStore()),
+            ("str", new StoreAccepted("rolled back")),
+            (
+                "stw",
+                new StoreWitness("s", 2, 3, DateTimeOffset.UnixEpoch.AddDays(1))
+                {
+                    At = DateTimeOffset.UnixEpoch.AddDays(2),
+                    Positions = [new("partition-1", 7)],
+                    Changes = [new("partition-1", 6, "pause payroll")],
+                }
+            ),
+            (
+                "tb.store",
+                new TermBegan(3, "n1", DateTimeOffset.UnixEpoch)
+                {
+                    Store = new("s", "c1", 2)
+                    {
+                        Incident = new(StoreIncident.RolledBack, DateTimeOffset.UnixEpoch.AddDays(2))
+                        {
+                            From = DateTimeOffset.UnixEpoch.AddDays(1),
+                            Through = DateTimeOffset.UnixEpoch.AddDays(3),
+                            IsRepeated = true,
+                            Jobs = ["payroll"],
+                            LostChanges = ["pause payroll"],
+                        },
+                    },
+                }
+            ),
             ("nu", new UndrainNode("node-1")),
             ("na", new DrainAnswer(JobChange.Created, NodeDrain)),
             ("na.none", new DrainAnswer(JobChange.None, null)),

@@ -291,19 +291,6 @@ public sealed class MembershipCoordinatorSpec
         );
     }
 
-    [Theory]
-    [InlineData(3, false)] // a crash of the store
-    [InlineData(20, true)]
-    public void Stops_when_lost_heartbeats_reveal_a_restored_store(int lostBeats, bool ends)
-    {
-        var story = new MembershipStory(A) { Table = TableWith(A), Gossip = GossipWith(A) };
-        Assert.Null(story.RunUntilStep(10));
-
-        story.OwnHeartbeatCount -= lostBeats;
-
-        Assert.Equal(ends, story.RunUntilStep(1)?.Step is MembershipStep.StopProcess { StoreRolledBack: true });
-    }
-
     [Fact]
     public void Refuses_the_store_of_a_cluster_with_another_name()
     {

@@ -29,8 +29,6 @@ internal sealed class MembershipStory
 
     public MemberList? Table { get; set; }
 
-    public long OwnHeartbeatCount { get; set; }
-
     public GossipView Gossip { get; set; } = GossipView.None;
 
     /// <summary>Whether a scheduler has used the store before, even if it has no membership table.</summary>
@@ -102,14 +100,7 @@ internal sealed class MembershipStory
         Coordinator.RecordGossip(Gossip, now);
         var stored = heartbeats.Select(b => new StoreHeartbeat(b.Key, b.Value.Count, b.Value.Belongs));
         Coordinator.RecordObservation(
-            new MembershipObservation(
-                Table,
-                [.. stored],
-                now,
-                TimeSpan.Zero,
-                Table is null && !HasTerms,
-                ++OwnHeartbeatCount
-            )
+            new MembershipObservation(Table, [.. stored], now, TimeSpan.Zero, Table is null && !HasTerms)
         );
         var steps = Coordinator.DecideNextSteps(now, Noon + (now - startTime));
         foreach (var write in steps.OfType<MembershipStep.Write>())

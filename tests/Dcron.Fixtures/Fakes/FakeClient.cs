@@ -442,6 +442,8 @@ internal sealed class FakeClient : IDcronClient
             );
         });
 
+    public Task<StoreAccepted> AcceptStoreAsync(CancellationToken cancel) => RespondAsync(() => new StoreAccepted(""));
+
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
         RespondAsync(() =>
         {

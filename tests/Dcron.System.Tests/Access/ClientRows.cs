@@ -128,6 +128,7 @@ internal static class ClientRows
         Row(EditorsOfAll, c => c.SendAsync(new CalendarCommand.Delete(CalendarId.Parse("none")), None)),
         Row(Administrators, c => c.DrainNodeAsync(new DrainNode("none", "", ""), None)),
         Row(Administrators, c => c.UndrainNodeAsync("none", None)),
+        Row(Administrators, c => c.AcceptStoreAsync(None)),
         Row(Administrators, c => c.RequestNodeLeaveAsync("none", rejoin: false, "", None)),
         Row(Administrators, c => c.DownNodesAsync([], "", None)),
     ];

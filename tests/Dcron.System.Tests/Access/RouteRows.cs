@@ -215,6 +215,7 @@ internal static class RouteRows
         new(Administrators, "POST /api/cluster/down-unreachable"),
         new(Administrators, "POST /api/cluster/handover"),
         new(Administrators, "POST /api/cluster/reset-clock"),
+        new(Administrators, "POST /api/cluster/accept-store"),
         new(Administrators, "POST /api/invitations"),
         new(Administrators, "POST /api/nodes/{name}/revoke"),
         new(Administrators, "POST /api/authority/rotate"),

@@ -217,10 +217,13 @@ public sealed class StartupFaultsSpec : IAsyncDisposable
         const string last = "ordering = (SELECT max(ordering) FROM journal WHERE persistence_id = 'alerts')";
         await RestartAsync(() => EditJournal($"UPDATE journal SET message = x'ffffff' WHERE {last}"));
         await UntilAlertAsync("store-trouble", "journal stream");
-        Assert.Matches("state +fail +The journal stream 'alerts' failed", (await DcronAsync("doctor")).Out);
+        Assert.Matches(
+            "state +fail +Cannot read the journal stream 'alerts'.*reset-alerts",
+            (await DcronAsync("doctor")).Out
+        );
         await UntilConsecutiveRunsAsync(AllJobs);
 
-        EditJournal($"DELETE FROM journal WHERE {last}");
+        Assert.Equal(0, await RunStoreCommandAsync("reset-alerts"));
         await AssertResolvedAsync("store-trouble", "journal stream");
 
         void EditJournal(string sql)
@@ -255,6 +258,15 @@ public sealed class StartupFaultsSpec : IAsyncDisposable
             (await DcronAsync("status")).Out.Contains("earlier jobs are gone", StringComparison.Ordinal)
         );
         Assert.DoesNotContain(webhook.Received, body => body.Contains("recovered", StringComparison.Ordinal));
+        Assert.Equal(0, (await DcronAsync("store accept")).ExitCode);
+        await UntilAlertAsync("recovered", "store-trouble");
+
+        // A node of an earlier release has left no witness.
+        await RestartAsync(() =>
+            Array.ForEach([$"{DataDirectory}/journal.db", .. Directory.GetFiles(DataDirectory, "*.store")], File.Delete)
+        );
+        alerts.Clear();
+        await UntilAlertAsync("store-trouble", "journal.db.lost");
         File.Delete($"{DataDirectory}/journal.db.lost");
         await UntilAlertAsync("recovered", "store-trouble");
     }

@@ -87,7 +87,6 @@ public abstract class MemberStoreSpec
             [new StoreHeartbeat(A, 2, true), new StoreHeartbeat(B, 7, true)],
             seen.Heartbeats.OrderBy(b => b.Node.Name, StringComparer.Ordinal)
         );
-        Assert.Equal(2, seen.OwnHeartbeatCount);
 
         Assert.True(await store.TryReplaceAsync(Founded, [B.Name], Cancel));
         Assert.Equal([new StoreHeartbeat(A, 2, true)], (await store.HeartbeatAndReadAsync(null, Cancel)).Heartbeats);
@@ -152,7 +151,7 @@ public sealed class PostgreSqlMemberStoreSpec(SharedPostgres postgres) : MemberS
         await using var command = source.CreateCommand("ALTER TABLE dcron_beats DROP COLUMN taken");
         await command.ExecuteNonQueryAsync(cancel);
 
-        Assert.Equal(2, (await store.HeartbeatAndReadAsync(own, cancel)).OwnHeartbeatCount);
+        Assert.Equal([own], (await store.HeartbeatAndReadAsync(own, cancel)).Heartbeats);
     }
 
     protected override async Task<IMemberStore> OpenAsync()

@@ -44,7 +44,15 @@ internal sealed class GatewayActor : UntypedActor
         var actor = Self;
         ownIncarnation = new Incarnation(cluster.SelfUniqueAddress.Uid);
         trustRelay = new TrustRelay(dependencies.Trust, dependencies.Scheduler);
-        leaseResponder = new LeaseResponder(ownIncarnation, replica, dependencies.Membership, log, clock, boot);
+        leaseResponder = new LeaseResponder(
+            ownIncarnation,
+            replica,
+            dependencies.Membership,
+            ClockLeads.For(Context.System),
+            log,
+            clock,
+            boot
+        );
         var refusalLog = new RefusalLog(log, clock);
         relay = new MessageRelay(Context.System, actor, dependencies.History, replica, refusalLog);
         connections = new ExecutorConnections(

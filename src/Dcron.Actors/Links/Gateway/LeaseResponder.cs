@@ -10,6 +10,7 @@ internal sealed class LeaseResponder(
     Incarnation ownIncarnation,
     RegistryReplica replica,
     IActorRef? membership,
+    ClockLeads clockLeads,
     ILoggingAdapter log,
     TimeProvider clock,
     IBootClock bootClock
@@ -37,6 +38,7 @@ internal sealed class LeaseResponder(
             log.Warning("Node {0}: {1}.", request.Node, NodeView.FormatClockWarning(offset));
         caller.LastLeaseRequest = request;
         caller.ClockOffset = offset;
+        clockLeads.Record(request.From, offset);
         var verdictAgeMs = bootClock.ElapsedMilliseconds - lastMembershipCheck?.RequestBootClockMs;
         if (membership is null || verdictAgeMs < MembershipCacheMilliseconds)
             SendLeaseResponse(caller);

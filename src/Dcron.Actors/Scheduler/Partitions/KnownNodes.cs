@@ -20,6 +20,9 @@ internal sealed class KnownNodes
     /// <summary>A live view of the nodes that can accept new work, sorted by name.</summary>
     public IReadOnlyList<NodeInfo> EligibleNodes => eligibleNodes;
 
+    /// <summary>The latest durable entry, which the executors witness with their orders.</summary>
+    public StreamPosition? JournalPosition { get; set; }
+
     public void ExpectLedgersFrom(IEnumerable<Incarnation> processes) =>
         processesWithoutLedger = [.. processes.Where(process => !entriesByProcess.ContainsKey(process))];
 
@@ -188,7 +191,7 @@ internal sealed class KnownNodes
         {
             if (entry.PendingOrders.Count == 0)
                 continue;
-            entry.Link.Tell(new SendOrders(entry.SessionNumber, [.. entry.PendingOrders]), self);
+            entry.Link.Tell(new SendOrders(entry.SessionNumber, [.. entry.PendingOrders], JournalPosition), self);
             entry.PendingOrders.Clear();
         }
 

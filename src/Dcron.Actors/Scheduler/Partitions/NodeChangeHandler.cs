@@ -223,7 +223,8 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
                 AttemptResultRules.HandleNodeGone(
                     d,
                     gone.Process,
-                    gone.StoppedNoLaterThan,
+                    gone.StoppedNoLaterThan
+                        ?? round.Now + Instants.MaxClockSkew + partition.Options.ClockLeads.Get(gone.Process),
                     partition.Adoption.GetInDoubtPolicy(gone.Process)
                 )
             );

@@ -31,7 +31,6 @@ internal sealed class PartitionActor : JournaledActor
     private readonly IActorRef scheduler;
     private readonly ICanTell history;
     private readonly IActorRef pubSubMediator;
-    private readonly TimeProvider clock;
     private readonly Partition partition;
     private readonly SnapshotTrigger snapshotTrigger;
     private readonly WakeTimer timer;
@@ -43,13 +42,12 @@ internal sealed class PartitionActor : JournaledActor
     private TimeSpan? lastWriteDuration;
     private bool hasEnteredTerm;
     private bool hasReceivedDependents;
-    private bool isAwaitingMembershipCheck;
     private bool isAwaitingPauseRules;
     private bool isRoundRequested;
     private DateTimeOffset? resendRevocationsAt;
-    private (long Through, bool HasGap) replayProgress;
-    private long lastSnapshotSequenceNr;
     private bool hasRequestedNodeLoads;
+    private bool hasReportedAffectedJobs;
+    private DateTimeOffset lastRecoveredEventAt;
 
     public PartitionActor(
         int index,
@@ -61,7 +59,7 @@ internal sealed class PartitionActor : JournaledActor
         IActorRef mediator,
         TimeProvider clock
     )
-        : base(FindingCode.JournalDown)
+        : base(term, FindingCode.JournalDown, clock)
     {
         isFirstStart = Interlocked.Increment(ref options.StartCount.Value) == 1;
         this.index = index;
@@ -69,9 +67,7 @@ internal sealed class PartitionActor : JournaledActor
         this.scheduler = scheduler;
         this.history = history;
         pubSubMediator = mediator;
-        this.clock = clock;
         partition = new Partition(settings, Context.GetLogger(), index, options);
-        isAwaitingMembershipCheck = settings.UsesMembershipTable;
         isAwaitingPauseRules = options.StartsPaused;
         snapshotTrigger = new SnapshotTrigger(partition);
         timer = new WakeTimer(clock, Self);
@@ -89,81 +85,53 @@ internal sealed class PartitionActor : JournaledActor
         base.PostStop();
     }
 
-    protected override void OnRecover(object message)
+    protected override bool TryApplyStoredEntry(object entry)
     {
-        // A jump in sequence numbers before a TermEntered is no gap: the journal may have discarded the old writer's
-        // entries.
-        var followsGap = message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayProgress.Through + 1;
-        replayProgress = (LastSequenceNr, replayProgress.HasGap || followsGap);
-        switch (message)
+        switch (entry)
         {
-            // Recovery from a later term's snapshot skips that term's TermEntered, so check the term here too.
-            case SnapshotOffer { Snapshot: PartitionSnapshot { Term: var taken } } when taken > term:
-                throw CreateTermEndedError(taken);
-            case SnapshotOffer { Snapshot: PartitionSnapshot snapshot } offer:
+            case PartitionSnapshot snapshot:
                 partition.Recover(snapshot);
-                lastSnapshotSequenceNr = offer.Metadata.SequenceNr;
-                break;
-            case PartitionEvents entry:
-                partition.Recover(entry, replayProgress.HasGap);
-                snapshotTrigger.RecordEntry(entry);
-                break;
-            case CalendarEntry entry:
-                partition.Recover(entry);
-                snapshotTrigger.RecordEntry(entry);
-                break;
+                return true;
+            case PartitionEvents events:
+                partition.Recover(events, FollowsGap);
+                snapshotTrigger.RecordEntry(events);
+                if (events.Events is [.., var last])
+                    lastRecoveredEventAt = last.At;
+                return true;
+            case CalendarEntry calendars:
+                partition.Recover(calendars);
+                snapshotTrigger.RecordEntry(calendars);
+                return true;
             case PauseRules rules:
                 partition.PauseRules = rules;
-                break;
-            case TermEntered entered when entered.Term > term:
-                throw CreateTermEndedError(entered.Term);
-            case TermEntered:
-                break;
-            case RecoveryCompleted:
-                // After a store failover, the recovered state may be stale although the node has not noticed the
-                // rollback yet.
-                if (isAwaitingMembershipCheck)
-                    Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership(), Self);
-                EnterTerm();
-                break;
+                return true;
             default:
-                throw new InvalidOperationException(
-                    $"Partition {index}: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?"
-                );
+                return false;
         }
     }
 
-    private InvalidOperationException CreateTermEndedError(long next) =>
-        new($"Partition {index} belongs to term {next}; this scheduler's term {term} has ended.");
-
-    // The first write of a term fences the old scheduler, whose next write finds its sequence number taken.
-    private void EnterTerm() => Persist(new TermEntered(term), _ =>
-        {
-            hasEnteredTerm = true;
-            ReportStreamState(null);
-            partition.StartSequenceNr = LastSequenceNr;
-            partition.BeginTerm(clock.Now());
-            if (partition.SlotState.HasLimitsOrUsage)
-                scheduler.Tell(BuildSlotReport());
-            scheduler.Tell(
-                new PartitionUp(index)
-                {
-                    ParentsByJob = partition.Dependencies.ParentsByJob,
-                    IsFirstStart = isFirstStart,
-                }
-            );
-            RequestRound();
-        });
+    protected override void OnRecovered()
+    {
+        hasEnteredTerm = true;
+        partition.StartSequenceNr = LastSequenceNr;
+        partition.BeginTerm(Clock.Now());
+        if (partition.SlotState.HasLimitsOrUsage)
+            scheduler.Tell(BuildSlotReport());
+        scheduler.Tell(
+            new PartitionUp(index) { ParentsByJob = partition.Dependencies.ParentsByJob, IsFirstStart = isFirstStart }
+        );
+        RequestRound();
+    }
 
     private SlotsReported BuildSlotReport()
     {
-        var context = partition.CreatePlanningContext(clock.Now());
+        var context = partition.CreatePlanningContext(Clock.Now());
         var slots = partition.SlotState;
         var usage = partition.Jobs.AllJobs.Select(j => slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>();
         return new SlotsReported(index, partition.StartSequenceNr, 0, [.. usage]) { Limits = slots.Limits };
     }
 
-    protected override void OnCommand(object message)
+    protected override void OnMessage(object message)
     {
         switch (message)
         {
@@ -173,17 +141,13 @@ internal sealed class PartitionActor : JournaledActor
             case DependentsKnown m:
                 OnDependentsKnown(m);
                 break;
-            case MembershipVerified:
-                isAwaitingMembershipCheck = false;
-                RequestRound();
-                break;
             case ApplyPauses m when isAwaitingPauseRules:
                 isAwaitingPauseRules = false;
                 inbox.Insert(0, m);
                 RequestRound();
                 break;
             case ProjectionSubscribed m:
-                partition.JobFeed.Subscribe(m, clock.Now());
+                partition.JobFeed.Subscribe(m, Clock.Now());
                 RequestRound();
                 break;
             case StartRound:
@@ -206,22 +170,6 @@ internal sealed class PartitionActor : JournaledActor
                 break;
             case HistoryChecked m:
                 OnHistoryChecked(m);
-                break;
-            case SaveSnapshotSuccess m:
-                TrimJournal(m.Metadata.SequenceNr);
-                break;
-            case SaveSnapshotFailure m:
-                const string warning =
-                    "Partition {0}: could not save a snapshot; recovery will be slower until one is saved.";
-                Context.GetLogger().Warning(m.Cause, warning, index);
-                break;
-            case DeleteMessagesSuccess or DeleteSnapshotsSuccess:
-                break;
-            case DeleteMessagesFailure m:
-                Context.GetLogger().Warning(m.Cause, "Partition {0}: old events could not be deleted.", index);
-                break;
-            case DeleteSnapshotsFailure m:
-                Context.GetLogger().Warning(m.Cause, "Partition {0}: old snapshots could not be deleted.", index);
                 break;
             default:
                 inbox.Add(message);
@@ -249,7 +197,7 @@ internal sealed class PartitionActor : JournaledActor
     {
         if (answer.RecordedRange is not { } range)
             return;
-        if (!partition.ClosedExecutions.ConfirmRecorded(answer.Execution, range, clock.Now()))
+        if (!partition.ClosedExecutions.ConfirmRecorded(answer.Execution, range, Clock.Now()))
             return;
         partition.JobFeed.MarkChanged(answer.Execution.Job);
         RequestRound();
@@ -267,7 +215,8 @@ internal sealed class PartitionActor : JournaledActor
     // journal write.
     private void RequestRound()
     {
-        var isReady = hasEnteredTerm && hasReceivedDependents && !isAwaitingMembershipCheck && !isAwaitingPauseRules;
+        var isReady =
+            hasEnteredTerm && hasReceivedDependents && Guard?.AllowsPlanning != false && !isAwaitingPauseRules;
         if (!isReady || roundBeingPersisted is not null || isRoundRequested)
             return;
         isRoundRequested = true;
@@ -276,7 +225,9 @@ internal sealed class PartitionActor : JournaledActor
 
     private void RunRound()
     {
-        var now = clock.Now();
+        if (!hasReportedAffectedJobs && partition.Options.Incident is { Kind: StoreIncident.RolledBack } rollback)
+            ReportAffectedJobs(rollback);
+        var now = Clock.Now();
         var round = new PartitionRound(partition, now);
         foreach (var message in inbox)
             if (!round.TryHandleMessage(message))
@@ -308,7 +259,7 @@ internal sealed class PartitionActor : JournaledActor
         if (round.NewPauseRules is { } rules)
             entries.Add(rules);
         var left = entries.Count;
-        var began = clock.GetTimestamp();
+        var began = Clock.GetTimestamp();
         PersistAllAsync(entries, entry =>
         {
             if (entry is PartitionEvents events)
@@ -319,28 +270,28 @@ internal sealed class PartitionActor : JournaledActor
 
             if (--left > 0)
                 return;
-            lastWriteDuration = clock.Now() - now;
+            lastWriteDuration = Clock.Now() - now;
             roundBeingPersisted = null;
             writeStartedAt = null;
-            var writing = clock.GetElapsedTime(began);
-            var durable = clock.GetUtcNow();
+            var writing = Clock.GetElapsedTime(began);
+            var durable = Clock.GetUtcNow();
             JournalMeters.RecordJournalWrite(writing, round.Events.Count);
             CompleteRound(round);
             OutcomeMeters.CountOutcomes(round.Events);
             round.TraceSpans?.Emit(term, writing, durable);
             if (snapshotTrigger.TryBeginSnapshot())
-                SaveSnapshot(partition.Snapshot(term, clock.Now()).WithCompressionIfAllowed(FormatGate));
+                SaveSnapshot(partition.Snapshot(term, Clock.Now()).WithCompressionIfAllowed(FormatGate));
         });
     }
 
     // Does not answer while a journal write is stuck, so that the watchdog detects it.
     private void AnswerHeartbeat(HeartbeatPing asked)
     {
-        var now = clock.Now();
+        var now = Clock.Now();
         if (writeStartedAt is { } since && now - since > WatchdogActor.HeartbeatTimeout)
             return;
         Sender.Tell(new HeartbeatPong(asked.TargetIndex, asked.PingNumber, partition.GetNextExpectedDue(now)));
-        var journal = new JournalView(PersistenceId, LastSequenceNr, lastSnapshotSequenceNr, lastWriteDuration);
+        var journal = new JournalView(PersistenceId, LastSequenceNr, LastSnapshotSequenceNr, lastWriteDuration);
         scheduler.Tell(new JournalReported(index, journal));
     }
 
@@ -357,12 +308,13 @@ internal sealed class PartitionActor : JournaledActor
         // that depends on those messages.
         foreach (var message in round.MessagesToScheduler)
             scheduler.Tell(message);
+        partition.Nodes.JournalPosition = new(PersistenceId, LastSequenceNr);
         var updates = round.SendOrdersAndReplies(Self);
         if (round.SlotReport is { } slots)
             scheduler.Tell(slots);
         foreach (var part in MessageBudget.SplitIntoBatches(updates, MaxUpdatesPerMessage, MessageSize.Of))
             pubSubMediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch(part)));
-        var now = clock.Now();
+        var now = Clock.Now();
         foreach (var message in partition.UndeliveredParentResults.TakeMessagesToSend(partition.Jobs, now))
             scheduler.Tell(message);
         foreach (var inquiry in partition.UpstreamProbes.TakeDueProbes(partition.Jobs, now))
@@ -415,16 +367,18 @@ internal sealed class PartitionActor : JournaledActor
         scheduler.Tell(new LoadsWanted());
     }
 
-    // Keep two snapshots and the events since the older one, so that a corrupt newer snapshot loses nothing.
-    private void TrimJournal(long saved)
+    // Only the restored state shows what was pending, so this precedes the first round.
+    private void ReportAffectedJobs(StoreIncident rollback)
     {
-        if (lastSnapshotSequenceNr > 0)
-        {
-            DeleteMessages(lastSnapshotSequenceNr);
-            DeleteSnapshots(new SnapshotSelectionCriteria(lastSnapshotSequenceNr - 1));
-        }
-
-        lastSnapshotSequenceNr = saved;
+        hasReportedAffectedJobs = true;
+        var jobs = partition.Jobs.AllJobs.Where(job => partition.Quarantine.GetQuarantineReason(job.Name) is null);
+        var affected = Rollbacks.FindJobsThatMayHaveRun(jobs, partition.DependentsByParent, rollback.Through);
+        scheduler.Tell(
+            new RollbackAffects(
+                [.. affected.Take(StoreIncident.MaxJobs).Select(job => job.Value)],
+                lastRecoveredEventAt
+            )
+        );
     }
 
     private sealed class StartRound

@@ -1,3 +1,4 @@
+using Dcron.Actors.Nodes;
 using Dcron.Actors.Telemetry;
 using Dcron.Actors.Upgrades;
 
@@ -21,6 +22,11 @@ internal sealed record PartitionOptions(
     Func<bool>? ShouldReportFailures = null
 )
 {
+    /// <summary>The store's open incident at the start of the term.</summary>
+    public StoreIncident? Incident { get; init; }
+
+    public ClockLeads ClockLeads { get; init; } = new();
+
     public ReturnGraceLog ReturnGraceLog { get; init; } = new();
 
     /// <summary>For each concurrency limit, its latest and its most overdue run. All partitions share it.</summary>

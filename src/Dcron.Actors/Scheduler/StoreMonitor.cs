@@ -1,0 +1,75 @@
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Stores;
+
+namespace Dcron.Actors.Scheduler;
+
+/// <summary>Finds a store rollback while no actor writes; one child of the scheduler per term. A store loses its latest
+/// writes first, so each check reads the stream written last, and one other in rotation. It has no stored state.</summary>
+/// <param name="forbidGaps">Makes the journal fail a write that follows a gap, which reveals a rollback at once.</param>
+internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, TimeProvider clock) : UntypedActor
+{
+    private static readonly TimeSpan SharedStoreInterval = TimeSpan.FromSeconds(2),
+        LongInterval = TimeSpan.FromMinutes(1);
+
+    private readonly StoreMemory memory = StoreMemory.For(Context.System);
+    private readonly JournalReader reader = new(Context.System);
+    private readonly WakeTimer timer = new(clock, Context.Self);
+    private readonly ILoggingAdapter log = Context.GetLogger();
+    private (Task Done, long StartedAt) preparation = (Task.Run(forbidGaps), clock.GetTimestamp());
+    private bool hasWarned;
+    private int rotation;
+
+    public static SchedulerFeature CreateFeature(Func<Task> forbidGaps) => new("store", term =>
+        {
+            // SQLite does not fail over, and an idle node should not wake for it.
+            var interval = term.Settings.UsesMembershipTable ? SharedStoreInterval : LongInterval;
+            return Props.Create(() => new StoreMonitor(interval, forbidGaps, term.Clock));
+        });
+
+    protected override void PreStart() => timer.WakeAt(clock.Now() + interval);
+
+    protected override void PostStop() => timer.Dispose();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Wake:
+                RetryPreparationIfDue();
+                ReadPositions(memory.Witness!);
+                break;
+            case PositionsRead m:
+                foreach (var (stream, stored) in m.Positions)
+                    memory.Guard!.VerifyPosition(stream, m.Witness!.GetPosition(stream), stored);
+                timer.WakeAt(clock.Now() + interval);
+                break;
+            default:
+                Unhandled(message);
+                break;
+        }
+    }
+
+    // Other checks report a store that does not answer.
+    private void ReadPositions(StoreWitness seen)
+    {
+        rotation = (rotation + 1) % Math.Max(1, seen.Positions.Length);
+        var streams = seen.Positions.Where((one, i) => i == rotation || one.Stream == memory.Guard!.LastWrittenStream);
+        _ = reader
+            .ReadPositionsAsync(streams)
+            .PipeTo(Self, success: read => new PositionsRead(seen, read), failure: _ => new PositionsRead(seen, []));
+    }
+
+    private void RetryPreparationIfDue()
+    {
+        if (preparation.Done.Exception is not { } failure || clock.GetElapsedTime(preparation.StartedAt) < LongInterval)
+            return;
+        if (!hasWarned)
+            log.Warning(
+                "Cannot create the journal's trigger dcron_no_gap, so a store rollback may go unnoticed. Make this node's database role the table's owner: {0}",
+                failure.GetBaseException().Message
+            );
+        hasWarned = true;
+        preparation = (Task.Run(forbidGaps), clock.GetTimestamp());
+    }
+}

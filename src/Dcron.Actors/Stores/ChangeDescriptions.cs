@@ -1,0 +1,36 @@
+using Dcron.Actors.Protocol;
+
+namespace Dcron.Actors.Stores;
+
+/// <summary>Names the changes in a journal entry that a user would have to repeat if the entry were lost. The texts
+/// hold no values, because nodes keep them on disk.</summary>
+internal static class ChangeDescriptions
+{
+    public static IEnumerable<string> Describe(object entry) =>
+        entry switch
+        {
+            PartitionEvents x => x.Events.Select(DescribeEvent).OfType<string>(),
+            PauseRules => ["a cluster or label pause"],
+            CalendarEntry => ["a calendar"],
+            ChannelEntry => ["a notification channel"],
+            Drains => ["a node drain"],
+            AlertEntry { Silences.IsEmpty: false } => ["a silence"],
+            TokenEntry x => from token in x.Kept
+            where token.Use == TokenUse.Api && (token.RevokedAt is not null || token.LastUsedAt is null)
+            select $"{(token.RevokedAt is null ? "create" : "revoke")} token {token.Id}",
+            _ => [],
+        };
+
+    private static string? DescribeEvent(JobEvent e) =>
+        e switch
+        {
+            JobEvent.Put { Definition.Crontab: null } x => $"{(x.Revision == 1 ? "create" : "edit")} {e.Job}",
+            JobEvent.Deleted => $"delete {e.Job}",
+            JobEvent.Paused => $"pause {e.Job}",
+            JobEvent.Resumed => $"resume {e.Job}",
+            JobEvent.MarkedSucceeded => $"mark {e.Job} as succeeded",
+            JobEvent.BackfillBegan => $"backfill {e.Job} (may have run)",
+            JobEvent.ExecutionPlanned { Trigger: Trigger.Manual } => $"manual run of {e.Job} (may have run)",
+            _ => null,
+        };
+}

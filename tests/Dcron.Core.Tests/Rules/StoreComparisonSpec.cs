@@ -1,0 +1,76 @@
+using Dcron.Core.Stores;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class StoreComparisonSpec
+{
+    private static readonly StoreState Store = new("s", "", Epoch: 5);
+    private static readonly StoreWitness Seen = new("s", Epoch: 5, Term: 3, Story.Noon) { Positions = [new("p", 10)] };
+    private static readonly StoreComparison Intact = new(
+        Store,
+        3,
+        Story.Noon,
+        Seen,
+        new Dictionary<string, long> { ["p"] = 10 }
+    );
+    private static readonly StoreComparison Behind = Intact with
+    {
+        Positions = new Dictionary<string, long> { ["p"] = 9 },
+    };
+    private static readonly RollbackNotice Notice = new(Story.Noon.AddSeconds(50), CatchUp: false, Paused: false);
+
+    // The term begins at second 100. The result is the store's ID, its incident and the end of the missing window.
+    private static readonly Dictionary<string, (StoreComparison Input, string Result)> Cases = new()
+    {
+        ["intact"] = (Intact, "s"),
+        ["new node"] = (Behind with { Witness = null }, "s"),
+        ["first upgrade"] = (Intact with { Stored = null, Witness = null }, "new"),
+        ["identity dropped by an earlier release"] = (Intact with { Stored = null, LastTerm = 4 }, "s"),
+        ["loss that was recovered from"] = (Behind with { Stored = Store with { Epoch = 6 } }, "s"),
+        ["lost entry"] = (Behind, "s rolled-back 117"),
+        ["lost entry of this process"] = (Behind with { IsWitnessComplete = true }, "s rolled-back 17"),
+        ["lost term"] = (Intact with { LastTerm = 2 }, "s rolled-back 117"),
+        ["lost recovery"] = (Intact with { Stored = Store with { Epoch = 4 } }, "s rolled-back 117"),
+        ["backup from before the upgrade"] = (Behind with { Stored = null }, "s rolled-back 117"),
+        ["emptied"] = (Behind with { Stored = null, LastTerm = 0 }, "s emptied"),
+        ["marked"] = (Intact with { Witness = null, Notice = Notice }, "s 67"),
+        ["marked to catch up"] = (Behind with { Notice = Notice with { CatchUp = true } }, "s rolled-back"),
+        ["forgotten mark"] = (Behind with { Notice = new(Story.Noon.AddDays(-9), true, false) }, "s rolled-back 117"),
+        ["adopted"] = (Intact with { Witness = null, Notice = Notice with { Adopt = true } }, "new adopted 67"),
+    };
+
+    public static TheoryData<string> Names => [.. Cases.Keys];
+
+    [Theory, MemberData(nameof(Names))]
+    public void Decides_how_a_term_begins(string name)
+    {
+        var (store, rollback) = Cases[name]
+            .Input.Decide("new", "", TimeSpan.FromSeconds(15), Story.Noon.AddSeconds(100));
+
+        object?[] result = [store.Id, store.Incident?.Kind, (rollback?.Through - Story.Noon)?.TotalSeconds];
+        Assert.Equal(Cases[name].Result, string.Join(' ', result.OfType<object>()));
+    }
+
+    [Theory]
+    [InlineData("", "", null, false)]
+    [InlineData("", "", "other", true)]
+    [InlineData("", "c1", "s", false)]
+    [InlineData("c1", "c1", null, false)]
+    [InlineData("c1", "c1", "other", false)]
+    [InlineData("c1", "c2", "s", false)]
+    [InlineData("c1", "c2", null, true)]
+    [InlineData("c1", "", null, true)]
+    public void A_store_is_foreign_unless_the_certificate_or_the_witness_matches(
+        string owner,
+        string own,
+        string? witnessed,
+        bool isForeign
+    ) =>
+        Assert.Equal(
+            isForeign,
+            (Store with { Cluster = owner }).IsForeignTo(
+                own,
+                witnessed is null ? null : Seen with { Store = witnessed }
+            )
+        );
+}
