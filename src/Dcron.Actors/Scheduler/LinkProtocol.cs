@@ -15,7 +15,7 @@ internal sealed record LinkEnded(NodeGone? NodeGoneMessage);
 internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders, StreamPosition? Position = null);
 
 /// <summary>Partition to scheduler, after a store rollback: the jobs that may have run.</summary>
-internal sealed record RollbackAffects(ImmutableArray<string> Jobs, DateTimeOffset LastEventAt);
+internal sealed record RollbackAffects(ImmutableArray<string> Jobs, string Stream, DateTimeOffset LastEventAt);
 
 /// <summary>Link to partitions: the executor has sent its ledger and can accept work. Each partition gets the entries
 /// of its own jobs.</summary>

@@ -388,7 +388,7 @@ internal sealed class SchedulerActor : JournaledActor
                 AcceptIncident(Sender);
                 break;
             case RollbackAffects m:
-                SaveIncident(state.Store!.Incident?.WithAffectedJobs(m.Jobs, m.LastEventAt));
+                SaveIncident(state.Store!.Incident?.WithAffectedJobs(m.Jobs, m.Stream, m.LastEventAt));
                 break;
             case EarlierStoreReported:
                 SaveIncident(state.Store!.Incident ?? new(StoreIncident.Emptied, TermStartedAt));

@@ -1,5 +1,4 @@
 using Dcron.Actors.Wire;
-using Google.Protobuf;
 
 namespace Dcron.Actors.Stores;
 
@@ -14,6 +13,8 @@ public sealed class WitnessFile(string path, ILoggingAdapter log) : IDisposable
     private Microsoft.Win32.SafeHandles.SafeFileHandle? handle;
     private bool hasWarned;
 
+    private static WireType Format => WireTable.ByType[typeof(StoreWitness)];
+
     public static string GetPath(string dataDir, string node) => Path.Combine(dataDir, $"{node}.store");
 
     /// <summary>Null if the file is missing or invalid.</summary>
@@ -27,7 +28,7 @@ public sealed class WitnessFile(string path, ILoggingAdapter log) : IDisposable
             using var reader = new BinaryReader(file);
             var checksum = reader.ReadUInt32();
             var message = reader.ReadBytes((int)Math.Clamp(reader.ReadInt32(), 0, file.Length));
-            return GetChecksum(message) == checksum ? Wire.Proto.StoreWitness.Parser.ParseFrom(message).ToCore() : null;
+            return GetChecksum(message) == checksum ? (StoreWitness)Format.Deserialize(message) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -37,9 +38,7 @@ public sealed class WitnessFile(string path, ILoggingAdapter log) : IDisposable
 
     public void Write(StoreWitness witness)
     {
-        var message = witness.ToProto();
-        var bytes = new byte[HeaderBytes + message.CalculateSize()];
-        message.WriteTo(bytes.AsSpan(HeaderBytes));
+        byte[] bytes = [.. new byte[HeaderBytes], .. Format.Serialize(witness)];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, GetChecksum(bytes.AsSpan(HeaderBytes)));
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(ChecksumBytes), bytes.Length - HeaderBytes);
         try

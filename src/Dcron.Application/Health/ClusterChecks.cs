@@ -135,13 +135,19 @@ internal static class ClusterChecks
                 : new Finding(FindingCode.AllPaused, DescribePause(pause), remedy) { Since = pause.At };
     }
 
-    public static IEnumerable<Finding> CheckNodesAwaitingRestart(IEnumerable<AwaitedNode> nodes) =>
+    public static IEnumerable<Finding> CheckNodesAwaitingRestart(
+        IEnumerable<AwaitedNode> nodes,
+        ImmutableArray<NodeView> members
+    ) =>
         from node in nodes
         let attempts = DisplayText.Pluralize(node.AttemptCount, "attempt waits", "attempts wait")
+        let isReplaced = members.Any(one => one.Name == node.Name && one.Status == NodeStatus.Up)
         select new Finding(
             FindingCode.NodeAwaited,
-            $"{node.Name} is offline, and {attempts} for it until {Instants.Format(node.AwaitedUntil)}",
-            $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it."
+            $"{(isReplaced ? "An earlier process of " : "")}{node.Name} is offline, and {attempts} for it until {Instants.Format(node.AwaitedUntil)}",
+            isReplaced
+                ? "They are then recorded as lost."
+                : $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it."
         ).ForNodes(node.Name);
 
     public static IEnumerable<Finding> CheckStalls(ClusterView cluster)

@@ -69,7 +69,7 @@ public sealed class HealthReader(
             var all = allJobs.CurrentWithoutRefresh;
             bool Exists(JobId job) => isPartial || all.Find(job) is not null;
             var jobs = JobChecks.CheckJobs(model.Jobs, new(cluster.Members, Exists, clock.GetUtcNow()), Exists);
-            var awaited = ClusterChecks.CheckNodesAwaitingRestart(model.AwaitedNodes);
+            var awaited = ClusterChecks.CheckNodesAwaitingRestart(model.AwaitedNodes, cluster.Members);
             return JobChecks
                 .WithOkFindings([.. found, .. awaited, .. jobs], isPartial ? 0 : int.MaxValue)
                 .Skip(found.Count);

@@ -58,7 +58,7 @@ public sealed record StoreComparison(
             return (store with { Incident = new(StoreIncident.Emptied, now) }, null);
 
         var at = Instants.Earlier(notice?.At ?? now, now);
-        var lastPlannedAt = IsWitnessComplete && notice is null ? Witness!.At : at;
+        var lastPlannedAt = IsWitnessComplete && notice is null ? Instants.Earlier(Witness!.At, now) : at;
         var through = StoreRollback.Create(lastPlannedAt, armAhead).Through;
         var rollback = new StoreRollback(at, Instants.Later(through, KnownRollback?.Through ?? through));
         if (notice is { Adopt: true })
@@ -81,7 +81,11 @@ public sealed record StoreComparison(
                 At = now,
                 IsRepeated = true,
             }
-            : new StoreIncident(StoreIncident.RolledBack, now) { From = LastTermStartedAt };
+            : new StoreIncident(StoreIncident.RolledBack, now)
+            {
+                From = LastTermStartedAt,
+                Streams = [.. Positions.Where(one => one.Value < Witness!.GetPosition(one.Key)).Select(one => one.Key)],
+            };
         var lost = Witness!.GetLostChanges(Positions).Select(change => change.Text);
         return incident with { LostChanges = [.. lost.Union(incident.LostChanges).Take(2 * StoreWitness.MaxChanges)] };
     }

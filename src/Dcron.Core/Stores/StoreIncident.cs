@@ -22,17 +22,20 @@ public sealed record StoreIncident(string Kind, DateTimeOffset At)
     /// <summary>Whether it also covers an earlier rollback that nobody had accepted.</summary>
     public bool IsRepeated { get; init; }
 
+    /// <summary>The streams whose last entry predates the loss. Others may have been written after it.</summary>
+    public ImmutableArray<string> Streams { get; init; } = [];
+
     /// <summary>The jobs that may have run without a record.</summary>
     public ImmutableArray<string> Jobs { get; init; } = [];
 
     public ImmutableArray<string> LostChanges { get; init; } = [];
 
     /// <summary>Adds what one partition has found in its restored state.</summary>
-    public StoreIncident WithAffectedJobs(IEnumerable<string> jobs, DateTimeOffset lastEventAt) =>
+    public StoreIncident WithAffectedJobs(IEnumerable<string> jobs, string stream, DateTimeOffset lastEventAt) =>
         this with
         {
             Jobs = Jobs.AddRange(jobs.Except(Jobs).Take(MaxJobs - Jobs.Length).ToList()),
-            From = IsRepeated || lastEventAt >= At ? From : Instants.Later(From, lastEventAt),
+            From = !Streams.Contains(stream) || lastEventAt >= At ? From : Instants.Later(From, lastEventAt),
         };
 
     internal string DescribeRollback()

@@ -149,6 +149,8 @@ public sealed class CauseChangesSpec
                 story.Edit(job => job with { Work = new ShellWork { Command = "backup" } });
             else if (step != 'U')
                 story.Output = step == 'E' ? "no such file" : "";
+            if (step is 'M' or 'C')
+                story.Job = story.Job! with { UpdatedAt = story.Now };
             story.Reason = step == 'U' ? "exit code 1 (condition not met)" : "exit code 1";
             story.Play(
                 step switch

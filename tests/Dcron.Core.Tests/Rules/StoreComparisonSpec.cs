@@ -29,6 +29,14 @@ public sealed class StoreComparisonSpec
         ["loss that was recovered from"] = (Behind with { Stored = Store with { Epoch = 6 } }, "s"),
         ["lost entry"] = (Behind, "s rolled-back 117"),
         ["lost entry of this process"] = (Behind with { IsWitnessComplete = true }, "s rolled-back 17"),
+        ["witnessed by a wrong clock"] = (
+            Behind with
+            {
+                IsWitnessComplete = true,
+                Witness = Seen with { At = Story.Noon.AddYears(1) },
+            },
+            "s rolled-back 117"
+        ),
         ["lost term"] = (Intact with { LastTerm = 2 }, "s rolled-back 117"),
         ["lost recovery"] = (Intact with { Stored = Store with { Epoch = 4 } }, "s rolled-back 117"),
         ["backup from before the upgrade"] = (Behind with { Stored = null }, "s rolled-back 117"),
@@ -73,4 +81,17 @@ public sealed class StoreComparisonSpec
                 witnessed is null ? null : Seen with { Store = witnessed }
             )
         );
+
+    [Fact]
+    public void Only_a_stream_that_lost_entries_dates_the_start_of_the_window()
+    {
+        var incident = Behind.Decide("new", "", TimeSpan.Zero, Story.Noon.AddSeconds(100)).Store.Incident!;
+
+        incident = incident
+            .WithAffectedJobs(["a"], "p", Story.Noon.AddSeconds(10))
+            .WithAffectedJobs(["a", "b"], "intact", Story.Noon.AddSeconds(99));
+
+        Assert.Equal(Story.Noon.AddSeconds(10), incident.From);
+        Assert.Equal(["a", "b"], incident.Jobs);
+    }
 }

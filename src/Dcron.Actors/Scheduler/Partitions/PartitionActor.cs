@@ -376,6 +376,7 @@ internal sealed class PartitionActor : JournaledActor
         scheduler.Tell(
             new RollbackAffects(
                 [.. affected.Take(StoreIncident.MaxJobs).Select(job => job.Value)],
+                PersistenceId,
                 lastRecoveredEventAt
             )
         );
