@@ -157,6 +157,7 @@ internal sealed class NodeLifecycle(
                 var start = ToStartException(e);
                 failure = start ?? new StartException(NodeExitCode.InternalError, e.Message);
                 log.Error(start is null ? e : null, "This node cannot join its cluster: {Reason:l}", failure.Message);
+                SqliteFolder.ClosePooledConnections(config.Storage);
             }
 
             stopToken.ThrowIfCancellationRequested();

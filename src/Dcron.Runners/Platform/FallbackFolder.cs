@@ -106,7 +106,7 @@ public sealed class FallbackFolder(string primaryFolder)
         }
     }
 
-    /// <summary>Takes an exclusive lock on a file. This works on a read-only disk if the file exists.</summary>
+    /// <summary>Takes an exclusive lock on a file. An existing file need not be writable.</summary>
     /// <exception cref="IOException">Another process holds it, or it cannot be created.</exception>
     public static FileStream AcquireLock(string path)
     {
@@ -115,7 +115,7 @@ public sealed class FallbackFolder(string primaryFolder)
             PrivateFile.CreateIfMissing(path);
             return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
-        catch (IOException) when (File.Exists(path))
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException && File.Exists(path))
         {
             return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.None);
         }

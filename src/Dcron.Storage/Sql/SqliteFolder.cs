@@ -76,6 +76,14 @@ public sealed class SqliteFolder(string dataDir)
         return IsUsedBy(config) && File.Exists(folder.JournalFile) ? new StoreHealth(folder.DetectJournalLoss) : null;
     }
 
+    /// <summary>Call it after a failed start. A pooled connection to a file that was unwritable stays read-only, and
+    /// would fail every later attempt.</summary>
+    public static void ClosePooledConnections(StorageOptions config)
+    {
+        if (IsUsedBy(config))
+            SqliteConnection.ClearAllPools();
+    }
+
     /// <summary>Opens the journal exclusively, which locks out any node until the connection is closed.</summary>
     /// <exception cref="StartException">The journal is in use.</exception>
     public SqliteConnection OpenExclusive()

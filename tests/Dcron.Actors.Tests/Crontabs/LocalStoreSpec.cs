@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.Versioning;
 using Dcron.Actors.Crontabs;
 using Dcron.Actors.Protocol;
@@ -34,6 +35,40 @@ public sealed class LocalStoreSpec : IDisposable
         using var next = Open();
         Assert.Equal(Noon, next.State!.Cursor);
         Assert.Equal([2, 3, 4], AttemptNumbers(next.Commit(null, [Result(4)], 0, readsHead: true).OutboxHead!));
+    }
+
+    [Fact]
+    public void Immutable_files_do_not_stop_the_next_process()
+    {
+        const string Chattr = "/usr/bin/chattr";
+        Assert.SkipUnless(Environment.IsPrivilegedProcess && File.Exists(Chattr), "needs root and chattr");
+        Directory.CreateDirectory(MemoryDirectory);
+        using (var first = Open())
+            first.Commit(State, [], 0, readsHead: false);
+        try
+        {
+            Assert.SkipUnless(TrySetAttribute("+i"), "needs a file system with immutable files");
+            using (var second = Open())
+            {
+                Assert.Equal(LocalState.OutdatedBootId, second.State!.Boot);
+                Assert.Throws<IOException>(Open);
+                second.Commit(State with { Cursor = Noon.AddHours(1) }, [], 0, readsHead: false);
+            }
+
+            using var third = Open();
+            Assert.Equal(Noon.AddHours(1), third.State!.Cursor);
+        }
+        finally
+        {
+            TrySetAttribute("-i");
+        }
+
+        bool TrySetAttribute(string change)
+        {
+            using var process = Process.Start(Chattr, ["-f", change, .. Directory.GetFiles(directory)]);
+            process.WaitForExit();
+            return process.ExitCode == 0;
+        }
     }
 
     [Fact]
