@@ -1,3 +1,4 @@
+using Dcron.Core.Schedules;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hosting;
 using Dcron.Node.Logging;
@@ -42,6 +43,9 @@ internal static class NodeProcess
         );
         foreach (var warning in config.Warnings)
             log.Warning("{Warning}", warning);
+        await using var zoneUpdates = TimeZones.FollowUpdates(TimeProvider.System, id =>
+            log.Information("Loaded new rules for time zone {Zone:l}", id)
+        );
         var reloader = new Reloader(config, load, levels, log);
         // Under systemd, a restart is never refused, because systemd cannot cancel it. It would wait for its stop
         // timeout, and then kill the node together with its jobs.

@@ -109,7 +109,7 @@ internal sealed class LocalPlanner
 
     public IEnumerable<string> QuarantineMessages =>
         partition.Quarantine.Jobs.Select(id =>
-            $"The job {id} cannot be planned because of an internal error. See the node's log"
+            $"The job {id} cannot be planned: {StoredReason.ToDisplayText(partition.Quarantine.GetQuarantineReason(id)!)}"
         );
 
     /// <param name="reportedSince">The time of the oldest unreported result.</param>

@@ -85,7 +85,7 @@ internal static partial class WireMapper
     private static CalendarWindow ToCore(Proto.CalendarWindow window, CalendarId calendar)
     {
         var timeZone = window.HasTimeZone ? window.TimeZone : null;
-        var start = ScheduleParser.Parse(window.Start, timeZone, JobId.Parse(calendar.Value));
+        var start = ScheduleParser.ParseStored(window.Start, timeZone, JobId.Parse(calendar.Value));
         return new(start, ToDuration(window.Duration));
     }
 

@@ -44,7 +44,7 @@ internal static partial class WireMapper
     private static Schedule ReadSchedule(Proto.JobDefinition job)
     {
         if (job.After is not { } after)
-            return ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, ToJobId(job.Name));
+            return ScheduleParser.ParseStored(job.Schedule, job.HasTimeZone ? job.TimeZone : null, ToJobId(job.Name));
         var parents = after.Jobs.ToCoreItems(ToJobId);
         var on = RequireDefined((AfterOn)(int)after.On);
         return new AfterSchedule(parents, on, RequireDefined((AfterJoin)(int)after.Join));

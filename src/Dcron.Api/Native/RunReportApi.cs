@@ -94,7 +94,7 @@ internal static class RunReportApi
         var format = query.GetChoice("format", OutputFormats);
         var name = query.GetText("timezone") ?? "UTC";
         var isSafe = name.Length < 100 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+');
-        var zone = isSafe ? TimeZones.Find(name) : null;
+        var zone = isSafe ? TimeZones.FindForDisplay(name) : null;
         if (zone is null)
             query.AddError(
                 "timezone",
@@ -103,7 +103,7 @@ internal static class RunReportApi
             );
         var windowText = query.GetText("when") ?? "";
         var now = clock.GetUtcNow();
-        if (!RunReportWindow.TryParse(windowText, now, zone ?? TimeZoneInfo.Utc, out var window, out var problem))
+        if (!RunReportWindow.TryParse(windowText, now, zone ?? ZoneClock.Utc, out var window, out var problem))
             query.AddError("when", problem);
         if (query.ValidationError is { } refusal)
             return refusal;

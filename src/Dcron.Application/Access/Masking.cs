@@ -35,7 +35,7 @@ public static class Masking
     public static EarlierDefinition? Apply(EarlierDefinition earlier)
     {
         using var document = JsonDocument.Parse(earlier.Document.AsMemory());
-        return JobDocument.TryRead(document.RootElement, null, out var job, out _)
+        return JobDocument.TryReadStored(document.RootElement, null, out var job, out _)
             ? EarlierDefinition.Create(earlier.Revision, earlier.Until, Apply(job))
             : null;
     }

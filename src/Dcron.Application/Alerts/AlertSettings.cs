@@ -16,7 +16,7 @@ public sealed class AlertSettings
 
     public required IReadOnlyDictionary<string, DigestSettings> DigestsByChannel { get; init; }
 
-    public required IReadOnlyDictionary<string, TimeZoneInfo> TimeZonesByChannel { get; init; }
+    public required IReadOnlyDictionary<string, ZoneClock> TimeZonesByChannel { get; init; }
 
     /// <summary>Keyed by the name of the email channel or digest.</summary>
     public required IReadOnlyDictionary<string, SmtpSettings> MailServers { get; init; }
@@ -99,4 +99,4 @@ public sealed class OAuthSettings
 }
 
 /// <param name="ReportWindow">The time window, in the syntax of the run report.</param>
-public sealed record DigestSettings(string ReportWindow, TimeZoneInfo Zone, JobLabel? LabelFilter, string? OwnerFilter);
+public sealed record DigestSettings(string ReportWindow, ZoneClock Zone, JobLabel? LabelFilter, string? OwnerFilter);

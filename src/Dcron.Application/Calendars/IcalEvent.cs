@@ -1,6 +1,4 @@
 using System.Globalization;
-using NodaTime;
-using NodaTime.TimeZones;
 
 namespace Dcron.Application.Calendars;
 
@@ -12,7 +10,7 @@ namespace Dcron.Application.Calendars;
 internal sealed partial class IcalEvent(int startLineNumber, string? calendarZone)
 {
     private readonly List<IcalLine> lines = [];
-    private DateTimeZone? zone;
+    private ZoneClock? zone;
 
     /// <summary>The event's UID, hex-encoded so that the iCalendar library cannot confuse two UIDs. Events with the
     /// same UID form a series, which is expanded as a whole.</summary>
@@ -138,21 +136,18 @@ internal sealed partial class IcalEvent(int startLineNumber, string? calendarZon
             );
         if (!value.EndsWith('Z') || zone is null)
             return time;
-        var instant = Instant.FromDateTimeUtc(DateTime.SpecifyKind(time, DateTimeKind.Utc));
-        return instant.InZone(zone).ToDateTimeUnspecified();
+        return zone.ToLocal(new DateTimeOffset(time.Ticks, TimeSpan.Zero)).DateTime;
     }
 
     private static bool IsDate(string value) => value.Length == 8;
 
     // Outlook uses Windows zone names, and Mozilla prefixes IANA names with a path.
-    private static DateTimeZone? FindZone(string? name)
+    private static ZoneClock? FindZone(string? name)
     {
         if (name is null)
             return null;
-        var windowsZones = TzdbDateTimeZoneSource.Default.WindowsMapping.PrimaryMapping;
-        var known = windowsZones.TryGetValue(name, out var ofWindows) ? ofWindows : name;
-        return DateTimeZoneProviders.Tzdb.GetZoneOrNull(known)
-            ?? DateTimeZoneProviders.Tzdb.GetZoneOrNull(string.Join('/', known.Split('/').TakeLast(2)));
+        var known = TimeZones.WindowsToIana(name) ?? name;
+        return TimeZones.Find(known) ?? TimeZones.Find(string.Join('/', known.Split('/').TakeLast(2)));
     }
 
     [GeneratedRegex(

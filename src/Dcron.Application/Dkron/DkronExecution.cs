@@ -74,7 +74,7 @@ public sealed record DkronExecution(
 
     /// <param name="zone">The time zone for timestamps, or null for UTC. The zero time is never converted.</param>
     /// <param name="inList">Only list items report whether the output is truncated.</param>
-    public void Write(Utf8JsonWriter json, TimeZoneInfo? zone, bool inList)
+    public void Write(Utf8JsonWriter json, ZoneClock? zone, bool inList)
     {
         json.WriteStartObject();
         json.WriteString("id"u8, Id);

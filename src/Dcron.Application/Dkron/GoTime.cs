@@ -16,9 +16,9 @@ public static class GoTime
 
     /// <summary>Formats in a time zone, or in UTC if it is null. As in Go, a zero offset is written as
     /// <c>Z</c>.</summary>
-    public static string Format(DateTimeOffset time, TimeZoneInfo? zone)
+    public static string Format(DateTimeOffset time, ZoneClock? zone)
     {
-        var local = zone is null ? time : TimeZoneInfo.ConvertTime(time, zone);
+        var local = zone is null ? time : zone.ToLocal(time);
         return local.Offset == TimeSpan.Zero
             ? Format(time)
             : local.ToString(OffsetFormat, CultureInfo.InvariantCulture);

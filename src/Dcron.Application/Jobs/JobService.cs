@@ -77,7 +77,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         }
 
         using var document = JsonDocument.Parse(deleted.Definitions[0].Document.AsMemory());
-        if (!JobDocument.TryRead(document.RootElement, job, out var definition, out var problems))
+        if (!JobDocument.TryReadStored(document.RootElement, job, out var definition, out var problems))
             return new JobReply.Refused(string.Join("; ", problems));
         var put = new JobCommand.Put(definition)
         {

@@ -265,7 +265,7 @@ public sealed class DkronJobService(GuardedClient client, IJobProjection project
         if (disabled && stored is null)
         {
             // Create the job without a schedule, so that it cannot become due before it is paused.
-            var manual = ScheduleParser.Parse(ManualSchedule.Keyword, job.Schedule.TimeZone, job.Name);
+            var manual = ScheduleParser.ParseStored(ManualSchedule.Keyword, job.Schedule.TimeZone, job.Name);
             await SendCommandAsync(new JobCommand.Put(job with { Schedule = manual }), cancel);
             await SendCommandAsync(new JobCommand.Pause(job.Name, DisabledReason), cancel);
         }

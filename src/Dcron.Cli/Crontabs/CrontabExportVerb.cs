@@ -46,7 +46,7 @@ internal static class CrontabExportVerb
         var watched = new List<string>();
         await foreach (var view in session.Api.ListJobsAsync(cancel: cancel))
         {
-            if (!JobDocument.TryRead(JobShow.ExtractDocument(view.Json), null, out var job, out var problems))
+            if (!JobDocument.TryReadStored(JobShow.ExtractDocument(view.Json), null, out var job, out var problems))
             {
                 session.Terminal.PrintNote(
                     $"error: {view.Value.Name} was skipped because this dcron is older than the server and cannot read it: {string.Join("; ", problems)}"

@@ -159,7 +159,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     /// <summary>Null if this client cannot parse the document, for example because the server is newer.</summary>
     private static JobDefinition? TryReadDefinition(Response<JobResponse> job, out IReadOnlyList<Problem> problems)
     {
-        if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), null, out var definition, out problems))
+        if (!JobDocument.TryReadStored(JobShow.ExtractDocument(job.Json), null, out var definition, out problems))
             return null;
         return ImportRecord.IsMasked(definition)
             ? throw Failure.CreateRefused(

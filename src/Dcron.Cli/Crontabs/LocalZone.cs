@@ -1,6 +1,5 @@
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Cli.Crontabs;
 
@@ -11,14 +10,11 @@ internal static class LocalZone
     /// <exception cref="Failure">The machine's zone has no IANA id.</exception>
     public static string? FindIanaId(Terminal terminal)
     {
-        var zone = terminal.Clock.LocalTimeZone;
-        if (zone.HasSameRules(TimeZoneInfo.Utc))
-            return null;
-        if (zone.HasIanaId && TimeZones.Find(zone.Id) is not null)
-            return zone.Id;
-        return TimeZones.WindowsToIana(zone.Id)
-            ?? throw Failure.CreateUsageError(
-                $"The local time zone '{zone.Id}' has no IANA name. Specify one, for example --timezone Europe/Berlin"
+        var zone = terminal.DetectTimeZone();
+        if (zone is { Id: null, UnknownName: { } name } && !terminal.Clock.LocalTimeZone.HasSameRules(TimeZoneInfo.Utc))
+            throw Failure.CreateUsageError(
+                $"The local time zone '{name}' has no IANA name. Specify one, for example --timezone Europe/Berlin"
             );
+        return zone.Id;
     }
 }

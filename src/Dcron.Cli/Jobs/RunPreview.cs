@@ -15,7 +15,7 @@ internal static class RunPreview
         var job = await session.Api.GetJobAsync(name, cancel);
         var request = RunDocument.Read(JsonOutput.BuildElement(json => WriteRequest(json, run)), out var invalid);
         List<string> problems = [.. invalid.Select(problem => problem.ToString())];
-        if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), JobId.Parse(name), out var definition, out _))
+        if (!JobDocument.TryReadStored(JobShow.ExtractDocument(job.Json), JobId.Parse(name), out var definition, out _))
             session.Terminal.PrintNote(
                 "This version of dcron cannot parse the job's definition, so inputs and the overlap policy were not checked."
             );

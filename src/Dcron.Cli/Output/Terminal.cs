@@ -1,3 +1,4 @@
+using Dcron.Core.Schedules;
 using Microsoft.Win32.SafeHandles;
 using Spectre.Console;
 
@@ -33,6 +34,11 @@ internal sealed record Terminal(
     /// resized.</summary>
     public Func<(int Width, int Height)> GetWindowSize { get; init; } = () => (100, 30);
 
+    /// <summary>The file with the machine's time zone. Null on Windows and in tests.</summary>
+    private string? LocalTimeFile { get; init; }
+
+    public MachineZone DetectTimeZone() => MachineZone.Detect(Clock, GetEnvironmentVariable("TZ"), LocalTimeFile);
+
     public static Terminal ForCurrentProcess()
     {
         // The Windows console's code page lacks most characters. Writing UTF-16 avoids the code page without changing
@@ -53,6 +59,7 @@ internal sealed record Terminal(
             TimeProvider.System
         )
         {
+            LocalTimeFile = OperatingSystem.IsWindows() ? null : "/etc/localtime",
             ExitsAfterCommand = true,
             CanPrompt = !Console.IsInputRedirected && !Console.IsErrorRedirected,
             UsesColours = !Console.IsOutputRedirected && SupportsColours(),

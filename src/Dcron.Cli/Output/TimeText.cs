@@ -1,5 +1,6 @@
 using System.Globalization;
 using Dcron.Cli.Primitives;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Cli.Output;
 
@@ -53,10 +54,11 @@ internal static class TimeText
             );
         }
 
-        var zone = terminal.Clock.LocalTimeZone;
-        at = new DateTimeOffset(local, zone.GetUtcOffset(local));
+        var zone = terminal.DetectTimeZone().Id is { } id ? TimeZones.Find(id) : null;
+        var unnamed = terminal.Clock.LocalTimeZone;
+        at = new DateTimeOffset(local, zone?.GetUtcOffset(local) ?? unnamed.GetUtcOffset(local));
         terminal.PrintNote(
-            $"{option} {text} is {Instants.Format(at)}, interpreted in the local time zone ({zone.Id})."
+            $"{option} {text} is {Instants.Format(at)}, interpreted in the local time zone ({zone?.Id ?? unnamed.Id})."
         );
         return Instants.FormatWithFullPrecision(at);
     }

@@ -95,7 +95,7 @@ public sealed record ChangedItem(StepTarget TargetKind, string Name, ImmutableAr
             present,
             JobDocument.ToJson,
             (JsonElement root, out JobDefinition? job, out IReadOnlyList<Problem> problems) =>
-                JobDocument.TryRead(root, name, out job, out problems)
+                JobDocument.TryReadStored(root, name, out job, out problems)
         );
         if (Equals(wanted, present))
             return new Reversal(null, conflict);

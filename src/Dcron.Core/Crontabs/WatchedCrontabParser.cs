@@ -183,7 +183,7 @@ internal sealed class WatchedCrontabParser(
         if (name != CrontabLineEnvironment.TimeZoneVariable)
             return;
 
-        var isKnown = ZoneNames.IsIana(value) && TimeZones.GetOffsetLookup(value) is not null;
+        var isKnown = TimeZones.Find(value) is not null;
         if (!isKnown && value.Length > 0)
             Warn(
                 "CRON_TZ is not an IANA time zone such as Europe/Berlin, so the following lines use the machine's zone"

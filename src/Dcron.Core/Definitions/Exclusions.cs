@@ -23,6 +23,7 @@ public sealed class Exclusions
     private readonly bool postponesExcludedDueTimes;
     private readonly ImmutableArray<CalendarDefinition> sameZoneCalendars;
     private readonly ImmutableArray<(CalendarDefinition Calendar, ZoneClock Zone)> otherZoneCalendars;
+    private readonly bool hadFault;
 
     /// <param name="calendars">The calendars that apply to the job, starting with those that it names.</param>
     internal Exclusions(JobDefinition job, ImmutableArray<CalendarDefinition> calendars)
@@ -30,12 +31,19 @@ public sealed class Exclusions
         jobTimeZoneId = job.Schedule.TimeZone;
         postponesExcludedDueTimes = job.OnExcluded == OnExcluded.Next;
         Calendars = calendars;
-        jobZoneClock = GetZoneClock(jobTimeZoneId);
+        jobZoneClock = TimeZones.GetStored(jobTimeZoneId);
         sameZoneCalendars = [.. calendars.Where(UsesJobZone)];
-        otherZoneCalendars = [.. calendars.Where(c => !UsesJobZone(c)).Select(c => (c, GetZoneClock(c.TimeZone)))];
+        otherZoneCalendars =
+        [
+            .. calendars.Where(c => !UsesJobZone(c)).Select(c => (c, TimeZones.GetStored(c.TimeZone))),
+        ];
+        hadFault = FindFault() is not null;
     }
 
     public ImmutableArray<CalendarDefinition> Calendars { get; }
+
+    /// <summary>Why this node cannot interpret the calendars, or null.</summary>
+    internal string? Fault => hadFault ? FindFault() : null;
 
     /// <summary>Whether this instance was built for the same job settings and calendars.</summary>
     internal bool WasBuiltFor(JobDefinition job, ImmutableArray<CalendarDefinition> calendars) =>
@@ -216,10 +224,18 @@ public sealed class Exclusions
 
     private static DateTimeOffset FromUtcTicks(long ticks) => new(ticks, TimeSpan.Zero);
 
+    private string? FindFault()
+    {
+        var faults =
+            from calendar in Calendars
+            from fault in calendar
+                .Windows.Select(window => window.Start.Fault)
+                .Prepend(TimeZones.GetStored(calendar.TimeZone).Fault)
+            where fault is not null
+            select $"{calendar.DisplayName}: {fault}";
+        return jobZoneClock.Fault ?? faults.FirstOrDefault();
+    }
+
     private bool UsesJobZone(CalendarDefinition calendar) =>
         calendar.TimeZone is null || calendar.TimeZone == (jobTimeZoneId ?? "UTC");
-
-    private static ZoneClock GetZoneClock(string? id) =>
-        ZoneClock.Resolve(id, [])
-        ?? throw new InvalidOperationException($"Time zone '{id}' was not found on this node.");
 }

@@ -55,7 +55,7 @@ public static class DayTime
 
     private static IEnumerable<DateTimeOffset> OccurrencesAround(TimeOnly time, string? zone, DateTimeOffset now)
     {
-        var clock = ZoneClock.Resolve(zone, []) ?? ZoneClock.Utc;
+        var clock = TimeZones.GetStored(zone);
         var localTicks = Enumerable.Range(-2, 5).Select(day => now.UtcDateTime.Date.AddDays(day).Ticks + time.Ticks);
         return localTicks.Select(ticks => new DateTimeOffset(clock.ToUtcTicks(ticks), TimeSpan.Zero));
     }

@@ -164,6 +164,13 @@ public sealed record JobDefinition
     /// <summary>The calendars that apply. Empty until <see cref="BindCalendars"/> is called.</summary>
     public ImmutableArray<CalendarDefinition> AppliedCalendars => Exclusions?.Calendars ?? [];
 
+    /// <summary>Why this node cannot interpret the job's schedule, calendars or deadline, or null if it can. Such a job
+    /// has no due times.</summary>
+    public string? WhyUninterpretable() =>
+        Schedule.Fault
+        ?? Exclusions?.Fault
+        ?? (Expect.DoneBy is null ? null : TimeZones.GetStored(Expect.TimeZone ?? Schedule.TimeZone).Fault);
+
     /// <summary>Why the job's calendars skip a due time, or null if they do not.</summary>
     public string? WhyExcluded(DateTimeOffset due) => ExclusionAt(due).Reason;
 
@@ -202,6 +209,8 @@ public sealed record JobDefinition
     /// </summary>
     public DateTimeOffset? NextDue(DateTimeOffset after)
     {
+        if (WhyUninterpretable() is not null)
+            return null;
         if (StartsAt is { } starts && after < starts)
             after = starts.AddTicks(-1);
         var next = Exclusions is null ? Schedule.GetNextDueTime(after) : Exclusions.NextDue(Schedule, after);

@@ -50,6 +50,26 @@ public static class JobDocument
         JobDefinition ReadJob(JsonObjectReader document) => JobDocumentFields.Read(document, nameFromUrl);
     }
 
+    /// <summary>Like <see cref="TryRead"/>, for a document that a cluster has accepted. Its time zones need not exist on
+    /// this machine.</summary>
+    public static bool TryReadStored(
+        JsonElement root,
+        JobId? name,
+        [NotNullWhen(true)] out JobDefinition? definition,
+        out IReadOnlyList<Problem> problems
+    )
+    {
+        var read = ReadDocument(root, ReadJob, out problems);
+        definition = problems.Count == 0 ? read : null;
+        return definition is not null;
+
+        JobDefinition ReadJob(JsonObjectReader document)
+        {
+            document.IsStored = true;
+            return JobDocumentFields.Read(document, name);
+        }
+    }
+
     /// <summary>Reads an exported document, which may include the job's pause.</summary>
     /// <param name="paused">Null if the document has no pause.</param>
     public static bool TryReadExported(

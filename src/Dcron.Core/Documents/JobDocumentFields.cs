@@ -146,6 +146,8 @@ internal static class JobDocumentFields
 
         // An invalid name has already been reported. Validate the schedule anyway, with a placeholder name.
         var name = job.Name == default ? JobId.Parse("job") : job.Name;
+        if (document.IsStored)
+            return job with { Schedule = ScheduleParser.ParseStored(text, zone, name) };
         var isValid = ScheduleParser.TryParse(text, zone, name, out var schedule, out var problems);
         foreach (var problem in problems)
             document.AddProblem(problem.Field, problem.Message, problem.Example);

@@ -176,7 +176,7 @@ internal static class JobDocumentParts
         if (expect.ReadString(name, new TextRule(128, "Europe/Berlin")) is not { } zone)
             return null;
         List<Problem> problems = [];
-        if (ZoneClock.Resolve(zone, problems) is null)
+        if (!expect.IsStored && ZoneClock.Resolve(zone, problems) is null)
             expect.AddProblem(name, problems[0].Message, problems[0].Example);
         else if (!expect.HasMember("doneBy"))
             expect.AddProblem(name, "applies only to doneBy, which is missing; set doneBy or omit timezone");

@@ -28,6 +28,14 @@ public sealed class JsonObjectReader
     /// <summary>The problems found so far in the whole document.</summary>
     public IReadOnlyList<Problem> Problems => problems.ToList();
 
+    /// <summary>Whether the document was validated earlier or elsewhere, so that checks against this machine do not
+    /// apply.</summary>
+    internal bool IsStored
+    {
+        get => problems.IsForStoredDocument;
+        set => problems.IsForStoredDocument = value;
+    }
+
     /// <summary>Reads a whole document. The result is unreliable if there are problems.</summary>
     /// <returns>Null if the root is not an object.</returns>
     public static T? ReadDocument<T>(
@@ -334,6 +342,8 @@ public sealed class JsonObjectReader
 
         private readonly List<Problem> listedProblems = [];
         private int omittedCount;
+
+        public bool IsForStoredDocument { get; set; }
 
         public void Add(Problem problem)
         {

@@ -1,5 +1,6 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using static Dcron.Core.Primitives.DurationText;
 
@@ -19,10 +20,9 @@ public static class SlaRules
     /// <summary>The most recent deadline that has passed. Null if the job has no deadline.</summary>
     public static DateTimeOffset? FindLastDeadline(JobDefinition job, DateTimeOffset now)
     {
-        if (job.Expect.DoneBy is not { } time)
+        if (job.Expect.DoneBy is not { } time || TimeZones.Find(GetDeadlineZone(job)) is not { } zone)
             return null;
         var at = DayTime.LastOccurrence(time, GetDeadlineZone(job), now);
-        var zone = TimeZones.Find(GetDeadlineZone(job)) ?? TimeZoneInfo.Utc;
         var offsetBefore = zone.GetUtcOffset(at.AddSeconds(-1));
         if (zone.GetUtcOffset(at) <= offsetBefore)
             return at;
@@ -87,9 +87,13 @@ public static class SlaRules
             return found[step.Name] = counts ? due : null;
         }
 
-        // Before an edit the job may have had another schedule, so only its executions show when it was due.
+        // Before an edit or a change of its time zone's rules, only the job's executions show when it was due.
         DateTimeOffset? FindActualDueTime(JobAlertFacts step, DateTimeOffset due) =>
             due > step.UpdatedAt
+            && !step.LastOutcomes.Any(end =>
+                end.Execution.Due > step.UpdatedAt
+                && ZoneRuleChanges.MayBeSameLocalTime(step.Definition, end.Execution, due)
+            )
                 ? AfterCooldown(step, due)
                 : step
                     .LastOutcomes.Select(end => end.Execution)

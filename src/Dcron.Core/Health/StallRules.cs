@@ -173,7 +173,7 @@ internal static class StallRules
 
     private static Symptom? CheckQuarantinedJobs(NodeEvidence node)
     {
-        const string Detail = "the scheduler stopped planning jobs after an internal error";
+        const string Detail = "the scheduler stopped planning jobs whose due times it cannot compute";
         return node.QuarantinedJobs.Count == 0 ? null : new(StallCauses.JobQuarantined, Detail, node.QuarantinedJobs);
     }
 

@@ -163,7 +163,7 @@ public static class Accounting
     private static Func<DateTimeOffset, DateTimeOffset?>? GetNextDueFunction(JobDefinition job, SkipRecord skip)
     {
         if (skip.Schedule == job.Schedule.Text && skip.TimeZone == job.Schedule.TimeZone)
-            return job.NextDue;
+            return job.WhyUninterpretable() is null ? job.NextDue : null;
         if (!ScheduleParser.TryParse(skip.Schedule, skip.TimeZone, skip.Job, out var schedule, out _))
             return null;
         return (job.Crontab is null ? schedule : schedule.WithCronDaylightSaving()).GetNextDueTime;

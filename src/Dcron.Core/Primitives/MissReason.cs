@@ -89,7 +89,7 @@ public static class MissReasons
             MissReason.UpstreamMissing =>
                 "Create the missing job ('dcron job restore' restores a deleted one), or remove it from `after`.",
             MissReason.Quarantined =>
-                "Check the log of the active scheduler for the error, then edit or delete the job.",
+                "Edit or delete the job, or install a missing time zone. The log of the active scheduler has the error.",
             MissReason.LineInactive => "Correct the crontab or its directory, or remove the line.",
             MissReason.Unreported =>
                 "Check that dcrond runs there and can reach the cluster. Read its log, then restart it.",

@@ -10,10 +10,10 @@ public static class StoredReason
     internal const string RolledBack =
         "the store was rolled back to an earlier state; this may have run before the rollback";
     internal const string CooldownPrefix = "cooldown: ";
+    internal const string DuplicatePrefix = "duplicate: ";
 
     private const string DependencyPrefix = "after: ";
     private const string DeclinedPrefix = "declined: ";
-    private const string DuplicatePrefix = "duplicate: ";
     private const string InactiveLinePrefix = "the line is inactive on node ";
     private const string MarkedSucceededPrefix = "marked as succeeded";
     private const string NotStartedPrefix = "not started: ";

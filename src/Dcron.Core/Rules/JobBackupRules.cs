@@ -55,7 +55,7 @@ public static class JobBackupRules
     public static JobState? CreateBackupStateOfDeletedJob(DeletedJob job)
     {
         using var document = JsonDocument.Parse(job.Definitions[0].Document.AsMemory());
-        return !JobDocument.TryRead(document.RootElement, job.Name, out var definition, out _)
+        return !JobDocument.TryReadStored(document.RootElement, job.Name, out var definition, out _)
             ? null
             : new JobState
             {

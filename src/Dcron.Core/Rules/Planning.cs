@@ -108,6 +108,8 @@ public static class Planning
         // Placing the previous catch-up may have ended an execution and so paused the job.
         if (job.Pause is not null)
             return false;
+        if (ZoneRuleChanges.TrySkipRepeat(decision, due))
+            return true;
         if (due > decision.Now && decision.Context.ShouldWaitForNodes(job.Definition.EffectiveTarget, due))
             return false;
         if (due > decision.Now && OverlapRules.MustPlanAtDueTime(job, decision.Context))
@@ -201,8 +203,17 @@ public static class Planning
     /// exclusions.</param>
     internal static void SkipDueTimesThrough(Decision decision, DateTimeOffset through, string reason, bool unintended)
     {
+        // Unknown due times are skipped as a range, or they would be caught up once the job can be interpreted.
+        if (
+            decision.Job is { Definition.IsLocal: false, Parents.IsEmpty: true, Cursor: var cursor }
+            && cursor < through
+            && decision.Job.Definition.WhyUninterpretable() is not null
+        )
+            decision.Emit(CreateSkippedEvent(decision.Job, decision.Context, cursor, through, reason, unintended));
         while (decision.Job.NextDueIgnoringPause is { } next && next <= through)
         {
+            if (ZoneRuleChanges.TrySkipRepeat(decision, next))
+                continue;
             // A skip covers every due time in its range, so the range must not include one that has an execution.
             var job = decision.Job;
             var after = job.PlannedDueTimes.Where(t => t < next).Append(job.Cursor).Max();

@@ -26,7 +26,7 @@ public sealed class RunReportTally
             TimeSpan.TicksPerMinute
             * BucketSizesInMinutes.FirstOrDefault(minutes => length.TotalMinutes <= minutes * MaxTimeBuckets, 7 * 1440);
         // Buckets are aligned to round times in the report's time zone.
-        var first = from.AddTicks(-(TimeZoneInfo.ConvertTime(from, question.Window.Zone).Ticks % bucketSizeTicks));
+        var first = from.AddTicks(-(question.Window.Zone.ToLocal(from).Ticks % bucketSizeTicks));
         var count = 1 + (int)(Math.Max(0, (question.Window.LastIncludedSecond - first).Ticks) / bucketSizeTicks);
         var starts = Enumerable.Range(0, count).Select(i => first.AddTicks(i * bucketSizeTicks));
         TimeBuckets = [.. starts.Select(start => new RunReportBucket(start, new RunReportCounts()))];

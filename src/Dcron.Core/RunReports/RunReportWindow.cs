@@ -1,12 +1,13 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.RunReports;
 
 /// <summary>A past time range, from <paramref name="From"/> (inclusive) to <paramref name="To"/> (exclusive).</summary>
 /// <param name="Title">The display name, such as <c>Since Friday</c>.</param>
 /// <param name="Zone">The time zone in which the range is parsed and its times are shown.</param>
-public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTimeOffset To, TimeZoneInfo Zone)
+public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTimeOffset To, ZoneClock Zone)
 {
     public const string DefaultRangeText = "last night";
     public const string ExampleRangesText = "'last night', 'since Friday', 'yesterday', '12h' or '22:00 to 06:00'";
@@ -26,13 +27,13 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
 
     public string DisplayRange => $"{FormatTime(From)} to {FormatTime(To)}, {Zone.Id}";
 
-    public string FormatTime(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, Zone).ToString("ddd d MMM HH:mm");
+    public string FormatTime(DateTimeOffset at) => Zone.ToLocal(at).ToString("ddd d MMM HH:mm");
 
     /// <param name="problem">The error message if parsing fails, without a final period.</param>
     public static bool TryParse(
         string words,
         DateTimeOffset now,
-        TimeZoneInfo zone,
+        ZoneClock zone,
         [NotNullWhen(true)] out RunReportWindow? window,
         [NotNullWhen(false)] out string? problem
     )

@@ -1,10 +1,11 @@
+using Dcron.Core.Schedules;
 using Stretch = (System.DateTimeOffset From, System.DateTimeOffset To);
 
 namespace Dcron.Core.RunReports;
 
 /// <summary>Parses a natural-language past time range, given in lower case with single spaces. An instant is an empty
 /// range.</summary>
-internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
+internal sealed class TimeRangeParser(DateTimeOffset now, ZoneClock zone)
 {
     private static readonly TimeOnly OvernightStart = new(18, 0);
     private static readonly TimeOnly OvernightEnd = new(9, 0);
@@ -20,7 +21,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         "MMMM d yyyy",
     ];
 
-    private readonly DateOnly today = DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, zone).DateTime);
+    private readonly DateOnly today = DateOnly.FromDateTime(zone.ToLocal(now).DateTime);
 
     public Stretch? Parse(string text)
     {
@@ -33,7 +34,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, TimeZoneInfo zone)
         if (ends.Length == 1)
             return (from, from == to || text.Split(' ')[0] is "since" or "from" ? now : to);
         // A time of day or weekday as the end of the range means its first occurrence after the start.
-        var local = TimeZoneInfo.ConvertTime(from, zone).DateTime;
+        var local = zone.ToLocal(from).DateTime;
         var days =
             ParseTimeOfDay(ends[1]) is not null ? 1
             : ParseWeekday(ends[1].Split(' ')[0]) is not null ? 7

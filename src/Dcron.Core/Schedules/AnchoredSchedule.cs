@@ -8,37 +8,44 @@ public sealed partial class AnchoredSchedule : Schedule
     internal const string Example = "@every 2w from 2027-01-08T06:00";
 
     private readonly ZoneClock zone;
+    private readonly long startTicks;
+    private readonly bool isStartLocal;
 
-    private AnchoredSchedule(string text, ScheduleParser.Context context, TimeSpan period, long start, long localStart)
+    private AnchoredSchedule(string text, ScheduleParser.Context context, TimeSpan period, long start, bool isLocal)
         : base(text, context.TimeZone)
     {
         zone = context.Zone;
         Period = period;
-        FirstDueTime = new DateTimeOffset(start, TimeSpan.Zero);
-        LocalStart = new DateTime(localStart);
+        startTicks = start;
+        isStartLocal = isLocal;
     }
 
     /// <summary>Whole seconds, at least one.</summary>
     public TimeSpan Period { get; }
 
     /// <summary>The first due time, in UTC.</summary>
-    public DateTimeOffset FirstDueTime { get; }
+    public DateTimeOffset FirstDueTime => new(isStartLocal ? zone.ToUtcTicks(startTicks) : startTicks, TimeSpan.Zero);
 
     /// <summary>The start in the schedule's zone. Later days use this time even if a clock change skipped it.</summary>
-    internal DateTime LocalStart { get; }
+    internal DateTime LocalStart => new(isStartLocal ? startTicks : startTicks + zone.OffsetAt(startTicks));
+
+    internal override string? Fault => zone.Fault;
 
     public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
-        if (after < FirstDueTime)
-            return FirstDueTime;
+        if (Fault is not null)
+            return null;
+        var first = FirstDueTime;
+        if (after < first)
+            return first;
 
         // For a period of whole days, start the search one period early. The zone's offset may have changed by up to a
         // day since the start, so the count of calendar days can be behind the elapsed time.
         var inDays = Period.Ticks % TimeSpan.TicksPerDay == 0;
-        var elapsed = (after - FirstDueTime).Ticks / Period.Ticks;
+        var elapsed = (after - first).Ticks / Period.Ticks;
         for (var count = inDays ? Math.Max(1, elapsed - 1) : elapsed + 1; ; count++)
         {
-            var ticks = (inDays ? LocalStart.Ticks : FirstDueTime.UtcTicks) + ((Int128)count * Period.Ticks);
+            var ticks = (inDays ? LocalStart.Ticks : first.UtcTicks) + ((Int128)count * Period.Ticks);
             if (ticks > ZoneClock.MaxSupportedTicks)
                 return null;
             var due = inDays ? zone.ToUtcTicks((long)ticks) : (long)ticks;
@@ -72,10 +79,7 @@ public sealed partial class AnchoredSchedule : Schedule
         if (at.Year is < 1970 or > 9000)
             return Refuse($"'{start}' is not between the years 1970 and 9000");
 
-        var ticks = at.UtcTicks;
-        return offset.Length > 0
-            ? new AnchoredSchedule(text, context, period, ticks, ticks + context.Zone.GetPeriodAt(ticks).OffsetTicks)
-            : new AnchoredSchedule(text, context, period, context.Zone.ToUtcTicks(ticks), ticks);
+        return new AnchoredSchedule(text, context, period, at.UtcTicks, isLocal: offset.Length == 0);
 
         Schedule? Refuse(string message)
         {

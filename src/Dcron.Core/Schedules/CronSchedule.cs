@@ -42,6 +42,8 @@ public sealed class CronSchedule : Schedule
         CronFields.SplitOnWhitespace(Text[0] == '@' ? Expression : Text) is [.., var minute, var hour, _, _, _]
         && (minute[0] == '*' || hour[0] == '*');
 
+    internal override string? Fault => zone.Fault;
+
     private bool SkipsDaylightSavingGap { get; init; }
 
     public override Schedule WithCronDaylightSaving() =>
@@ -53,6 +55,8 @@ public sealed class CronSchedule : Schedule
 
     public override DateTimeOffset? GetNextDueTime(DateTimeOffset after)
     {
+        if (Fault is not null)
+            return null;
         var second = after.UtcTicks - (after.UtcTicks % TimeSpan.TicksPerSecond);
         var next = zone.IsUtc ? GetNextLocalTicks(second, inclusive: false) : GetNextUtcTicksInZone(second);
         return next is null ? null : new DateTimeOffset(next.Value, TimeSpan.Zero);

@@ -11,7 +11,7 @@ internal static class CronScheduleCache
 
     public static void AddIfShareable(Schedule? read)
     {
-        if (read is CronSchedule { DependsOnJobName: false } cron)
+        if (read is CronSchedule { DependsOnJobName: false, Fault: null } cron)
             GetBucket(cron.Text, cron.TimeZone) = cron;
     }
 

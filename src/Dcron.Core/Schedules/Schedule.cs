@@ -15,6 +15,9 @@ public abstract class Schedule : IEquatable<Schedule>
     /// <summary>The IANA ID of the zone in which the text is interpreted, or null for UTC.</summary>
     public string? TimeZone { get; }
 
+    /// <summary>Why this node cannot interpret the stored schedule, or null. It then has no due times.</summary>
+    internal virtual string? Fault => null;
+
     /// <summary>The first due time strictly after <paramref name="after"/>, in UTC and whole seconds, if any.</summary>
     public abstract DateTimeOffset? GetNextDueTime(DateTimeOffset after);
 

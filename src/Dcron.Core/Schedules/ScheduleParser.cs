@@ -53,6 +53,20 @@ public static class ScheduleParser
             ? schedule
             : throw new FormatException(string.Join("; ", problems));
 
+    /// <summary>Reads a schedule that was validated earlier or on another node. It never fails: a schedule that this
+    /// node cannot interpret has a <see cref="Schedule.Fault"/>.</summary>
+    public static Schedule ParseStored(string text, string? timeZone, JobId job)
+    {
+        if (CronScheduleCache.Find(text, timeZone) is { } known)
+            return known;
+        var problems = new List<Problem>();
+        var schedule = ParseText(text, new Context(timeZone, TimeZones.GetStored(timeZone), job), problems);
+        if (schedule is null || problems.Count > 0)
+            return new UnreadableSchedule(text, timeZone);
+        CronScheduleCache.AddIfShareable(schedule);
+        return schedule;
+    }
+
     private static Schedule? ParseText(string text, Context context, List<Problem> problems)
     {
         if (WhyInvalidText(text) is { } reason)

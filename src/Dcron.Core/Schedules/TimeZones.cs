@@ -4,61 +4,83 @@ using NodaTime.TimeZones;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>IANA time zones. The rules come from the operating system, except on Windows, whose names and rules differ.
-/// There Dcron uses a bundled database, so that due times are the same on every node.</summary>
+/// <summary>The only source of time zone rules. A zone comes from the system's tzdata, as for <c>date</c>, or else from
+/// the bundled database. Each name has one <see cref="ZoneClock"/>, which follows updates.</summary>
 public static class TimeZones
 {
-    // Loaded lazily, so that the CLI starts fast.
-    private static readonly Lazy<IReadOnlyList<string>> LazyIds = new(() =>
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
+    private static readonly ConcurrentDictionary<string, ZoneClock> ZonesInUse = new();
+    private static int version;
+
+    /// <summary>UTC and the zones of all locations, without aliases, sorted.</summary>
+    public static IReadOnlyList<string> Ids =>
+        field ??= [
+            .. TzdbDateTimeZoneSource
+                .Default.ZoneLocations!.Select(place => place.ZoneId)
+                .Append("UTC")
+                .Order(StringComparer.Ordinal),
+        ];
+
+    /// <summary>Increases when the rules of a zone in use change.</summary>
+    public static int Version => Volatile.Read(ref version);
+
+    internal static IReadOnlyList<string> BundledIds => DateTimeZoneProviders.Tzdb.Ids;
+
+    /// <summary>The zone with exactly this IANA name, or null.</summary>
+    public static ZoneClock? Find(string id)
     {
-        var ids = OperatingSystem.IsWindows() ? BundledZones.Ids : TimeZoneInfo.GetSystemTimeZones().Select(z => z.Id);
-        return [.. ids.Where(ZoneNames.IsIana).Order(StringComparer.Ordinal)];
-    });
+        if (ZonesInUse.TryGetValue(id, out var zone))
+            return zone.Fault is null ? zone : null;
+        zone = Load(id);
+        return zone.Fault is null ? ZonesInUse.GetOrAdd(id, zone) : null;
+    }
 
-    private static readonly ConcurrentDictionary<string, TimeZoneInfo> WindowsZonesByIanaId = new();
-
-    /// <summary>All available zone IDs, sorted.</summary>
-    public static IReadOnlyList<string> Ids => LazyIds.Value;
-
-    private static IDateTimeZoneProvider BundledZones => DateTimeZoneProviders.Tzdb;
-
-    /// <summary>The zone for displaying times, or null if the name is unknown.</summary>
-    public static TimeZoneInfo? Find(string id) => OperatingSystem.IsWindows() ? FindOnWindows(id) : FindSystemZone(id);
+    /// <summary>Like <see cref="Find"/>, but also accepts the spellings of the operating system.</summary>
+    public static ZoneClock? FindForDisplay(string name) =>
+        Find(name.Replace("posix/", "", StringComparison.Ordinal))
+        ?? Find(
+            BundledIds.FirstOrDefault(id => id.Equals(name, StringComparison.OrdinalIgnoreCase))
+                ?? WindowsToIana(name)
+                ?? ""
+        );
 
     /// <summary>The IANA name of a Windows time zone, or null if it has none.</summary>
     public static string? WindowsToIana(string id) =>
         TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id);
 
+    /// <summary>Applies tzdata updates until the timer is disposed. It fires with the housekeeping tick, so it adds no
+    /// wake-up.</summary>
+    public static ITimer FollowUpdates(TimeProvider clock, Action<string> onChanged) =>
+        clock.CreateTimer(_ => Refresh().ForEach(onChanged), null, clock.GetTimeUntilNextTick(), RefreshInterval);
+
+    /// <summary>The zone that stored data names. It has a <see cref="ZoneClock.Fault"/> while it is unknown.</summary>
+    internal static ZoneClock GetStored(string? id) => id is null ? ZoneClock.Utc : ZonesInUse.GetOrAdd(id, Load);
+
+    /// <summary>Adds a zone whose file is outside the system's tzdata.</summary>
+    internal static ZoneClock Register(string id, string path) => ZonesInUse[id] = new ZoneClock(id, path);
+
+    /// <returns>The zones that changed.</returns>
+    internal static List<string> Refresh()
+    {
+        var changed = ZonesInUse.Where(zone => zone.Value.TryReload()).Select(zone => zone.Key).ToList();
+        Interlocked.Add(ref version, changed.Count);
+        return changed;
+    }
+
+    /// <summary>Reads a zone's current rules, without following updates.</summary>
+    internal static ZoneClock Load(string id)
+    {
+        var folder = Environment.GetEnvironmentVariable("TZDIR") is { Length: > 0 } own ? own : "/usr/share/zoneinfo";
+        return new(id, ZoneNames.IsIana(id) && !OperatingSystem.IsWindows() ? Path.Join(folder, id) : null);
+    }
+
     /// <summary>A function from an instant to the zone's UTC offset, both in ticks. Null if no zone has exactly that
     /// name.</summary>
-    internal static Func<long, long>? GetOffsetLookup(string id) =>
-        OperatingSystem.IsWindows() ? GetBundledOffsetLookup(id) : GetSystemOffsetLookup(id);
-
     internal static Func<long, long>? GetBundledOffsetLookup(string id)
     {
-        if (!BundledZones.Ids.Contains(id))
+        if (!ZoneNames.IsIana(id) || !BundledIds.Contains(id))
             return null;
-        var zone = BundledZones[id];
+        var zone = DateTimeZoneProviders.Tzdb[id];
         return utcTicks => zone.GetUtcOffset(Instant.FromUnixTimeTicks(utcTicks - DateTime.UnixEpoch.Ticks)).Ticks;
     }
-
-    internal static Func<long, long>? GetSystemOffsetLookup(string id)
-    {
-        // Require the exact ID: whether "europe/berlin" is found depends on the file system and on earlier lookups.
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) || zone.Id != id)
-            return null;
-        return utcTicks => zone.GetUtcOffset(new DateTime(utcTicks, DateTimeKind.Utc)).Ticks;
-    }
-
-    private static TimeZoneInfo? FindSystemZone(string id) =>
-        TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) ? zone : null;
-
-    // The zone keeps the requested IANA name, because that name is displayed.
-    private static TimeZoneInfo? FindOnWindows(string id) =>
-        TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.TryGetValue(id, out var name)
-        && FindSystemZone(name) is { } zone
-            ? WindowsZonesByIanaId.GetOrAdd(id, _ =>
-                TimeZoneInfo.CreateCustomTimeZone(id, zone.BaseUtcOffset, id, id, id, zone.GetAdjustmentRules())
-            )
-            : FindSystemZone(id);
 }

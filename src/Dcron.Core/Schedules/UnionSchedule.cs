@@ -12,6 +12,8 @@ public sealed class UnionSchedule : Schedule
     /// <summary>At least two.</summary>
     public ImmutableArray<Schedule> Parts { get; }
 
+    internal override string? Fault => Parts.FirstOrDefault(part => part.Fault is not null)?.Fault;
+
     public override Schedule WithCronDaylightSaving() =>
         new UnionSchedule(Text, TimeZone, [.. Parts.Select(part => part.WithCronDaylightSaving())]);
 

@@ -2,42 +2,97 @@ using System.Collections.Concurrent;
 
 namespace Dcron.Core.Schedules;
 
-/// <summary>A time zone as a series of periods with a constant offset. It queries the zone only for offsets at UTC
-/// instants, which are correct in every zone, unlike the base offset and the invalid and ambiguous times of
-/// <see cref="TimeZoneInfo"/>.</summary>
-internal sealed class ZoneClock
+/// <summary>A time zone as a series of periods with a constant offset. Get one from <see cref="TimeZones"/>, which
+/// replaces its rules when tzdata changes. Thread-safe.</summary>
+public sealed class ZoneClock
 {
     /// <summary>Two days before the maximum date, so that adding an offset cannot overflow.</summary>
-    public static readonly long MaxSupportedTicks = DateTime.MaxValue.Ticks - (2 * TimeSpan.TicksPerDay);
+    internal static readonly long MaxSupportedTicks = DateTime.MaxValue.Ticks - (2 * TimeSpan.TicksPerDay);
 
-    public static readonly ZoneClock Utc = new(_ => 0);
+    public static readonly ZoneClock Utc = new("UTC", null);
 
-    private static readonly ConcurrentDictionary<string, ZoneClock> Cache = new();
+    private const int MaxDisplayOffsetMinutes = 14 * 60;
 
-    private readonly Func<long, long> offsetLookup;
-    private readonly ConcurrentDictionary<int, OffsetPeriod[]> periodsByYear = new();
-    private OffsetPeriod lastUsedPeriod = new(0, 0, 0, 0);
+    private readonly string? path;
+    private volatile Rules rules;
 
-    private ZoneClock(Func<long, long> offsetAt) => offsetLookup = offsetAt;
+    internal ZoneClock(string id, string? file)
+    {
+        Id = id;
+        // UTC is never read from its file, which a mount over the link /etc/localtime replaces.
+        IsUtc =
+            (id.StartsWith("Etc/", StringComparison.Ordinal) ? id[4..] : id) is "UTC" or "UCT" or "Universal" or "Zulu";
+        path = IsUtc ? null : file;
+        rules = new(_ => 0);
+        if (!IsUtc && !TryReload())
+            rules = TimeZones.GetBundledOffsetLookup(id) is { } bundled
+                ? new(bundled)
+                : new(_ => 0) { Fault = $"time zone '{id}' is not installed" };
+    }
 
-    public bool IsUtc => ReferenceEquals(this, Utc);
+    public string Id { get; }
+
+    internal bool IsUtc { get; }
+
+    /// <summary>Why the zone has no rules, or null. A zone that has rules never loses them.</summary>
+    internal string? Fault => rules.Fault;
+
+    /// <summary>Null unless the rules are from the system's tzdata.</summary>
+    internal ZoneFile? SourceFile => rules.SourceFile;
+
+    /// <summary>The offset in whole minutes, as <see cref="DateTimeOffset"/> requires.</summary>
+    public TimeSpan GetUtcOffset(DateTimeOffset at) =>
+        TimeSpan.FromMinutes(
+            Math.Clamp(
+                OffsetAt(at.UtcTicks) / TimeSpan.TicksPerMinute,
+                -MaxDisplayOffsetMinutes,
+                MaxDisplayOffsetMinutes
+            )
+        );
+
+    /// <summary>The offset of a local time. A skipped or repeated time counts as standard time.</summary>
+    public TimeSpan GetUtcOffset(DateTime local)
+    {
+        var before = GetOffsetNear(local.Ticks - TimeSpan.TicksPerDay);
+        var after = GetOffsetNear(local.Ticks + TimeSpan.TicksPerDay);
+        var (standard, daylight) = before < after ? (before, after) : (after, before);
+        return Fits(daylight) && !Fits(standard) ? daylight : standard;
+
+        bool Fits(TimeSpan offset) => GetOffsetNear(local.Ticks - offset.Ticks) == offset;
+
+        TimeSpan GetOffsetNear(long ticks) =>
+            GetUtcOffset(new DateTimeOffset(Math.Clamp(ticks, 0, MaxSupportedTicks), TimeSpan.Zero));
+    }
+
+    public DateTimeOffset ToLocal(DateTimeOffset at) =>
+        at.UtcTicks < TimeSpan.TicksPerDay || at.UtcTicks > MaxSupportedTicks ? at : at.ToOffset(GetUtcOffset(at));
+
+    /// <summary>Returns whether the rules changed. They stay while the file is missing or damaged, as during an
+    /// update.</summary>
+    internal bool TryReload()
+    {
+        if (ZoneFile.Read(path) is not { } file || file.HasSameContentAs(SourceFile))
+            return false;
+        rules = new(file.GetOffsetTicks) { SourceFile = file };
+        return true;
+    }
 
     /// <summary>Returns null and adds a problem if the zone is unavailable.</summary>
     /// <param name="id">An IANA ID, or null for UTC.</param>
-    public static ZoneClock? Resolve(string? id, List<Problem> problems)
+    internal static ZoneClock? Resolve(string? id, List<Problem> problems)
     {
         if (id is null)
             return Utc;
         id = id.Trim();
-        if (TryFind(id, out var zone))
+        if (TimeZones.Find(id) is { } zone)
             return zone;
         problems.Add(ZoneNames.CreateUnknownZoneProblem(id));
         return null;
     }
 
-    public OffsetPeriod GetPeriodAt(long utcTicks)
+    internal OffsetPeriod GetPeriodAt(long utcTicks)
     {
-        var asked = Volatile.Read(ref lastUsedPeriod);
+        var asked = rules.LastUsedPeriod;
         return utcTicks >= asked.StartUtcTicks && utcTicks < asked.EndUtcTicks ? asked : FindPeriod(utcTicks);
     }
 
@@ -45,9 +100,10 @@ internal sealed class ZoneClock
     private OffsetPeriod FindPeriod(long utcTicks)
     {
         var year = new DateTime(Math.Clamp(utcTicks, 0, MaxSupportedTicks)).Year;
-        var stretches = periodsByYear.GetOrAdd(year, ComputePeriods);
+        var current = rules;
+        var stretches = current.PeriodsByYear.GetOrAdd(year, ComputePeriods);
         var found = Array.FindLast(stretches, stretch => stretch.StartUtcTicks <= utcTicks) ?? stretches[0];
-        Volatile.Write(ref lastUsedPeriod, found);
+        current.LastUsedPeriod = found;
         return found;
     }
 
@@ -60,22 +116,6 @@ internal sealed class ZoneClock
         while (localTicks >= stretch.EndUtcTicks + stretch.OffsetTicks && stretch.EndUtcTicks < MaxSupportedTicks)
             stretch = GetPeriodAt(stretch.EndUtcTicks);
         return Math.Max(localTicks - stretch.OffsetTicks, stretch.StartUtcTicks);
-    }
-
-    private static bool TryFind(string id, [NotNullWhen(true)] out ZoneClock? zone)
-    {
-        if (Cache.TryGetValue(id, out zone))
-            return true;
-        if (!ZoneNames.IsIana(id))
-            return false;
-        if (id is "UTC" or "Etc/UTC")
-            zone = Utc;
-        else if (TimeZones.GetOffsetLookup(id) is { } offsets)
-            zone = new ZoneClock(offsets);
-        else
-            return false;
-        zone = Cache.GetOrAdd(id, zone);
-        return true;
     }
 
     private OffsetPeriod[] ComputePeriods(int year)
@@ -124,12 +164,22 @@ internal sealed class ZoneClock
         return high;
     }
 
-    private long OffsetAt(long utcTicks) => offsetLookup(utcTicks);
+    internal long OffsetAt(long utcTicks) => rules.OffsetLookup(utcTicks);
+
+    // The caches belong to the rules, so that one assignment replaces both.
+    private sealed class Rules(Func<long, long> offsetLookup)
+    {
+        public Func<long, long> OffsetLookup => offsetLookup;
+        public ZoneFile? SourceFile { get; init; }
+        public string? Fault { get; init; }
+        public ConcurrentDictionary<int, OffsetPeriod[]> PeriodsByYear { get; } = new();
+        public OffsetPeriod LastUsedPeriod { get; set; } = new(0, 0, 0, 0);
+    }
 
     /// <summary>A period with a constant offset, also split at each new year. All values are in ticks.</summary>
     /// <param name="RepeatedLocalTimeEnd">The local time until which the clock repeats times from before this period, or 0 if
     /// it repeats none.</param>
-    public sealed record OffsetPeriod(
+    internal sealed record OffsetPeriod(
         long StartUtcTicks,
         long EndUtcTicks,
         long OffsetTicks,

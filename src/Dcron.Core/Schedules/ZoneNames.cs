@@ -22,11 +22,7 @@ internal static partial class ZoneNames
         if (TimeZones.WindowsToIana(id) is { } iana)
             return Invalid($"'{id}' is a Windows time zone name; use the IANA name {iana}", iana);
 
-        const string NoDatabase = "this machine has no time zone database (install the tzdata package)";
         var known = TimeZones.Ids;
-        if (known.Count <= 1)
-            return Invalid($"'{id}' cannot be looked up: {NoDatabase}", "UTC");
-
         var city = GetCityName(id);
         var nearest = NearestWord.Find(id, known)
             ?? known.FirstOrDefault(zone => GetCityName(zone).Equals(city, StringComparison.OrdinalIgnoreCase));

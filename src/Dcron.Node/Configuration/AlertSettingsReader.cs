@@ -47,7 +47,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         JobLabel.TryParse(text, out _)
     );
     private static readonly ValueConstraint ExpectedTimeZone = new("an IANA time zone", "Europe/Berlin", text =>
-        text == "UTC" || TimeZones.Ids.Contains(text)
+        TimeZones.Find(text) is not null
     );
     private static readonly ValueConstraint ExpectedEmailAddresses = new(
         "email addresses",
@@ -76,7 +76,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
     private readonly List<AlertChannel> channels = [];
     private readonly Dictionary<string, HttpTarget> httpTargetsByChannel = [];
     private readonly Dictionary<string, DigestSettings> digestsByName = [];
-    private readonly Dictionary<string, TimeZoneInfo> timeZonesByChannel = [];
+    private readonly Dictionary<string, ZoneClock> timeZonesByChannel = [];
     private readonly Dictionary<string, SmtpSettings> mailServers = [];
     private TimeSpan defaultRepeatInterval;
 
@@ -146,7 +146,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         if (type.Length == 0)
             return;
         var zone = ReadTimeZone(keys);
-        timeZonesByChannel[name] = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
+        timeZonesByChannel[name] = TimeZones.Find(zone) ?? ZoneClock.Utc;
         var quiet = QuietHours.Parse(keys.ReadString("quiet-hours"), zone);
         if (quiet is null && keys.ReadString("quiet-hours").Length > 0)
             keys.ReportInvalid("quiet-hours", "two different times of day", "\"22:00-07:00\"");
@@ -225,7 +225,7 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
         var isParsed = ScheduleParser.TryParse(cron, zone, JobId.Parse("letter"), out var schedule, out _);
         if (!isParsed || schedule!.GetNextDueTime(DateTimeOffset.UnixEpoch) is null)
             keys.ReportInvalid("at", "a time of day or a cron schedule", "\"07:30\"");
-        var clock = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
+        var clock = TimeZones.Find(zone) ?? ZoneClock.Utc;
         if (!RunReportWindow.TryParse(window, now, clock, out _, out _))
             keys.ReportInvalid("window", $"a time such as {RunReportWindow.ExampleRangesText}");
         var labels = keys.ReadString("label").Length > 0 ? ReadLabels(keys, "label") : [];

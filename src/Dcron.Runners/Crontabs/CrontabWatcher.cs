@@ -36,7 +36,11 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
         var isFirstScan = scanCount++ == 0;
         if (isFirstScan)
             state = StateFile.Load();
-        zone ??= new MachineTimeZone(Machine, clock);
+        zone ??= new MachineTimeZone(
+            Machine,
+            clock,
+            keepsRuntimeZone: !state.FollowsMachineZone && state.Files.Values.Any(file => file.Lines.Count > 0)
+        );
         zone.Refresh();
 
         var listed = new HashSet<string>();
@@ -290,6 +294,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string nodeName, st
     {
         var valid = files.Where(file => file.Value.PersistedState.WasValid);
         state = state with { Files = valid.ToDictionary(file => file.Key, file => file.Value.PersistedState) };
+        state.FollowsMachineZone = !zone!.KeepsRuntimeZone;
         StateFile.Save(state);
     }
 

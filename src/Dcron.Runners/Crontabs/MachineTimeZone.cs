@@ -4,39 +4,48 @@ using Dcron.Runners.Platform;
 namespace Dcron.Runners.Crontabs;
 
 /// <summary>Tracks the machine's time zone from <c>TZ</c>, or else <c>/etc/localtime</c>.</summary>
-internal sealed class MachineTimeZone(CrontabMachine machine, TimeProvider clock)
+/// <param name="keepsRuntimeZone">The initial value of <see cref="KeepsRuntimeZone"/>.</param>
+internal sealed class MachineTimeZone(CrontabMachine machine, TimeProvider clock, bool keepsRuntimeZone = false)
 {
+    private readonly string localtimePath = Path.Join(machine.RootDirectory, "etc/localtime");
     private FileStatus? lastLocaltimeStatus;
-    private TimeZoneInfo? zone;
+    private TimeZoneInfo? runtimeZone;
+    private int rulesVersion;
 
     /// <summary>An IANA id, or null for UTC.</summary>
     public string? Id { get; private set; }
 
     public string? Problem { get; private set; }
 
+    /// <summary>Whether lines stay in <see cref="MachineZone.RuntimeId"/>, where releases up to 0.4.0 ran them, so that
+    /// an upgrade does not move them. It ends once that is the machine's zone.</summary>
+    public bool KeepsRuntimeZone { get; private set; } = keepsRuntimeZone;
+
     public void Refresh()
     {
-        if (HasLocaltimeFileChanged() && zone is not null)
+        var hasChanged = HasLocaltimeFileChanged() || rulesVersion != TimeZones.Version;
+        if (hasChanged && runtimeZone is not null)
             TimeZoneInfo.ClearCachedData();
-        if (ReferenceEquals(zone, clock.LocalTimeZone))
+        if (!hasChanged && ReferenceEquals(runtimeZone, clock.LocalTimeZone))
             return;
-        zone = clock.LocalTimeZone;
+        runtimeZone = clock.LocalTimeZone;
+        rulesVersion = TimeZones.Version;
 
-        // The runtime silently uses UTC for a TZ value that it cannot find. So if the zone looks like UTC, take the
-        // name from TZ itself.
-        var isUtc =
-            zone.BaseUtcOffset == TimeSpan.Zero
-            && zone.GetAdjustmentRules().All(rule => rule is { DaylightDelta.Ticks: 0, BaseUtcOffsetDelta.Ticks: 0 });
-        var name = isUtc
-            ? machine.TimeZoneVariable?.TrimStart(':')
-            : zone.Id.Replace("posix/", "", StringComparison.Ordinal);
-        var isKnown =
-            (isUtc && name is null or "" or "UTC0" or "Etc/UTC" or ['/', ..])
-            || ScheduleParser.TryParse("@daily", name, JobId.Parse("job"), out _, out _);
-        Id = isKnown && !isUtc ? name : null;
-        Problem = isKnown
-            ? null
-            : $"The machine's time zone '{name}' is unknown, so crontabs use UTC. Set TZ to an IANA name such as Europe/Berlin, and install tzdata";
+        var zone = MachineZone.Detect(clock, machine.TimeZoneVariable, localtimePath);
+        KeepsRuntimeZone &= zone.Id != zone.RuntimeId;
+        Id = KeepsRuntimeZone ? zone.RuntimeId : zone.Id;
+        Problem = DescribeProblem(zone, Id ?? "UTC");
+    }
+
+    private string? DescribeProblem(MachineZone zone, string used)
+    {
+        if (zone.UnknownName is { } name)
+            return $"The machine's time zone '{name}' is unknown, so crontabs use {used}. Set TZ to an IANA name such as Europe/Berlin, and update tzdata";
+        var actual = zone.Id ?? "UTC";
+        return KeepsRuntimeZone
+            ? $"The machine's time zone is {actual}, but crontabs still use {used}, as before the upgrade. "
+                + $"To move them, restart the node with TZ={actual} and that zone's tzdata installed. To keep their times, use TZ={used}"
+            : null;
     }
 
     private bool HasLocaltimeFileChanged()
@@ -45,8 +54,7 @@ internal sealed class MachineTimeZone(CrontabMachine machine, TimeProvider clock
         {
             // Keep the previous status if /etc/localtime is missing, which happens briefly while the file is replaced.
             var before = lastLocaltimeStatus;
-            lastLocaltimeStatus = FileStatus.ForPath(Path.Join(machine.RootDirectory, "etc/localtime"))
-                ?? lastLocaltimeStatus;
+            lastLocaltimeStatus = FileStatus.ForPath(localtimePath) ?? lastLocaltimeStatus;
             return lastLocaltimeStatus != before;
         }
         catch (IOException)

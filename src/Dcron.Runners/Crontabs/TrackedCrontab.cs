@@ -1,3 +1,5 @@
+using Dcron.Core.Schedules;
+
 namespace Dcron.Runners.Crontabs;
 
 /// <summary>Tracks one crontab and reads it once a change is stable. A read failure keeps its lines.</summary>
@@ -18,6 +20,7 @@ internal sealed class TrackedCrontab(
 
     private readonly Dictionary<string, uint?> uidByAccount = [];
     private CrontabSnapshot? acceptedSnapshot;
+    private int timeZoneVersion;
     private CrontabSnapshot? pendingSnapshot;
     private long pendingSince;
     private long lastAccountLookupAt;
@@ -83,8 +86,10 @@ internal sealed class TrackedCrontab(
             readError = null;
             if ((stable ?? acceptedSnapshot) is not { } snapshot)
                 return false;
-            if (stable is null && zone == File.TimeZone && !HasAccountAppeared() && !HasDirectoryAppeared())
+            var hasSameZones = zone == File.TimeZone && timeZoneVersion == TimeZones.Version;
+            if (stable is null && hasSameZones && !HasAccountAppeared() && !HasDirectoryAppeared())
                 return false;
+            timeZoneVersion = TimeZones.Version;
             File = File with { TimeZone = zone };
             ApplySnapshot(snapshot);
             acceptedSnapshot = snapshot;

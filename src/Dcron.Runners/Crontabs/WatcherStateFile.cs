@@ -11,6 +11,9 @@ internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary
     /// <summary>Files and directories whose <c>@reboot</c> lines are due in this boot, but have not been read
     /// yet.</summary>
     public HashSet<string> AwaitedAtBoot { get; set; } = [];
+
+    /// <summary>False in the file of an earlier release. See <see cref="MachineTimeZone.KeepsRuntimeZone"/>.</summary>
+    public bool FollowsMachineZone { get; set; }
 }
 
 /// <summary>Stores the watcher's state. Crontabs must also run on a full disk, so a failure is only reported, and

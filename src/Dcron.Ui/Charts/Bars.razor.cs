@@ -40,7 +40,7 @@ public sealed partial class Bars
         get
         {
             // Align labels to round times in the viewer's time zone.
-            var past = TimeZoneInfo.ConvertTime(StartTime, Viewer.TimeZone).TimeOfDay.Ticks % LabelInterval.Ticks;
+            var past = Viewer.TimeZone.ToLocal(StartTime).TimeOfDay.Ticks % LabelInterval.Ticks;
             var first = StartTime.AddTicks(past == 0 ? 0 : LabelInterval.Ticks - past);
             var seconds = LabelInterval < TimeSpan.FromMinutes(1);
             for (var at = first; at < StartTime + TotalDuration; at += LabelInterval)

@@ -20,7 +20,7 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
         if (hour is not null)
             return ParseInstant(hour) is { } from ? new(from, from.AddHours(1), TimeSpan.FromMinutes(1), null) : null;
         if (day is null)
-            return ForDay(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, viewer.TimeZone).Date), viewer);
+            return ForDay(DateOnly.FromDateTime(viewer.TimeZone.ToLocal(now).Date), viewer);
         return
             DateOnly.TryParseExact(day, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
             && date.Year is > 1970 and < 9000
@@ -50,12 +50,12 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
             return null;
         if (StepDuration < TimeSpan.FromMinutes(1))
             return "timeline?hour=" + TimeFormatter.FormatForUrl(StartOfHour(From, viewer));
-        return BuildDayUrl(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
+        return BuildDayUrl(DateOnly.FromDateTime(viewer.TimeZone.ToLocal(From).Date));
     }
 
     // Uses the viewer's time zone, because some zones have half-hour offsets.
     private static DateTimeOffset StartOfHour(DateTimeOffset at, Viewer viewer) =>
-        at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
+        at.AddMinutes(-viewer.TimeZone.ToLocal(at).Minute);
 
     public string FormatTitle(Viewer viewer)
     {
@@ -92,14 +92,8 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     }
 
     // Some zones start daylight saving time at midnight, so the day begins an hour later.
-    private static DateTimeOffset StartOfDay(DateOnly date, TimeZoneInfo zone)
-    {
-        var local = date.ToDateTime(TimeOnly.MinValue);
-        while (zone.IsInvalidTime(local))
-            local = local.AddMinutes(15);
-        var offset = zone.IsAmbiguousTime(local) ? zone.GetAmbiguousTimeOffsets(local).Max() : zone.GetUtcOffset(local);
-        return new DateTimeOffset(local, offset).ToUniversalTime();
-    }
+    private static DateTimeOffset StartOfDay(DateOnly date, ZoneClock zone) =>
+        new(zone.ToUtcTicks(date.ToDateTime(TimeOnly.MinValue).Ticks), TimeSpan.Zero);
 
     private static DateTimeOffset? ParseInstant(string text)
     {

@@ -71,9 +71,9 @@ public sealed partial class ScheduleAhead
     /// <summary>A note that explains a one-hour shift on the day of a DST change. Null on other days.</summary>
     internal static string? DescribeDstChange(DateTimeOffset at, string zoneName)
     {
-        var zone = TimeZones.Find(zoneName) ?? TimeZoneInfo.Utc;
+        var zone = TimeZones.Find(zoneName) ?? ZoneClock.Utc;
         // Clocks change at night, so comparing offsets at noon works for any due time.
-        var noon = TimeZoneInfo.ConvertTime(at, zone).Date.AddHours(12);
+        var noon = zone.ToLocal(at).Date.AddHours(12);
         return (zone.GetUtcOffset(noon) - zone.GetUtcOffset(noon.AddDays(-1))).Ticks switch
         {
             > 0 => "DST: clocks go forward that day",
@@ -83,7 +83,7 @@ public sealed partial class ScheduleAhead
     }
 
     private static string FormatTime(DateTimeOffset at, string zone) =>
-        TimeZoneInfo
-            .ConvertTime(at, TimeZones.Find(zone) ?? TimeZoneInfo.Utc)
+        (TimeZones.Find(zone) ?? ZoneClock.Utc)
+            .ToLocal(at)
             .ToString("ddd d MMM HH:mm:ss", CultureInfo.InvariantCulture);
 }

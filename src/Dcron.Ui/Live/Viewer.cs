@@ -30,5 +30,5 @@ public sealed record Viewer(string Theme, bool IsDark, string TimeZoneId)
     private static string SanitizeName(string? text) =>
         text is { Length: <= MaxNameLength } && !text.Any(char.IsControl) ? text.Trim() : "";
 
-    public TimeZoneInfo TimeZone => TimeZones.Find(TimeZoneId) ?? TimeZoneInfo.Utc;
+    public ZoneClock TimeZone => TimeZones.Find(TimeZoneId) ?? ZoneClock.Utc;
 }

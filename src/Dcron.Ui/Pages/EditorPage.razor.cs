@@ -131,7 +131,7 @@ public sealed partial class EditorPage
         var revisions = await Client.ListEarlierDefinitionsAsync(name, CancellationToken.None) ?? [];
         var earlier = revisions.FirstOrDefault(one => one.Revision == revision);
         using var document = earlier is null ? null : JsonDocument.Parse(earlier.Document.AsMemory());
-        if (document is not null && JobDocument.TryRead(document.RootElement, name, out var definition, out _))
+        if (document is not null && JobDocument.TryReadStored(document.RootElement, name, out var definition, out _))
         {
             baseJobVersion = now with { Definition = definition, Revision = revision };
             latestJobVersion = now;

@@ -52,7 +52,7 @@ internal static partial class TimeFormatter
             ? zone
             : null;
 
-    public static DateTimeOffset ConvertLocalToUtc(DateTime local, TimeZoneInfo zone) =>
+    public static DateTimeOffset ConvertLocalToUtc(DateTime local, ZoneClock zone) =>
         new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
 
     /// <summary>A relative time in one rounded unit, such as <c>in 4 min</c> or <c>2 h ago</c>.</summary>
@@ -105,6 +105,5 @@ internal static partial class TimeFormatter
     [GeneratedRegex(@"\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex UtcTimestampRegex();
 
-    private static DateTimeOffset ToViewerZone(DateTimeOffset at, Viewer viewer) =>
-        TimeZoneInfo.ConvertTime(at, viewer.TimeZone);
+    private static DateTimeOffset ToViewerZone(DateTimeOffset at, Viewer viewer) => viewer.TimeZone.ToLocal(at);
 }

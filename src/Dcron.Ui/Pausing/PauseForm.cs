@@ -3,7 +3,7 @@ using Dcron.Ui.Parts;
 namespace Dcron.Ui.Pausing;
 
 /// <summary>The reason and the end of a pause, as entered in <see cref="PauseFields"/>.</summary>
-public sealed class PauseForm(TimeProvider clock, TimeZoneInfo zone)
+public sealed class PauseForm(TimeProvider clock, ZoneClock zone)
 {
     public const int UntilResumed = 0;
     public const int UntilEndTime = -1;

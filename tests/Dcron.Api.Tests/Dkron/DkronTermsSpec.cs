@@ -103,7 +103,7 @@ public sealed class DkronTermsSpec
         var time = new DateTimeOffset(2026, 7, 1, 10, 0, 0, TimeSpan.Zero);
 
         Assert.Equal("2026-07-01T12:00:00+02:00", GoTime.Format(time, TimeZones.Find("Europe/Berlin")!));
-        Assert.Equal("2026-07-01T10:00:00Z", GoTime.Format(time, TimeZoneInfo.Utc));
+        Assert.Equal("2026-07-01T10:00:00Z", GoTime.Format(time, ZoneClock.Utc));
     }
 
     [Theory]

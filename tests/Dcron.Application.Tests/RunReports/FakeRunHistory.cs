@@ -24,7 +24,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
 {
     public static readonly DateTimeOffset Midnight = DateTimeOffset.Parse("2025-10-20T00:00:00Z");
     public static readonly RunReportQuery AllJobsQuery = new(
-        new RunReportWindow("Last night", Midnight, Midnight.AddHours(8), TimeZoneInfo.Utc)
+        new RunReportWindow("Last night", Midnight, Midnight.AddHours(8), ZoneClock.Utc)
     );
 
     private readonly Dictionary<JobId, JobView> jobs = [];

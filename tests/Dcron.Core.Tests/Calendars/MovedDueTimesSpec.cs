@@ -159,10 +159,10 @@ public sealed class MovedDueTimesSpec
         Assert.Equal("calendar 'never': Tuesday", job.WhyExcluded(due!.Value));
     }
 
-    // Reference implementation: moves each due time individually, using TimeZoneInfo.
+    // Reference implementation: moves each due time individually.
     private static IEnumerable<DateTimeOffset> MoveIndividually(
         Schedule schedule,
-        TimeZoneInfo zone,
+        ZoneClock zone,
         CalendarDefinition calendar,
         DateTimeOffset from,
         DateTimeOffset to
@@ -170,7 +170,7 @@ public sealed class MovedDueTimesSpec
     {
         for (var due = schedule.GetNextDueTime(from); due is { } at && at <= to; due = schedule.GetNextDueTime(at))
         {
-            var local = TimeZoneInfo.ConvertTime(at, zone).DateTime;
+            var local = zone.ToLocal(at).DateTime;
             var day = DateOnly.FromDateTime(local);
             if (calendar.GetExclusionReason(day) is null)
             {
@@ -190,24 +190,24 @@ public sealed class MovedDueTimesSpec
         }
     }
 
-    private static DateTimeOffset FindFirstInstantAtLocalTime(TimeZoneInfo zone, DateTime local)
+    private static DateTimeOffset FindFirstInstantAtLocalTime(ZoneClock zone, DateTime local)
     {
         // A coarse search is enough, because these zones change their offset only on whole minutes.
         var from = new DateTimeOffset(local, TimeSpan.Zero).AddHours(-15);
         var reached = false;
         for (var at = from; ; at = at.AddMinutes(15))
         {
-            var shown = TimeZoneInfo.ConvertTime(at, zone).DateTime;
+            var shown = zone.ToLocal(at).DateTime;
             if (shown >= local && reached)
                 return RefineToSecond(zone, at.AddMinutes(-15), local);
             reached |= shown < local;
         }
     }
 
-    private static DateTimeOffset RefineToSecond(TimeZoneInfo zone, DateTimeOffset from, DateTime local)
+    private static DateTimeOffset RefineToSecond(ZoneClock zone, DateTimeOffset from, DateTime local)
     {
         var at = from;
-        while (TimeZoneInfo.ConvertTime(at, zone).DateTime < local)
+        while (zone.ToLocal(at).DateTime < local)
             at = at.AddSeconds(1);
         return at;
     }

@@ -7,6 +7,7 @@ using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.RunReports;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.RunReports;
 
@@ -14,7 +15,7 @@ public sealed class BulkAccountingSpec
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.Parse("2025-10-26T01:20:00Z");
     private static readonly RunReportQuery Question = new(
-        new RunReportWindow("", Now.AddMinutes(-50), Now, TimeZoneInfo.Utc)
+        new RunReportWindow("", Now.AddMinutes(-50), Now, ZoneClock.Utc)
     );
     private static readonly RunReportWindow Window = Question.Window;
 

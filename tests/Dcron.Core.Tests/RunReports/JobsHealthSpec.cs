@@ -8,6 +8,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.RunReports;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.RunReports;
 
@@ -98,7 +99,7 @@ public sealed class JobsHealthSpec
     [Fact]
     public void A_report_lists_firing_and_resolved_alerts_that_no_failure_group_explains()
     {
-        Assert.True(RunReportWindow.TryParse("2h", Due.AddHours(1), TimeZoneInfo.Utc, out var window, out _));
+        Assert.True(RunReportWindow.TryParse("2h", Due.AddHours(1), ZoneClock.Utc, out var window, out _));
         var later = Job("later", "", Outcome.Succeeded) with
         {
             Alerts = [new JobAlert("failed", Due.AddHours(2), "exit code 1")],

@@ -7,7 +7,7 @@ public sealed class RunReportWindowSpec
 {
     // Monday 08:30 in Berlin, the day after daylight saving time ended.
     private static readonly DateTimeOffset Now = DateTimeOffset.Parse("2026-10-26T07:30:00.4Z");
-    private static readonly TimeZoneInfo Berlin = TimeZones.Find("Europe/Berlin")!;
+    private static readonly ZoneClock Berlin = TimeZones.Find("Europe/Berlin")!;
 
     [Theory]
     [InlineData("", "Sun 25 Oct 18:00", "Mon 26 Oct 08:30")]
@@ -35,13 +35,7 @@ public sealed class RunReportWindowSpec
         Assert.True(RunReportWindow.TryParse(words, Now, Berlin, out var window, out var problem), problem);
         Assert.Equal($"{from} to {to}, Europe/Berlin", window.DisplayRange);
         Assert.True(
-            RunReportWindow.TryParse(
-                window.UtcRangeText,
-                Now.AddDays(3),
-                TimeZoneInfo.Utc,
-                out var linked,
-                out problem
-            ),
+            RunReportWindow.TryParse(window.UtcRangeText, Now.AddDays(3), ZoneClock.Utc, out var linked, out problem),
             problem
         );
         Assert.Equal((window.From, window.To), (linked.From, linked.To));

@@ -49,8 +49,7 @@ internal sealed record ClockChange(string ZoneId, DateTime At, TimeSpan Before, 
         Create("UTC", "2025-10-26T01:00:00Z", "00:00", "00:00", "no change"),
     ];
 
-    // TimeZones.Find would give the rules of Windows there, which lack some of these transitions.
-    private readonly Func<long, long> offsetLookup = TimeZones.GetOffsetLookup(ZoneId)!;
+    private readonly Func<long, long> offsetLookup = TimeZones.Find(ZoneId)!.OffsetAt;
 
     public TimeSpan GetUtcOffset(DateTime utc) => new(offsetLookup(utc.Ticks));
 

@@ -2,6 +2,7 @@ using Cronos;
 using CsCheck;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
+using NodaTime.TimeZones;
 
 namespace Dcron.Core.Tests.Schedules;
 
@@ -88,7 +89,11 @@ public sealed class CronPropertiesSpec
     [InlineData("Australia/Lord_Howe")]
     public void Matches_Cronos_in_zones_that_Cronos_handles_correctly(string zoneId)
     {
-        var zone = TimeZones.Find(zoneId)!;
+        var zone = TimeZoneInfo.FindSystemTimeZoneById(
+            OperatingSystem.IsWindows()
+                ? TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.GetValueOrDefault(zoneId, zoneId)
+                : zoneId
+        );
         Gen.Select(CronSample.Any, Gen.DateTime[new DateTime(2020, 1, 1), new DateTime(2030, 1, 1)])
             .Seeded()
             .Sample(

@@ -366,9 +366,58 @@ public sealed class CrontabWatcherSpec : IDisposable
         Assert.Null(machine.Start().Lines[0].Job.Schedule.TimeZone);
         machine.AssertProblem("crontabs use UTC");
 
-        machine.Clock.SetLocalTimeZone(TimeZones.Find("Europe/London")!);
+        machine.Clock.SetLocalTimeZone(TimeZoneInfo.FindSystemTimeZoneById("Europe/London"));
 
         Assert.True(machine.Scan() is { Lines: [{ Job.Schedule.TimeZone: "Europe/London" }], Problems: [] });
+    }
+
+    [Theory]
+    [InlineData(null, "Asia/Tokyo")]
+    [InlineData("", null)]
+    [InlineData("UTC", null)]
+    [InlineData("US/Eastern", "US/Eastern")]
+    public void Follows_the_content_of_localtime_unless_TZ_is_set(string? variable, string? expected)
+    {
+        machine.Write(UserCrontab, "@daily a\n");
+        machine.Facts = machine.Facts with { TimeZoneVariable = variable };
+        machine.Start();
+        File.Copy("/usr/share/zoneinfo/Asia/Tokyo", machine.Write("etc/localtime", ""), overwrite: true);
+        machine.Scan();
+
+        Assert.Equal(expected, machine.LastResult.Lines[0].Job.Schedule.TimeZone);
+        Assert.Equal(expected, machine.Start().Lines[0].Job.Schedule.TimeZone);
+        Assert.Empty(machine.LastResult.Problems);
+    }
+
+    [Fact]
+    public void Recognizes_a_localtime_from_other_tzdata_and_a_link_to_a_removed_zone()
+    {
+        machine.Write(UserCrontab, "@daily a\n");
+        var localtime = machine.Write("etc/localtime", "");
+        File.WriteAllBytes(localtime, TempZoneFile.Compile("NPT-5:45"));
+        Assert.Equal("Asia/Kathmandu", machine.Start().Lines[0].Job.Schedule.TimeZone);
+
+        File.Delete(localtime);
+        File.CreateSymbolicLink(localtime, "../usr/share/zoneinfo/US/Eastern");
+        Assert.Equal("US/Eastern", machine.Start().Lines[0].Job.Schedule.TimeZone);
+    }
+
+    [Fact]
+    public void An_upgrade_reports_a_mounted_localtime_instead_of_moving_lines()
+    {
+        machine.Write(UserCrontab, "@daily a\n");
+        machine.Start();
+        var saved = File.ReadAllText(machine.PathOf("state/files.json"));
+        machine.Write("state/files.json", saved.Replace(",\"followsMachineZone\":true", "", StringComparison.Ordinal));
+        File.Copy("/usr/share/zoneinfo/Asia/Tokyo", machine.Write("etc/localtime", ""), overwrite: true);
+
+        machine.Start();
+        Assert.Null(machine.Start().Lines[0].Job.Schedule.TimeZone);
+        machine.AssertProblem("TZ=Asia/Tokyo");
+
+        machine.Facts = machine.Facts with { TimeZoneVariable = "Asia/Tokyo" };
+        machine.Clock.SetLocalTimeZone(TimeZoneInfo.FindSystemTimeZoneById("Asia/Tokyo"));
+        Assert.True(machine.Start() is { Lines: [{ Job.Schedule.TimeZone: "Asia/Tokyo" }], Problems: [] });
     }
 
     [Fact]

@@ -6,6 +6,7 @@ using Dcron.Application.RunReports;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
 using Dcron.Core.RunReports;
+using Dcron.Core.Schedules;
 using Dcron.SystemTests.Access;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
@@ -151,7 +152,7 @@ public sealed class RunReportAccessSpec(AuthenticatedCluster cluster)
     private Task<RunReportDigest> WriteDigestAsync()
     {
         Assert.True(
-            RunReportWindow.TryParse("1h", TimeProvider.System.GetUtcNow(), TimeZoneInfo.Utc, out var window, out _)
+            RunReportWindow.TryParse("1h", TimeProvider.System.GetUtcNow(), ZoneClock.Utc, out var window, out _)
         );
         var client = cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
         var audit = cluster.Services.GetRequiredService<IAudit>();

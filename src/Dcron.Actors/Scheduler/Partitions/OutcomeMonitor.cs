@@ -70,6 +70,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         return misses.DrainToImmutable();
     }
 
+    public void ClearDueTimes() => firstDueTimeCache.Clear();
+
     public DateTimeOffset? GetFirstDueTimeAfterCursor(JobState job)
     {
         if (

@@ -16,6 +16,7 @@ internal sealed class Partition(
 )
 {
     private long lastRevocationNumber;
+    private int timeZoneVersion = TimeZones.Version;
 
     public int Index { get; } = index;
 
@@ -301,9 +302,30 @@ internal sealed class Partition(
         };
     }
 
+    /// <summary>Computes due times again if the rules of a time zone have changed.</summary>
+    public void FollowTimeZoneChanges(PlanningContext context)
+    {
+        if (timeZoneVersion == TimeZones.Version)
+            return;
+        timeZoneVersion = TimeZones.Version;
+        UpcomingDueTimes.Clear();
+        OutcomeMonitor.ClearDueTimes();
+        var zoned = Jobs.AllJobs.Where(job =>
+            job.Definition is not { Schedule.TimeZone: null, Expect.TimeZone: null, AppliedCalendars.IsEmpty: true }
+        );
+        foreach (var job in zoned.ToList())
+        {
+            Jobs.LeaveFastPath(job.Name);
+            RescheduleJob(job.Name, job, context);
+            SlotUsage.UpdateJobUsage(job.Name, job, context);
+            JobFeed.MarkChanged(job.Name);
+        }
+    }
+
     public void RescheduleJob(JobId id, JobState? job, PlanningContext context)
     {
         JobsWaitingForNode.Remove(id);
+        Quarantine.CheckDefinition(id, job);
         Dependencies.TrackJob(id, job, context.Now);
         if (job is null)
         {

@@ -27,6 +27,7 @@ internal sealed class PartitionRound
         TraceSpans = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
         partition.CrontabReconciler.BeginRound();
         partition.SlotUsage.BeginRound();
+        partition.FollowTimeZoneChanges(Context);
     }
 
     public DateTimeOffset Now { get; }

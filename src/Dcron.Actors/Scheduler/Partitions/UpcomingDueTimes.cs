@@ -12,6 +12,8 @@ internal sealed class UpcomingDueTimes
         ReferenceEqualityComparer.Instance
     );
 
+    public void Clear() => bySchedule.Clear();
+
     /// <inheritdoc cref="DueTimes.GetUpcoming"/>
     public (ImmutableArray<DateTimeOffset> Run, ImmutableArray<ExcludedDue> Excluded) Get(
         JobDefinition job,

@@ -12,7 +12,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
     private readonly List<List<Alert>> alertsByReason = AlertFormatter.GroupByReason(Message.Alerts);
 
     /// <summary>The time zone in which times are shown.</summary>
-    public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
+    public ZoneClock Zone { get; init; } = ZoneClock.Utc;
 
     /// <summary>The most sections to show. Any further ones are summarized in a single section. The default suits a
     /// chat message.</summary>
@@ -108,7 +108,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
         [
             ("Affected", isLong ? "" : affected),
             (first.Kind == AlertKind.Recovered ? "Resolved" : "Cause", StoredReason.ToDisplayText(first.Cause)),
-            ("Time", $"{TimeZoneInfo.ConvertTime(first.At, Zone):ddd d MMM HH:mm:ss} {Zone.Id}"),
+            ("Time", $"{Zone.ToLocal(first.At):ddd d MMM HH:mm:ss} {Zone.Id}"),
             ("Node", first.IsAboutJob ? FormatNames(nodes) : ""),
             ("Downstream", FormatNames(GetDownstreamJobs(same))),
             ("Description", ValueIfShared(alert => alert.Description)),
