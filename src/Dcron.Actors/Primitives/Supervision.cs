@@ -6,7 +6,10 @@ namespace Dcron.Actors.Primitives;
 internal static class Supervision
 {
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
+
+    // Scheduling must resume within 15 s of a store's return. That can take a connection timeout and two restarts,
+    // because the journal's circuit breaker first admits a single call.
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(3);
 
     /// <summary>Restarts the actor with exponential backoff whenever it stops.</summary>
     public static Props WithBackoffSupervisor(this Props props) =>

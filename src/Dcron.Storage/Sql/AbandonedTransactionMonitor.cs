@@ -43,7 +43,7 @@ public sealed class AbandonedTransactionMonitor : IAsyncDisposable
     private async Task WatchAsync(string connectionString, TimeSpan idleTimeout, ILogger log)
     {
         // Use a separate pool, because all connections of a shared pool may be waiting for the lock.
-        await using var database = NpgsqlDataSource.Create(
+        await using var database = new PostgreSqlPool(
             new NpgsqlConnectionStringBuilder(connectionString)
             {
                 MinPoolSize = 0,
@@ -76,7 +76,7 @@ public sealed class AbandonedTransactionMonitor : IAsyncDisposable
         }
     }
 
-    private async Task TerminateSessionsAsync(NpgsqlDataSource database, TimeSpan idleTimeout, ILogger log)
+    private async Task TerminateSessionsAsync(PostgreSqlPool database, TimeSpan idleTimeout, ILogger log)
     {
         await using var command = database.CreateCommand(TerminateSessionsSql);
         command.Parameters.Add(new NpgsqlParameter { Value = PostgreSqlStartup.ApplicationName });

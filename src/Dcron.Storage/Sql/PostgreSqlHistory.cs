@@ -25,7 +25,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         {SkipConflictClause}
         """;
 
-    private readonly NpgsqlDataSource dataSource;
+    private readonly PostgreSqlPool dataSource;
     private readonly NpgsqlConnectionStringBuilder settings;
     private volatile bool hasOwnSessions;
 
@@ -38,7 +38,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
             settings = new NpgsqlConnectionStringBuilder(connectionString);
             if (string.IsNullOrEmpty(settings.Host))
                 throw new ArgumentException("no host", nameof(connectionString));
-            dataSource = NpgsqlDataSource.Create(settings);
+            dataSource = new PostgreSqlPool(settings);
         }
         catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException)
         {
@@ -67,6 +67,19 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     public override async Task<DbConnection> OpenAsync(CancellationToken cancel) =>
         await dataSource.OpenConnectionAsync(cancel);
+
+    public override async Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel)
+    {
+        try
+        {
+            return await base.WriteAsync(write, cancel);
+        }
+        catch (StoreUnavailableException e)
+        {
+            dataSource.ReportFailure(e.InnerException);
+            throw;
+        }
+    }
 
     // This also runs after a failed write, so a pooler that was added since the start is noticed.
     public override async Task InitializeAsync(DbTransaction transaction, CancellationToken cancel)

@@ -27,7 +27,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
     private const string HasOnlyDcronTablesSql =
         @"SELECT NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = ANY (current_schemas(false)) AND tablename NOT LIKE 'dcron\_%')";
 
-    private readonly NpgsqlDataSource dataSource;
+    private readonly PostgreSqlPool dataSource;
 
     public PostgreSqlMemberStore(string connectionString)
     {
@@ -38,7 +38,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
             Timeout = 2,
             CommandTimeout = 2,
         };
-        dataSource = NpgsqlDataSource.Create(settings);
+        dataSource = new PostgreSqlPool(settings);
         Description = PostgreSqlAddress.Describe(settings);
     }
 
@@ -55,6 +55,11 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         {
             await CreateTablesAsync(cancel);
             return await WriteHeartbeatAndReadMembersAsync(own, cancel);
+        }
+        catch (PostgresException e)
+        {
+            dataSource.ReportFailure(e);
+            throw;
         }
     }
 
@@ -75,7 +80,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
 
     private async Task<StoredMembers> WriteHeartbeatAndReadMembersAsync(StoreHeartbeat? own, CancellationToken cancel)
     {
-        await using var connection = await dataSource.OpenConnectionAsync(cancel);
+        await using var connection = (NpgsqlConnection)await dataSource.OpenConnectionAsync(cancel);
         // The heartbeat has its own transaction, so that other nodes can see it before this node reads the table.
         if (own is not null)
             await WriteHeartbeatAsync(connection, own, cancel);

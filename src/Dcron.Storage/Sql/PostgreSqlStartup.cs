@@ -1,4 +1,6 @@
 using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Persistence.Sql.Config;
 using Dcron.Storage.Options;
 using Npgsql;
 
@@ -16,7 +18,7 @@ public static class PostgreSqlStartup
     ];
 
     /// <summary>Sets a default application name, so that <see cref="AbandonedTransactionMonitor"/> can distinguish
-    /// Dcron's sessions from users' and backups'.</summary>
+    /// Dcron's sessions from users' and backups'. Also applies the failover defaults to the startup checks.</summary>
     public static StorageOptions WithNamedSessions(StorageOptions config)
     {
         foreach (var (section, _) in GetPostgreSqlPlugins(config))
@@ -29,6 +31,23 @@ public static class PostgreSqlStartup
             SqlJournal = WithApplicationName(config.SqlJournal),
             SqlHistory = WithApplicationName(config.SqlHistory),
         };
+    }
+
+    /// <summary>Gives the journal and the snapshot store connections that follow a database failover.</summary>
+    public static AkkaConfigurationBuilder WithPostgreSqlPools(
+        this AkkaConfigurationBuilder akka,
+        StorageOptions config
+    )
+    {
+        var setup = new MultiDataOptionsSetup();
+        foreach (var (section, _) in GetPostgreSqlPlugins(config))
+        {
+            var provider = config.Hocon.GetString($"{section}.provider-name");
+            var connections = new PostgreSqlPluginConnections(provider, GetConnectionString(config, section));
+            setup.AddDataOptions(section, connections.Options);
+            akka.WithActors((system, _) => system.RegisterOnTermination(connections.Dispose));
+        }
+        return akka.AddSetup(setup);
     }
 
     /// <summary>Disables the plugins' auto-initialization if their tables exist. It takes a table lock, which waits for
@@ -65,7 +84,10 @@ public static class PostgreSqlStartup
     {
         if (store is not { IsPostgreSql: true })
             return store;
-        return store with { ConnectionString = WithApplicationName(store.ConnectionString) };
+        return store with
+        {
+            ConnectionString = WithApplicationName(PostgreSqlPool.WithDefaults(store.ConnectionString)),
+        };
     }
 
     // Behind PgBouncer, resetting a session would erase its name. Dcron keeps no session state that needs a reset.
@@ -82,10 +104,9 @@ public static class PostgreSqlStartup
     {
         try
         {
-            await using var connection = new NpgsqlConnection(connectionString);
-            await connection.OpenAsync(cancel);
+            await using var pool = new PostgreSqlPool(new NpgsqlConnectionStringBuilder(connectionString));
             const string sql = "SELECT true FROM pg_tables WHERE schemaname = current_schema() AND tablename = $1";
-            await using var command = new NpgsqlCommand(sql, connection);
+            await using var command = pool.CreateCommand(sql);
             command.Parameters.Add(new NpgsqlParameter { Value = table });
             return await command.ExecuteScalarAsync(cancel) is true;
         }

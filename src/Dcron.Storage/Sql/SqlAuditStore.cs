@@ -44,7 +44,7 @@ internal sealed class SqlAuditStore : IAuditStore
         var settings = new NpgsqlConnectionStringBuilder(connectionString) { MinPoolSize = 0, MaxPoolSize = 4 };
         var where = PostgreSqlAddress.Describe(settings);
         var lockSql = $"SELECT pg_advisory_xact_lock({TableAdvisoryLockKey})";
-        return new(NpgsqlDataSource.Create(settings), where, lockSql, "text COLLATE \"C\"");
+        return new(new PostgreSqlPool(settings), where, lockSql, "text COLLATE \"C\"");
     }
 
     public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel) =>
@@ -126,6 +126,7 @@ internal sealed class SqlAuditStore : IAuditStore
         catch (Exception fault) when (fault is DbException or SocketException or TimeoutException)
         {
             isTableCreated = false;
+            (dataSource as PostgreSqlPool)?.ReportFailure(fault);
             throw new StoreUnavailableException($"The audit log in {location} failed: {fault.Message}", fault);
         }
     }
