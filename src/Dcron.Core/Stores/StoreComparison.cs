@@ -80,6 +80,7 @@ public sealed record StoreComparison(
             {
                 At = now,
                 IsRepeated = true,
+                Streams = [],
             }
             : new StoreIncident(StoreIncident.RolledBack, now)
             {

@@ -16,9 +16,10 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         ALTER TABLE dcron_beats ADD COLUMN IF NOT EXISTS taken bigint NOT NULL DEFAULT 1;
         """;
 
+    // Only releases before 0.5.0 read the count.
     private const string UpsertHeartbeatSql = """
         INSERT INTO dcron_beats (node, beat) VALUES ($1, $2)
-        ON CONFLICT (node) DO UPDATE SET beat = excluded.beat, taken = dcron_beats.taken + 1 RETURNING taken
+        ON CONFLICT (node) DO UPDATE SET beat = excluded.beat, taken = dcron_beats.taken + 1
         """;
 
     // Heartbeats need not be durable, because the next one follows in a second.
@@ -97,7 +98,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         return new StoredMembers(table, [.. beats.Select(StoredMemberList.DeserializeHeartbeat)], isNew);
     }
 
-    private static async Task<long> WriteHeartbeatAsync(
+    private static async Task WriteHeartbeatAsync(
         NpgsqlConnection connection,
         StoreHeartbeat own,
         CancellationToken cancel
@@ -107,13 +108,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         await using var batch = new NpgsqlBatch(connection);
         batch.BatchCommands.Add(CreateBatchCommand(DisableSynchronousCommitSql));
         batch.BatchCommands.Add(CreateBatchCommand(UpsertHeartbeatSql, own.Node.Name, heartbeat));
-        await using var rows = await batch.ExecuteReaderAsync(cancel);
-        // Skip the result of set_config.
-        await rows.NextResultAsync(cancel);
-        await rows.ReadAsync(cancel);
-        var taken = rows.GetInt64(0);
-        await rows.NextResultAsync(cancel);
-        return taken;
+        await batch.ExecuteNonQueryAsync(cancel);
     }
 
     private static async Task<List<string>> ReadStringsAsync(NpgsqlDataReader rows, CancellationToken cancel)
