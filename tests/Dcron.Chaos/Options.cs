@@ -5,6 +5,7 @@ internal sealed record Options
 {
     public const string Usage = """
         usage: ./build.sh chaos [options]
+               ./build.sh chaos rollback [options]     store failovers that lose data; has its own --help
 
           --minutes N      how long faults go on (2); fractions are allowed
           --seed S         repeats the jobs, the faults and the edits of that run; without it a new one is drawn

@@ -3,12 +3,15 @@ using Dcron.Chaos;
 using Dcron.Chaos.Checker;
 using Dcron.Chaos.Failover;
 using Dcron.Chaos.Nemesis;
+using Dcron.Chaos.Rollback;
 
 using var stop = new CancellationTokenSource();
 using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
 if (args is ["takeover", .. var rest])
     return await FailoverCommand.RunAsync(rest, Log, stop.Token);
+if (args is ["rollback", ..])
+    return await RollbackCommand.RunAsync(args[1..], Log, stop.Token);
 
 Options options;
 try

@@ -32,9 +32,9 @@ internal sealed class ChaosEnvironment(string store, string dcrond, bool loopbac
             : new LoopbackNetwork();
         var fakeTime = shiftsClocks ? FakeTime.Find(log) : null;
         builtStore =
-            store == "etcd"
-                ? await EtcdStore.CreateAsync(network, data, logs, events)
-                : await PostgresStore.CreateAsync(network, data, logs, events);
+            store == "etcd" ? await EtcdStore.CreateAsync(network, data, logs, events)
+            : layout.HasReplica ? await ReplicatedPostgresStore.CreateAsync(network, data, logs, events)
+            : await PostgresStore.CreateAsync(network, "pg", data, logs, events);
         cluster = await Cluster.CreateAsync(
             network,
             builtStore,

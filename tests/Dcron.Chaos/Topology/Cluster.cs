@@ -71,7 +71,7 @@ internal sealed class Cluster : IAsyncDisposable
                 : "scheduler,api";
             List<string> settings = ["dcron.log.format=text", $"akka.cluster.roles=[{roles}]"];
             if (schedules)
-                settings.AddRange(store.Configuration.Settings);
+                settings.AddRange([.. store.Configuration.Settings, .. layout.SchedulerSettings]);
             else
                 settings.AddRange([
                     $"dcron.node.tags.zone={(cluster.nodes.Count % 2 == 0 ? "a" : "b")}",

@@ -1,11 +1,16 @@
 namespace Dcron.Chaos.Topology;
 
 /// <summary>A three-member etcd cluster, with each member on its own machine.</summary>
-internal sealed class EtcdStore : IStore
+internal sealed class EtcdStore : IRollbackStore
 {
     private readonly Dictionary<Machine, ManagedProcess> members = [];
+    private readonly string folder;
 
-    private EtcdStore(IReadOnlyList<Machine> machines) => Machines = machines;
+    private EtcdStore(string folder, IReadOnlyList<Machine> machines)
+    {
+        this.folder = folder;
+        Machines = machines;
+    }
 
     public IReadOnlyList<Machine> Machines { get; }
 
@@ -15,37 +20,34 @@ internal sealed class EtcdStore : IStore
             [$"akka.persistence.etcd.endpoints=[{string.Join(", ", Machines.Select(m => $"\"{GetClientUrl(m)}\""))}]"]
         );
 
+    private string SnapshotPath => Path.Combine(folder, "snapshot.db");
+
     public static async Task<EtcdStore> CreateAsync(INetwork network, string folder, string logs, EventLog events)
     {
         if ((await Tool.TryRunAsync("etcd", ["--version"])).Said is null)
             throw new ChaosException("etcd is not installed: run ./build.sh deps");
-        var store = new EtcdStore([
-            await network.AddMachineAsync("k1"),
-            await network.AddMachineAsync("k2"),
-            await network.AddMachineAsync("k3"),
-        ]);
-        var cluster = string.Join(',', store.Machines.Select(m => $"{m.Name}={GetPeerUrl(m)}"));
+        var store = new EtcdStore(
+            folder,
+            [
+                await network.AddMachineAsync("k1"),
+                await network.AddMachineAsync("k2"),
+                await network.AddMachineAsync("k3"),
+            ]
+        );
         foreach (var machine in store.Machines)
         {
             string[] command =
             [
                 "etcd",
-                "--name",
-                machine.Name,
-                "--data-dir",
-                Path.Combine(folder, machine.Name),
+                .. store.GetMemberArguments(machine),
                 "--listen-client-urls",
                 GetClientUrl(machine),
                 "--advertise-client-urls",
                 GetClientUrl(machine),
                 "--listen-peer-urls",
                 GetPeerUrl(machine),
-                "--initial-advertise-peer-urls",
-                GetPeerUrl(machine),
                 "--initial-cluster-state",
                 "new",
-                "--initial-cluster",
-                cluster,
                 "--heartbeat-interval",
                 "200",
                 "--election-timeout",
@@ -70,15 +72,15 @@ internal sealed class EtcdStore : IStore
     {
         foreach (var member in members.Values)
             member.Start();
-        using var http = new HttpClient();
-        foreach (var machine in Machines)
-            await Wait.UntilAsync($"etcd {machine.Name} serves", TimeSpan.FromMinutes(3), async () =>
-                (await http.GetStringAsync($"{GetClientUrl(machine)}/health")).Contains(
-                    "true",
-                    StringComparison.Ordinal
-                )
-            );
+        await WaitUntilHealthyAsync();
     }
+
+    public Task FreezeCopyAsync() =>
+        Tool.RunAsync("etcdctl", ["--endpoints", GetClientUrl(Machines[0]), "snapshot", "save", SnapshotPath]);
+
+    public Task RollBackAsync() => RestartAllAsync(RestoreAsync);
+
+    public Task FailOverWithoutLossAsync() => RestartAllAsync(_ => Task.CompletedTask);
 
     public async Task<IAsyncDisposable> KillAsync(Machine member)
     {
@@ -105,6 +107,44 @@ internal sealed class EtcdStore : IStore
         foreach (var member in members.Values)
             await member.StopAsync();
     }
+
+    private async Task RestartAllAsync(Func<Machine, Task> whileDown)
+    {
+        var restartBlocks = await Task.WhenAll(Machines.Select(KillAsync));
+        await Task.WhenAll(members.Values.Select(member => member.WaitForExitAsync(CancellationToken.None)));
+        await Task.WhenAll(Machines.Select(whileDown));
+        foreach (var block in restartBlocks)
+            await block.DisposeAsync();
+        await WaitUntilHealthyAsync();
+    }
+
+    private async Task RestoreAsync(Machine member)
+    {
+        // etcd 3.4 has no etcdutl, and the etcdctl of 3.6 cannot restore.
+        var tool = (await Tool.TryRunAsync("etcdutl", ["version"])).Code == 0 ? "etcdutl" : "etcdctl";
+        Directory.Delete(Path.Combine(folder, member.Name), recursive: true);
+        await Tool.RunAsync(tool, ["snapshot", "restore", SnapshotPath, .. GetMemberArguments(member)]);
+    }
+
+    private async Task WaitUntilHealthyAsync()
+    {
+        using var http = new HttpClient();
+        foreach (var machine in Machines)
+            await Wait.UntilAsync($"etcd {machine.Name} serves", TimeSpan.FromMinutes(3), async () =>
+                (await http.GetStringAsync($"{GetClientUrl(machine)}/health")).Contains(
+                    "true",
+                    StringComparison.Ordinal
+                )
+            );
+    }
+
+    private string[] GetMemberArguments(Machine member) =>
+        [
+            $"--name={member.Name}",
+            $"--data-dir={Path.Combine(folder, member.Name)}",
+            $"--initial-advertise-peer-urls={GetPeerUrl(member)}",
+            $"--initial-cluster={string.Join(',', Machines.Select(m => $"{m.Name}={GetPeerUrl(m)}"))}",
+        ];
 
     private static string GetClientUrl(Machine machine) => $"http://{machine.Address}:2379";
 

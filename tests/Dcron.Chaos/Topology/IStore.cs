@@ -18,3 +18,16 @@ internal interface IStore : IAsyncDisposable
     /// <summary>Freezes a member with SIGSTOP until the returned object is disposed.</summary>
     Task<IAsyncDisposable> PauseAsync(Machine member);
 }
+
+/// <summary>A store that can fail over to an older copy of itself.</summary>
+internal interface IRollbackStore : IStore
+{
+    /// <summary>Fixes the state to which <see cref="RollBackAsync"/> returns.</summary>
+    Task FreezeCopyAsync();
+
+    /// <summary>Kills the store, and continues from the frozen copy.</summary>
+    Task RollBackAsync();
+
+    /// <summary>Interrupts the store, and continues with every acknowledged write.</summary>
+    Task FailOverWithoutLossAsync();
+}

@@ -18,6 +18,12 @@ internal sealed record Layout(int Schedulers, int Executors, bool SchedulersExec
     /// <summary>Null if no node watches a crontab.</summary>
     public Crontabs? Crontabs { get; init; }
 
+    /// <summary>Whether PostgreSQL has an asynchronous replica.</summary>
+    public bool HasReplica { get; init; }
+
+    /// <summary>Additional settings of the scheduler nodes.</summary>
+    public IReadOnlyList<string> SchedulerSettings { get; init; } = [];
+
     /// <summary>Three nodes with all roles.</summary>
     public static readonly Layout AllRoles = new(3, 0, SchedulersExecute: true);
 

@@ -4,15 +4,18 @@ namespace Dcron.Chaos.Topology;
 /// network faults.</summary>
 internal sealed class LoopbackNetwork : INetwork
 {
-    private readonly int subnetOctet = Environment.ProcessId % 250;
+    private static readonly string Subnet = $"127.77.{Environment.ProcessId % 250}";
+
     private int machines;
+
+    /// <summary>An address for the chaos program's own listeners.</summary>
+    public static string ClientAddress => $"{Subnet}.254";
 
     public IReadOnlySet<string> Faults { get; } = new HashSet<string>();
 
     public bool UsesNamespaces => false;
 
-    public Task<Machine> AddMachineAsync(string name) =>
-        Task.FromResult(new Machine(name, $"127.77.{subnetOctet}.{++machines}"));
+    public Task<Machine> AddMachineAsync(string name) => Task.FromResult(new Machine(name, $"{Subnet}.{++machines}"));
 
     public IEnumerable<string> WrapCommand(Machine machine, IEnumerable<string> command) => command;
 

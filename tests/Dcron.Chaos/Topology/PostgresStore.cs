@@ -8,6 +8,7 @@ internal sealed class PostgresStore : IStore
     private readonly string folder;
     private readonly string binaries;
     private readonly ManagedProcess server;
+    private IAsyncDisposable? restartBlock;
 
     private PostgresStore(
         INetwork network,
@@ -41,7 +42,7 @@ internal sealed class PostgresStore : IStore
             machine.Name,
             [.. network.WrapCommand(machine, command)],
             new Dictionary<string, string>(),
-            Path.Combine(logs, "postgres.log"),
+            Path.Combine(logs, $"{machine.Name}.log"),
             events
         );
     }
@@ -56,14 +57,15 @@ internal sealed class PostgresStore : IStore
             ]
         );
 
-    private string DataDirectory => Path.Combine(folder, "data");
+    private string DataDirectory => Path.Combine(folder, machine.Name);
 
     public static async Task<PostgresStore> CreateAsync(
         INetwork network,
+        string name,
         string folder,
         string logs,
         EventLog events
-    ) => new(network, await network.AddMachineAsync("pg"), folder, FindBinaries(), logs, events);
+    ) => new(network, await network.AddMachineAsync(name), folder, FindBinaries(), logs, events);
 
     public async Task StartAsync()
     {
@@ -85,11 +87,49 @@ internal sealed class PostgresStore : IStore
             "--no-sync",
         ];
         await Tool.RunAsync(init[0], init[1..]);
-        await File.AppendAllTextAsync(Path.Combine(DataDirectory, "pg_hba.conf"), "host all all all trust\n");
+        await File.AppendAllTextAsync(
+            Path.Combine(DataDirectory, "pg_hba.conf"),
+            "host all,replication all all trust\n"
+        );
         server.Start();
         await Wait.UntilAsync("PostgreSQL serves", TimeSpan.FromMinutes(3), async () =>
             (await Tool.TryRunAsync(Path.Combine(binaries, "pg_isready"), ["-h", machine.Address])).Code == 0
         );
+    }
+
+    /// <summary>Replaces the data of a new or stopped server, and returns when it streams from the primary.</summary>
+    public async Task StartAsReplicaAsync(PostgresStore primary)
+    {
+        if (Directory.Exists(DataDirectory))
+            Directory.Delete(DataDirectory, recursive: true);
+        await primary.RunClientAsync("pg_basebackup", "-D", DataDirectory, "-R", "--checkpoint=fast", "--no-sync");
+        if (restartBlock is null)
+            server.Start();
+        else
+            await restartBlock.DisposeAsync();
+        await Wait.UntilAsync($"{machine.Name} replicates", ChaosEnvironment.StartupTimeout, async () =>
+            await primary.FindWalSenderAsync() is not null
+        );
+    }
+
+    /// <summary>The process that streams to the replica, or null if there is none.</summary>
+    public async Task<int?> FindWalSenderAsync()
+    {
+        const string sql =
+            "SELECT pid FROM pg_stat_replication WHERE state = 'streaming' AND application_name = 'walreceiver'";
+        return int.TryParse(await QueryAsync(sql), out var id) ? id : null;
+    }
+
+    public Task PromoteAsync() => QueryAsync("SELECT pg_promote()");
+
+    /// <summary>Stops the server until <see cref="StartAsReplicaAsync"/>.</summary>
+    /// <param name="graceful">Whether the replica first receives all of the write-ahead log.</param>
+    public async Task StopAsync(bool graceful)
+    {
+        restartBlock = graceful ? await server.BlockRestartAsync("shut down") : await KillAsync(machine);
+        if (graceful)
+            server.Send(Signal.Interrupt);
+        await server.WaitForExitAsync(CancellationToken.None);
     }
 
     // Kills the backend processes too, because they would linger and prevent a new server from starting.
@@ -110,6 +150,15 @@ internal sealed class PostgresStore : IStore
     {
         await SignalAllAsync(Signal.Kill);
         await server.StopAsync();
+    }
+
+    private Task<string> QueryAsync(string sql) => RunClientAsync("psql", "-XAtc", sql, "postgres");
+
+    // The postgres user may have no access to the working directory, which the clients would complain about.
+    private Task<string> RunClientAsync(string program, params string[] arguments)
+    {
+        string[] client = [Path.Combine(binaries, program), "-h", machine.Address, "-U", "dcron"];
+        return Tool.RunAsync("env", ["--chdir=/", .. GetRunAsPostgresPrefix(), .. client, .. arguments]);
     }
 
     private async Task SignalAllAsync(Signal signal)

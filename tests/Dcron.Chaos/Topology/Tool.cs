@@ -73,6 +73,7 @@ internal static partial class Tool
 /// <summary>The signals that faults use, with their Linux numbers.</summary>
 internal enum Signal
 {
+    Interrupt = 2,
     Kill = 9,
     User2 = 12,
     Terminate = 15,
