@@ -7,6 +7,7 @@ using Akka.Persistence.Sql;
 using Akka.Serialization;
 using Dcron.Actors.Wire;
 using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
 using Npgsql;
 
 namespace Dcron.Storage.Copy;
@@ -62,7 +63,7 @@ internal sealed class TargetJournal : IAsyncDisposable
     {
         var hocon = PersistenceOnlyConfig
             .WithFallback(createsTables ? Config.Empty : ExistingTablesConfig)
-            .WithFallback(config.Hocon)
+            .WithFallback(PostgreSqlStartup.WithConnectionDefaults(config).Hocon)
             .WithFallback(SqlPersistence.DefaultConfiguration)
             .WithFallback(EtcdPersistence.DefaultConfiguration);
         var client = new EtcdPersistenceSetup().With(EtcdStoreOptions.Section, config.Etcd?.Settings.Client ?? new());

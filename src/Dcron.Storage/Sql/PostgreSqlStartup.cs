@@ -68,6 +68,18 @@ public static class PostgreSqlStartup
         return config;
     }
 
+    /// <summary>For plugins that run briefly outside a node. Npgsql's own timeout for a silent first host exceeds the
+    /// journal's call timeout.</summary>
+    internal static StorageOptions WithConnectionDefaults(StorageOptions config)
+    {
+        foreach (var (section, _) in GetPostgreSqlPlugins(config))
+        {
+            var connectionString = PostgreSqlPool.WithDefaults(GetConnectionString(config, section));
+            config = WithSetting(config, $"{section}.connection-string", connectionString);
+        }
+        return config;
+    }
+
     private static IEnumerable<(string Section, string Table)> GetPostgreSqlPlugins(StorageOptions config) =>
         PersistencePlugins.Where(plugin =>
             config.IsScheduler
