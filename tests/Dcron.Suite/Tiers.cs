@@ -150,7 +150,8 @@ internal sealed class Tiers(Report report)
                 // Each scenario starts nodes of its own. These two cover HTTP and shell jobs, and "explore" runs the
                 // others.
                 await RunBenchmarksAsync("spread", "soak");
-                await RunChaosAsync();
+                await RunChaosAsync("chaos", "--minutes", "2", "--jobs", "100");
+                await RunChaosAsync("chaos-rollback", "rollback", "--failovers", "3");
             })
         );
         await report.RunStageAsync("System tests", () =>
@@ -185,21 +186,11 @@ internal sealed class Tiers(Report report)
     private async Task RunBenchmarksAsync(params string[] scenarios) =>
         report.Add(await Step.ForProject("bench", Benchmarks, [.. scenarios, "--short"]).RunAsync());
 
-    private async Task RunChaosAsync() =>
+    private async Task RunChaosAsync(string name, params string[] arguments) =>
         report.Add(
             OperatingSystem.IsLinux()
-                ? await Step.ForProject(
-                        "chaos",
-                        "tests/Dcron.Chaos",
-                        "--minutes",
-                        "2",
-                        "--jobs",
-                        "100",
-                        "--seed",
-                        ChaosSeed
-                    )
-                    .RunAsync()
-                : new Result("chaos", 0, 0, TimeSpan.Zero) { Skips = ["chaos needs Linux"] }
+                ? await Step.ForProject(name, "tests/Dcron.Chaos", [.. arguments, "--seed", ChaosSeed]).RunAsync()
+                : new Result(name, 0, 0, TimeSpan.Zero) { Skips = [$"{name} needs Linux"] }
         );
 
     // Uses the same options as "./build.sh run", so that the two share their build output.
