@@ -15,7 +15,7 @@ public static class StoreOwnership
 {
     public const string AdoptionMessage =
         "The store is adopted at the next start. Its jobs stay paused until you run 'dcron cluster resume', and its alerts stay "
-        + "silenced until you run 'dcron alert silence delete adopted'. The other cluster's API tokens work here too.";
+        + "silenced until you run 'dcron alert silence delete adopted'. The API tokens are now the other cluster's; 'dcrond admin-token' creates a new one.";
 
     // Several heartbeat intervals.
     private static readonly TimeSpan ObservationPeriod = TimeSpan.FromSeconds(3);

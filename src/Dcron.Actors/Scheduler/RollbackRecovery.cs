@@ -52,6 +52,7 @@ internal sealed class RollbackRecovery(DcronSettings settings, StoreMemory memor
         {
             KnownRollback = terms.Select(term => term.Rollback).OfType<StoreRollback>().MaxBy(rollback => rollback.At),
             Notice = rollbackNotice,
+            PreviousTermStartedAt = terms.TakeLast(2).FirstOrDefault()?.At ?? now,
             IsWitnessComplete =
                 memory.Guard?.Term is { } own
                 && (own.Epoch, own.Term) == (seen?.Epoch, seen?.Term)

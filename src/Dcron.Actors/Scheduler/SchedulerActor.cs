@@ -89,7 +89,11 @@ internal sealed class SchedulerActor : JournaledActor
         if (problem is not null && problem.Code != FindingCode.StateUnavailable.Name)
             featureRouter.UpdateStatus(StatusPart.ForProblems(PersistenceId, () => [problem]));
         else if (problem is { Remedy.Length: > 0 })
+        {
+            // No token can be verified either, so callers see the cause only in the log and the alert.
+            log.Error("{0}. {1}", problem.Cause.TrimEnd('.'), problem.Remedy);
             storeMemory.Refusal = new(problem.Cause, IsHealthy: false, IsCritical: true, problem.Remedy);
+        }
     }
 
     // A node that was suspended may not know that another scheduler is active. The journal would still let it begin a

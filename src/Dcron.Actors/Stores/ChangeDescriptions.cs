@@ -17,7 +17,7 @@ internal static class ChangeDescriptions
             AlertEntry { Silences.IsEmpty: false } => ["a silence"],
             TokenEntry x => from token in x.Kept
             where token.Use == TokenUse.Api && (token.RevokedAt is not null || token.LastUsedAt is null)
-            select $"{(token.RevokedAt is null ? "create" : "revoke")} token {token.Id}",
+            select $"{(token.RevokedAt is null ? "create" : "revoke")} token {token.Holder.Name}",
             _ => [],
         };
 
@@ -29,8 +29,8 @@ internal static class ChangeDescriptions
             JobEvent.Paused => $"pause {e.Job}",
             JobEvent.Resumed => $"resume {e.Job}",
             JobEvent.MarkedSucceeded => $"mark {e.Job} as succeeded",
-            JobEvent.BackfillBegan => $"backfill {e.Job} (may have run)",
-            JobEvent.ExecutionPlanned { Trigger: Trigger.Manual } => $"manual run of {e.Job} (may have run)",
+            JobEvent.BackfillBegan => $"backfill {e.Job}",
+            JobEvent.ExecutionPlanned { Trigger: Trigger.Manual } => $"manual run of {e.Job}",
             _ => null,
         };
 }

@@ -196,7 +196,15 @@ public sealed record Join(
         };
 
     internal Join WithResult(JobEvent.ParentEnded e) =>
-        WithResult(new ParentEnd(e.Parent.Job, e.Outcome) { Cause = e.Cause, Silent = e.Epoch == 0 }, e.At) with
+        WithResult(
+            new ParentEnd(e.Parent.Job, e.Outcome)
+            {
+                Cause = e.Cause,
+                Silent = e.Epoch == 0,
+                RanUntilMs = e.RanUntilMs,
+            },
+            e.At
+        ) with
         {
             Inputs = InputInheritance.Merge(Inputs, e.Inputs),
         };
@@ -219,6 +227,9 @@ public readonly record struct ParentEnd(JobId Parent, Outcome Outcome)
 {
     /// <summary>Why the upstream job was skipped. Null if it was not, or the cause is unknown.</summary>
     public Cause? Cause { get; init; }
+
+    /// <inheritdoc cref="UndeliveredEnd.RanUntilMs"/>
+    public long RanUntilMs { get; init; }
 
     /// <summary>Whether the result was inferred because the upstream job had no result to report. A paused upstream job
     /// may still report a skip later.</summary>

@@ -179,6 +179,9 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         /// <summary>Whether this result reopens a skipped due time for evaluation.</summary>
         public bool Revives { get; init; }
 
+        /// <inheritdoc cref="UndeliveredEnd.RanUntilMs"/>
+        public long RanUntilMs { get; init; }
+
         /// <summary>As in <see cref="UndeliveredEnd.Inputs"/>.</summary>
         public RunOverrides? Inputs { get; init; }
     }

@@ -366,7 +366,8 @@ public sealed record JobState
                 EndedAhead = endedAhead,
             }
             : RecordOutcome(new LastOutcome(e.Execution, e.Outcome, e.Reason, e.At), remaining, endedAhead);
-        return next.WithOutbox(ParentOutbox.EnqueueResult(e, open)).WithBackfill(Backfill?.RecordResult(e));
+        return next.WithOutbox(ParentOutbox.EnqueueResult(e, open, Definition.OnLost != OnLost.Rerun))
+            .WithBackfill(Backfill?.RecordResult(e));
     }
 
     private JobState ApplyJoinSkipped(JobEvent.JoinSkipped e)

@@ -29,7 +29,7 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
     }
 
     /// <param name="open">The execution before it ended, or null if it was never open.</param>
-    internal ParentOutbox EnqueueResult(JobEvent.ExecutionEnded e, OpenExecution? open)
+    internal ParentOutbox EnqueueResult(JobEvent.ExecutionEnded e, OpenExecution? open, bool runsAtMostOnce)
     {
         if (e.Dependents.IsEmpty)
             return this;
@@ -40,12 +40,19 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
         {
             Cause = e.Outcome == Outcome.Skipped ? Cause.FromSkip(e.Job, e.Reason) with { Ran = upstreamRan } : null,
             Again = open?.InPlaceOf is not null,
+            RanUntilMs = runsAtMostOnce && open is not null ? GetEndOfRun(open) : 0,
             // If the execution belongs to a deleted job whose name has been reused, the current dependent jobs may
             // belong to another team, so mask the values.
             Inputs = e.BelongsToDeletedJob ? InputInheritance.MaskAllValues(inputs) : inputs,
         };
         return Enqueue(result);
     }
+
+    private static long GetEndOfRun(OpenExecution open) =>
+        open.Attempts.Select(attempt => attempt.Result)
+            .Where(result => result is { StartedAt: not null, Outcome: not Outcome.Lost })
+            .Max(result => result?.FinishedAt.ToUnixTimeMilliseconds())
+        ?? 0;
 
     internal ParentOutbox EnqueueSkips(JobEvent.DueTimesSkipped e)
     {
@@ -86,4 +93,8 @@ public sealed record UndeliveredEnd(
 
     /// <summary>The inputs of this run or an upstream run, if any.</summary>
     public RunOverrides? Inputs { get; init; }
+
+    /// <summary>When an at-most-once job's run ended on its executor, in Unix milliseconds, or else 0. No dependent job can
+    /// have had this result earlier, whatever the store has lost.</summary>
+    public long RanUntilMs { get; init; }
 }

@@ -28,7 +28,16 @@ public static class Joins
                 continue;
             var id = new ExecutionId(parent, end.Due, end.Suffix);
             var ended = new JobEvent.ParentEnded(job.Name, decision.Now, id, end.Outcome, epoch, end.Number);
-            ApplyParentResult(decision, ended with { Cause = end.Cause, Again = end.Again, Inputs = end.Inputs });
+            ApplyParentResult(
+                decision,
+                ended with
+                {
+                    Cause = end.Cause,
+                    Again = end.Again,
+                    Inputs = end.Inputs,
+                    RanUntilMs = end.RanUntilMs,
+                }
+            );
         }
     }
 
@@ -98,7 +107,7 @@ public static class Joins
             .DependentInbox.Joins.Where(join => IsAwaitingParents(job, join))
             .SelectMany(join => GetMissingParents(job, join).Select(parent => (parent, join)));
 
-    private static bool IsAwaitingParents(JobState job, Join join) =>
+    internal static bool IsAwaitingParents(JobState job, Join join) =>
         !join.Settled
         && join.Ends.Length < job.Parents.Length
         && !IsReady((AfterSchedule)job.Definition.Schedule, join);

@@ -1,6 +1,7 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;
 
@@ -51,7 +52,9 @@ public static class Rollbacks
     }
 
     internal static bool MayHaveRun(Decision decision, Join join) =>
-        FindApplicableRollback(decision) is { } rollback && MayHaveRun(join, rollback);
+        FindApplicableRollback(decision) is { } rollback
+        && MayHaveRun(join, rollback)
+        && !NeededLaterResult(decision.Job, join, rollback);
 
     /// <summary>Skips or ends all work without an executor that may have started in the missing window.</summary>
     internal static void DiscardPossiblyStartedWork(Decision decision)
@@ -67,7 +70,10 @@ public static class Rollbacks
             Planning.SkipDueTimesThrough(decision, rollback.Through, MayHaveRunReason, unintended: true);
         if (decision.Job.Backfill is { EndedAt: null, Left.IsEmpty: false } backfill && backfill.At <= rollback.At)
             decision.Emit(new JobEvent.BackfillCancelled(name, decision.Now));
-        foreach (var join in decision.Job.DependentInbox.Joins.Where(j => !j.Settled && MayHaveRun(j, rollback)))
+        var ready = decision.Job.DependentInbox.Joins.Where(j =>
+            !j.Settled && !Joins.IsAwaitingParents(decision.Job, j)
+        );
+        foreach (var join in ready.Where(j => MayHaveRun(decision, j)))
         {
             var skipped = new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, MayHaveRunReason)
             {
@@ -108,6 +114,15 @@ public static class Rollbacks
         if (decision.Context.LatestStoreRollback is not { } rollback || decision.State is not { Deleted: false } job)
             return null;
         return job.CreatedAt <= rollback.At && job.Definition.OnLost != OnLost.Rerun ? rollback : null;
+    }
+
+    // The job cannot have run if it had to wait for an upstream run that outlasted the rollback.
+    private static bool NeededLaterResult(JobState job, Join join, StoreRollback rollback)
+    {
+        var later = join.Ends.Count(end =>
+            end.RanUntilMs > (rollback.At + Instants.MaxClockSkew).ToUnixTimeMilliseconds()
+        );
+        return later >= (job.Definition.Schedule is AfterSchedule { Join: AfterJoin.Any } any ? any.Jobs.Length : 1);
     }
 
     // Rerunning a parent for the missing window must not trigger this job again, but a later manual run does.

@@ -16,6 +16,8 @@ public sealed record StoreComparison(
 {
     public StoreRollback? KnownRollback { get; init; }
 
+    public DateTimeOffset PreviousTermStartedAt { get; init; } = LastTermStartedAt;
+
     public RollbackNotice? Notice { get; init; }
 
     /// <summary>Whether this process was the last active scheduler, and so has witnessed every entry.</summary>
@@ -84,7 +86,8 @@ public sealed record StoreComparison(
             }
             : new StoreIncident(StoreIncident.RolledBack, now)
             {
-                From = LastTermStartedAt,
+                // If another node revealed the loss, the last term began after it.
+                From = Witness!.Epoch > Epoch ? PreviousTermStartedAt : LastTermStartedAt,
                 Streams = [.. Positions.Where(one => one.Value < Witness!.GetPosition(one.Key)).Select(one => one.Key)],
             };
         var lost = Witness!.GetLostChanges(Positions).Select(change => change.Text);

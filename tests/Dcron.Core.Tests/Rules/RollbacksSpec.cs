@@ -148,6 +148,27 @@ public sealed class RollbacksSpec
         );
     }
 
+    [Theory]
+    [InlineData(AfterJoin.All, 500, true)]
+    [InlineData(AfterJoin.All, 90, false)]
+    [InlineData(AfterJoin.Any, 500, false)]
+    public void A_job_that_had_to_wait_for_a_run_that_outlasted_the_rollback_runs(AfterJoin join, int ended, bool runs)
+    {
+        var story = ApplyRollback(Story.Create(Story.DependentJob(AfterOn.Success, join, "a", "long")), at: 500);
+        if (join == AfterJoin.All)
+            story.ReceiveUpstreamResult("a", 60);
+        var decision = new Decision(story.Job, story.PlanningContext);
+        var end = new UndeliveredEnd(1, Story.Noon.AddSeconds(60), "", Outcome.Succeeded, decision.Now, [])
+        {
+            RanUntilMs = Story.Noon.AddSeconds(ended).ToUnixTimeMilliseconds(),
+        };
+
+        Joins.ApplyParentResults(decision, JobId.Parse("long"), 1, [end]);
+        Planning.PlanDueTimes(decision);
+
+        Assert.Equal(runs, !decision.Job.Open.IsEmpty);
+    }
+
     [Fact]
     public void A_backfill_from_before_the_rollback_is_cancelled()
     {

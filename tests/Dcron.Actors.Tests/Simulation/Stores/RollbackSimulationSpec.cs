@@ -11,7 +11,10 @@ public sealed class RollbackSimulationSpec
 {
     private static readonly JobDefinition[] Jobs =
     [
-        Define("tick", "*/2 * * * * *"),
+        Define("tick", "*/2 * * * * *") with
+        {
+            Overlap = OverlapPolicy.Allow,
+        },
         Define("payroll", "*/30 * * * * *") with
         {
             Retry = RetryPolicy.None with { Attempts = 3, Delay = TimeSpan.FromSeconds(4), OtherNode = true },
@@ -19,6 +22,7 @@ public sealed class RollbackSimulationSpec
         Define("daily", "20 1 10 * * *"),
         DefineDependent("transfer", AfterOn.Success, AfterJoin.All, "payroll"),
         DefineDependent("cleanup", AfterOn.Done, AfterJoin.Any, "transfer", "daily"),
+        DefineDependent("report", AfterOn.Done, AfterJoin.All, "payroll", "transfer"),
         DefineDependent("page", AfterOn.Failure, AfterJoin.All, "tick"),
     ];
 

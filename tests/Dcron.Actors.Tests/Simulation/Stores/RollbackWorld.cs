@@ -131,13 +131,14 @@ internal sealed class RollbackWorld(DependencyGraph dependencies, bool hasWitnes
         var ledger = machine.Ledger;
         foreach (var overlap in ledger.ApplyOverlapPolicies(Now))
             Finish(overlap.Attempt.Id, new(overlap.Outcome, null, overlap.Reason, null, Now));
-        while (ledger.StartNextDue(Now)?.Attempt.Id is { } id)
+        while (ledger.StartNextDue(Now)?.Attempt.Id is { } started)
+            Starts.Add((started.Execution, started.Number));
+        foreach (var run in ledger.GetEntries().Where(entry => entry.Phase == LedgerPhase.Running).ToList())
         {
-            Starts.Add((id.Execution, id.Number));
-            Finish(
-                id,
-                new(StableHash.Compute($"{id}") % 4 == 0 ? Outcome.Failed : Outcome.Succeeded, null, "", Now, Now)
-            );
+            // One in five runs is long enough to span a rollback.
+            var hash = StableHash.Compute($"{run.Id}");
+            if (hash % 5 > 0 || Now - run.StartedAt > TimeSpan.FromSeconds(25))
+                Finish(run.Id, new(hash % 4 == 0 ? Outcome.Failed : Outcome.Succeeded, null, "", run.StartedAt, Now));
         }
 
         Report(machine, [.. ledger.GetUnacknowledgedResults(DateTimeOffset.MaxValue)]);
