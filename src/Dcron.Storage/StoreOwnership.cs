@@ -52,7 +52,7 @@ public static class StoreOwnership
 
     internal static async Task CheckAtStartAsync(StorageOptions config, CancellationToken cancel)
     {
-        if (RollbackFile.ForNode(config.DataDir, config.NodeName)?.Read() is not null)
+        if (RollbackFile.ForNode(config.DataDir, config.NodeName)?.Read() is { Adopt: true })
             return;
         var witness = ReadWitness(config);
         var owner = await ReadOwnerAsync(config, readsTrust: config.Trust is not null, cancel);

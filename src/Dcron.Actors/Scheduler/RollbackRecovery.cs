@@ -18,7 +18,9 @@ internal sealed class RollbackRecovery(DcronSettings settings, StoreMemory memor
         var terms = state.RecentTerms;
         var seen = read.Witness;
         rollbackNotice = settings.RollbackFile?.Read();
-        if (rollbackNotice is null && state.Store?.IsForeignTo(settings.ClusterId, seen) == true)
+        // A SQLite backup may be restored onto a newly set up machine, where mark-restored declares it as this node's.
+        var isClaimed = rollbackNotice is not null && (rollbackNotice.Adopt || !settings.UsesMembershipTable);
+        if (!isClaimed && state.Store?.IsForeignTo(settings.ClusterId, seen) == true)
         {
             memory.Refusal = new(
                 "The store belongs to another cluster",

@@ -395,6 +395,7 @@ internal sealed class SchedulerActor : JournaledActor
                 SaveIncident(state.Store!.Incident?.WithAffectedJobs(m.Jobs, m.Stream, m.LastEventAt));
                 break;
             case EarlierStoreReported:
+                log.Error("The store is new, but another node has used an earlier one. Run 'dcron doctor'.");
                 SaveIncident(state.Store!.Incident ?? new(StoreIncident.Emptied, TermStartedAt));
                 break;
 

@@ -132,6 +132,7 @@ public sealed class StoreAccidentsSpec(SharedPostgres postgres) : IAsyncDisposab
         AssertSucceeded(await staging.DcronAsync("alert silence delete adopted"));
         await staging.StopAsync();
 
+        AssertSucceeded(await production.DcrondAsync("store", "mark-restored", "--data-dir", production.Data));
         await using var locked = new InProcessNode(await production.LoadAsync());
         Assert.Equal((int)NodeExitCode.StoreUnavailable, (await locked.WaitForExitAsync()).ExitCode);
         Assert.Contains("belongs to another cluster", locked.CombinedOutput);
