@@ -38,7 +38,7 @@ public sealed class NotifiedOnceSpec(SharedPostgres postgres) : IAsyncDisposable
 
         await nodes[0].Process.TerminateAsync();
         await UntilDeliveredAsync("Node n1 is down");
-        await RunPayrollJobAsync("exit 3");
+        await RunPayrollJobAsync("echo no such table; exit 3");
 
         // Keep the recovery notification pending until the whole cluster stops.
         for (var i = 0; i < 1000; i++)
