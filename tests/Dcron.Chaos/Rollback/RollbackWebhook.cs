@@ -10,6 +10,7 @@ internal sealed class RollbackWebhook(string logPath) : IAsyncDisposable
 {
     private const string FindingCode = "store-rollback";
 
+    private readonly TaskCompletionSource closing = new();
     private readonly HttpListener listener = new();
     private readonly EventLog log = new(logPath);
     private readonly ConcurrentQueue<DateTimeOffset> alerts = [];
@@ -29,6 +30,7 @@ internal sealed class RollbackWebhook(string logPath) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        closing.TrySetResult();
         listener.Close();
         await receiving;
         log.Dispose();
@@ -40,7 +42,11 @@ internal sealed class RollbackWebhook(string logPath) : IAsyncDisposable
         {
             try
             {
-                var context = await listener.GetContextAsync();
+                // An accept that begins while the listener closes may never complete.
+                var accepting = listener.GetContextAsync();
+                if (await Task.WhenAny(closing.Task, accepting) == closing.Task)
+                    return;
+                var context = await accepting;
                 using var response = context.Response;
                 var body = await JsonNode.ParseAsync(context.Request.InputStream);
                 foreach (var alert in body!["alerts"]!.AsArray().OfType<JsonNode>())
