@@ -155,6 +155,8 @@ internal static partial class WireMapper
             proto.StartedThroughAt = ToMillis(state.StartedThrough);
         if (state.LastRunEnd is { } end)
             proto.LastRunEndAt = ToMillis(end);
+        if (state.ScheduleSince is { } since)
+            proto.ScheduleSinceAt = ToMillis(since);
         return proto;
     }
 
@@ -175,6 +177,7 @@ internal static partial class WireMapper
             Cursor = ToInstant(state.CursorAt),
             StartedThrough = state.HasStartedThroughAt ? ToInstant(state.StartedThroughAt) : DateTimeOffset.MinValue,
             EndedAhead = state.EndedAheadAt.ToCoreItems(ToInstant),
+            ScheduleSince = ToInstant(state.HasScheduleSinceAt, state.ScheduleSinceAt),
             LastRunEnd = ToInstant(state.HasLastRunEndAt, state.LastRunEndAt),
             Open = state.Open.ToCoreItems(e => ToCore(e, job)),
             Last = last,

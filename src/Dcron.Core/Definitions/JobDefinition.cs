@@ -224,6 +224,20 @@ public sealed record JobDefinition
     public bool HasSameWorkAndTiming(JobDefinition other) =>
         JobFields.RearmingOnEdit.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
 
+    /// <summary>Whether <see cref="NextDue"/> is the same for both. Calendars matter only if they postpone due times, and
+    /// labels select the blackout calendars.</summary>
+    internal bool HasSameDueTimes(JobDefinition other) =>
+        Schedule.Equals(other.Schedule)
+        && (StartsAt, ExpiresAt, OnExcluded) == (other.StartsAt, other.ExpiresAt, other.OnExcluded)
+        && (
+            OnExcluded == OnExcluded.Skip
+            || (
+                Calendars.SequenceEqual(other.Calendars)
+                && IgnoreBlackouts == other.IgnoreBlackouts
+                && Labels.SequenceEqual(other.Labels)
+            )
+        );
+
     public bool Equals(JobDefinition? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Name, Schedule, Work);

@@ -10,6 +10,7 @@ namespace Dcron.Core.Jobs;
 public sealed record JobState
 {
     private readonly CompactInstant lastRunEnd;
+    private readonly CompactInstant scheduleSince;
 
     /// <summary>How many last outcomes are kept for display.</summary>
     public const int MaxLastOutcomes = 5;
@@ -24,6 +25,14 @@ public sealed record JobState
 
     public required DateTimeOffset CreatedAt { get; init; }
     public required DateTimeOffset UpdatedAt { get; init; }
+
+    /// <summary>When the job's due times last changed, or null if that is <see cref="UpdatedAt"/>. Kept only for jobs with a
+    /// time zone.</summary>
+    public DateTimeOffset? ScheduleSince
+    {
+        get => scheduleSince.Value;
+        init => scheduleSince = new(value);
+    }
 
     /// <summary>Null if the job is not paused.</summary>
     public Pause? Pause { get; init; }
@@ -244,6 +253,7 @@ public sealed record JobState
             Definition = e.Definition,
             Revision = e.Revision,
             UpdatedAt = e.At,
+            ScheduleSince = state.GetScheduleSinceAfter(e.Definition),
             EarlierDefinitions = EarlierDefinition.GetHistoryAfterEdit(state, e),
         };
         var inbox = state.DependentInbox;
@@ -258,8 +268,15 @@ public sealed record JobState
     private JobState ApplyCalendarsChanged(JobEvent.CalendarsChanged e)
     {
         var cursor = Pause is null ? GetRewoundCursor(e.At) : Instants.Earlier(Cursor, GetRewoundCursor(e.At));
-        return WithdrawRunsAfter(cursor, e.At) with { UpdatedAt = e.At };
+        return WithdrawRunsAfter(cursor, e.At) with
+        {
+            UpdatedAt = e.At,
+            ScheduleSince = Definition.OnExcluded == OnExcluded.Skip ? GetScheduleSinceAfter(Definition) : null,
+        };
     }
+
+    private DateTimeOffset? GetScheduleSinceAfter(JobDefinition edited) =>
+        edited.Schedule.TimeZone is not null && Definition.HasSameDueTimes(edited) ? ScheduleSince ?? UpdatedAt : null;
 
     // A changed pause keeps its original start time.
     private JobState ApplyPaused(JobEvent.Paused e)

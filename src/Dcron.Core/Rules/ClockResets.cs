@@ -39,6 +39,7 @@ public static class ClockResets
             EndedAhead = [],
             Open = [.. job.Open.Select(o => o.IsScheduled && o.Due > second ? o with { Withdrawn = true } : o)],
             Last = [.. job.Last.Where(end => !IsTooFarAhead(end.At, now))],
+            ScheduleSince = job.ScheduleSince > now ? null : job.ScheduleSince,
             LastRunEnd = job.LastRunEnd > now ? now : job.LastRunEnd,
             Rate = JobRate.None,
         };

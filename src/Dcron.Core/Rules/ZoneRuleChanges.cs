@@ -50,12 +50,13 @@ internal static class ZoneRuleChanges
         && (due - run.Due).Duration() <= MaxShift
         && !IsDue(job, run.Due);
 
-    // The due times that the current definition has planned, newest first.
+    // The due times that the current schedule has planned, newest first.
     private static List<DateTimeOffset> GetLatestRuns(JobState job, PlanningContext context)
     {
         // A run that was armed before an edit may have started after it.
-        var isOriginal = job.Revision == 1 && job.UpdatedAt == job.CreatedAt;
-        var since = isOriginal ? job.CreatedAt : job.UpdatedAt + context.ArmAhead;
+        var changedAt = job.ScheduleSince ?? job.UpdatedAt;
+        var isOriginal = changedAt == job.CreatedAt && (job.Revision == 1 || job.ScheduleSince is not null);
+        var since = isOriginal ? changedAt : changedAt + context.ArmAhead;
         return
         [
             .. job

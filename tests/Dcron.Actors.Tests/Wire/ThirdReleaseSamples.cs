@@ -104,6 +104,7 @@ internal static class ThirdReleaseSamples
                 }
             ),
             ("jd.secret", PlainJob with { Inputs = [new JobInput("day", InputKind.Secret)] }),
+            ("js.edited", NewJobState with { ScheduleSince = BeforeNoon }),
             ("js.cooldown", NewJobState with { LastRunEnd = BeforeNoon }),
             ("vj.cooldown", PausedView with { CooldownUntil = Noon }),
             (

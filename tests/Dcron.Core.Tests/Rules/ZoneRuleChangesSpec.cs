@@ -62,6 +62,24 @@ public sealed class ZoneRuleChangesSpec : IDisposable
         Assert.True(StoredReason.IsIntendedSkip(ZoneRuleChanges.SkipReason));
     }
 
+    [Theory]
+    [InlineData(OnExcluded.Skip)]
+    [InlineData(OnExcluded.Next)]
+    public void A_deployment_that_keeps_the_schedule_does_not_repeat_a_local_time(OnExcluded policy)
+    {
+        Put("0 13 * * *");
+        story.Put(story.Job.Definition with { OnExcluded = policy });
+        RunUntil(1.25);
+        story.Put(story.Job.Definition with { Timeout = TimeSpan.FromMinutes(9) });
+        ChangeRules("AAA1");
+        RunUntil(1.5);
+        story.Put(story.Job.Definition with { Description = "v3" });
+
+        RunUntil(40);
+
+        Assert.Equal([1.0, 26], Runs);
+    }
+
     [Fact]
     public void An_edited_schedule_is_not_a_rule_change()
     {
