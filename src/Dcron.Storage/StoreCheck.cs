@@ -5,7 +5,6 @@ using Dcron.Storage.Factories;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
-using Npgsql;
 
 namespace Dcron.Storage;
 
@@ -173,12 +172,13 @@ public static class StoreCheck
         {
             if (store.IsSqlite)
                 SqliteFiles.PrepareDatabaseFile(GetSqlitePath(store));
+            await using var pool = store.IsSqlite ? null : new PostgreSqlPool(new(store.ConnectionString));
             // Disable pooling, so that the next attempt sees a file that was replaced or made writable.
-            await using DbConnection connection = store.IsSqlite
+            await using var connection = pool is null
                 ? new SqliteConnection(
                     new SqliteConnectionStringBuilder(store.ConnectionString) { Pooling = false }.ToString()
                 )
-                : new NpgsqlConnection(store.ConnectionString);
+                : pool.CreateConnection();
             await connection.OpenAsync(cancel);
             if (!store.IsSqlite)
                 return await CheckEncodingAsync(connection, cancel);

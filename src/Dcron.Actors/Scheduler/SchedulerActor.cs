@@ -138,7 +138,10 @@ internal sealed class SchedulerActor : JournaledActor
             var self = Self;
             storeMemory.Guard = Guard = new(storeMemory, new(store.Id, store.Epoch, e.Term, now), m =>
                 self.Tell(m, ActorRefs.NoSender)
-            );
+            )
+            {
+                StoreCreatedAt = state.RecentTerms.FirstOrDefault(one => one.Term == 1)?.At,
+            };
             Guard.RecordWrite(PersistenceId, LastSequenceNr, [], now);
             witnessWait = new(cluster.State, settings.AcceptsLinkedExecutors, Clock.Now() + settings.WitnessTimeout);
             EndWitnessWaitIfDue();

@@ -1,6 +1,7 @@
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Stores;
+using Dcron.Core.Health;
 
 namespace Dcron.Actors.Scheduler;
 
@@ -17,7 +18,7 @@ internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, Tim
     private readonly WakeTimer timer = new(clock, Context.Self);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private (Task Done, long StartedAt) preparation = (Task.Run(forbidGaps), clock.GetTimestamp());
-    private bool hasWarned;
+    private SchedulerProblem? problem;
     private int rotation;
 
     public static SchedulerFeature CreateFeature(Func<Task> forbidGaps) => new("store", term =>
@@ -62,14 +63,22 @@ internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, Tim
 
     private void RetryPreparationIfDue()
     {
-        if (preparation.Done.Exception is not { } failure || clock.GetElapsedTime(preparation.StartedAt) < LongInterval)
+        if (!preparation.Done.IsCompleted)
             return;
-        if (!hasWarned)
-            log.Warning(
-                "Cannot create the journal's trigger dcron_no_gap, so a store rollback may go unnoticed. Make this node's database role the table's owner: {0}",
-                failure.GetBaseException().Message
+        var failure = preparation.Done.Exception;
+        var latest =
+            failure is null || StreamProblems.IsOutage(failure) ? null : StreamProblems.ForMissingGapCheck(failure);
+        if (latest != problem)
+        {
+            problem = latest;
+            Context.System.EventStream.Publish(
+                StatusPart.ForProblems("gap-check", () => latest is null ? [] : [latest])
             );
-        hasWarned = true;
-        preparation = (Task.Run(forbidGaps), clock.GetTimestamp());
+            if (latest is not null)
+                log.Warning("{0}. {1}", latest.Cause, latest.Remedy);
+        }
+
+        if (failure is not null && clock.GetElapsedTime(preparation.StartedAt) >= LongInterval)
+            preparation = (Task.Run(forbidGaps), clock.GetTimestamp());
     }
 }

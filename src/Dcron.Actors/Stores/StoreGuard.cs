@@ -17,6 +17,9 @@ internal sealed class StoreGuard(StoreMemory memory, StoreWitness term, Action<o
     private const int MaxStreams = 2000,
         MaxTextLength = 300;
 
+    // Later, a node that knows another store has more likely moved here from another cluster.
+    private static readonly TimeSpan NewStorePeriod = TimeSpan.FromDays(1);
+
     private readonly Lock gate = new();
 
     // Where each stream ended when this term fenced it. No earlier term has acknowledged an entry beyond that.
@@ -27,6 +30,9 @@ internal sealed class StoreGuard(StoreMemory memory, StoreWitness term, Action<o
         haveNodesReported;
 
     public StoreWitness Term { get; } = term;
+
+    /// <summary>When the store's first term began, if that is still known.</summary>
+    public DateTimeOffset? StoreCreatedAt { get; init; }
 
     public bool AllowsPlanning => haveNodesReported && !isInDoubt;
 
@@ -72,8 +78,8 @@ internal sealed class StoreGuard(StoreMemory memory, StoreWitness term, Action<o
         if (seen.Store != Term.Store)
         {
             if (
-                Term.Term == 1
-                && seen.At < Term.TermStartedAt
+                Term.TermStartedAt - StoreCreatedAt < NewStorePeriod
+                && seen.At < StoreCreatedAt
                 && !Interlocked.Exchange(ref hasReportedEarlierStore, true)
             )
                 tellScheduler(new EarlierStoreReported());

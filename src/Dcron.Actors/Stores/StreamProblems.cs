@@ -42,6 +42,13 @@ internal static class StreamProblems
             "Restore the whole store from a backup. If nothing is missing, close this alert."
         );
 
+    public static SchedulerProblem ForMissingGapCheck(Exception cause) =>
+        new(
+            FindingCode.GapCheckMissing.Name,
+            $"Cannot create the journal's trigger dcron_no_gap, so a store rollback may go unnoticed: {Quote(cause)}",
+            "Make this node's database role the owner of the table 'journal', and let it create functions in that schema."
+        );
+
     public static bool IsOutage(Exception cause) =>
         GetCauses(cause)
             .Any(e =>

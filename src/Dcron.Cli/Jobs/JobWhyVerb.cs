@@ -1,6 +1,7 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
@@ -85,6 +86,10 @@ internal static class JobWhyVerb
         var reasons = answer.NotNow;
         if (reasons.Count > 0)
             terminal.Out.WriteLine("Currently blocked by:");
+        else if (answer.Finding is { } doubt && doubt.Code == MissReason.MayHaveRun.ToCode())
+            terminal.Out.WriteLine(
+                $"A store rollback lost the job's latest state. A due time that is listed as succeeded or failed did run, and others may have. {doubt.Remedy}".ReplaceControlCharacters()
+            );
         else if (answer.Finding is { } found)
             terminal.Out.WriteLine(
                 $"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}".ReplaceControlCharacters()

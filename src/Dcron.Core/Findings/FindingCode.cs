@@ -66,6 +66,7 @@ public sealed class FindingCode
         MoreJobs = Quiet("", "more-jobs", Warning, "A summary", "Fewer jobs are affected"),
         ClockUnknown = Quiet("clocks", "clock-unknown", Advice, JobsRun, "It is measured"),
         SnapshotDamaged = Quiet("state", "snapshot-damaged", Advice, JobsRun, "The scheduler restarts"),
+        GapCheckMissing = Quiet("state", "gap-check-missing", Advice, JobsRun, Fixed),
         NoChannel = Quiet("channels", "no-channel", Advice, JobsRun, "One is added"),
         SecurityProblem = Quiet("security", "security-problem", Advice, JobsRun, Fixed),
         EnvironmentInherited = Quiet("environment", "environment-inherited", Advice, JobsRun, Fixed),

@@ -1,5 +1,4 @@
 using Dcron.Storage.Options;
-using Npgsql;
 
 namespace Dcron.Storage.Sql;
 
@@ -44,9 +43,10 @@ public static class JournalGapTrigger
             || config.Hocon.HasPath($"{Section}.default")
         )
             return;
-        await using DbConnection connection = sql.IsSqlite
+        await using var pool = sql.IsSqlite ? null : new PostgreSqlPool(new(sql.ConnectionString));
+        await using var connection = pool is null
             ? new SqliteConnection(sql.ConnectionString)
-            : new NpgsqlConnection(sql.ConnectionString);
+            : pool.CreateConnection();
         await connection.OpenAsync();
         await using var command = connection.CreateCommand();
         command.CommandText = sql.IsSqlite ? SqliteSql : PostgreSqlSql;

@@ -20,17 +20,14 @@ internal sealed class PostgreSqlPool : DbDataSource
 
     public PostgreSqlPool(NpgsqlConnectionStringBuilder settings)
     {
-        state = StatesByDatabase.GetOrAdd(PostgreSqlAddress.Describe(settings), _ => new FailoverState());
+        state = GetState(settings);
         hosts = PostgreSqlAddress.GetEndpoints(settings);
-        var names = (settings.Host ?? "").Split(',');
-        var complete = WithDefaults(settings.ConnectionString);
-        sources = [.. Enumerable.Range(0, names.Length).Select(CreateSource)];
-
-        NpgsqlDataSource CreateSource(int first)
-        {
-            var order = string.Join(',', names[first..].Concat(names[..first]));
-            return NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(complete) { Host = order });
-        }
+        sources =
+        [
+            .. Enumerable
+                .Range(0, (settings.Host ?? "").Split(',').Length)
+                .Select(first => NpgsqlDataSource.Create(WithFirstHost(settings, first))),
+        ];
     }
 
     public override string ConnectionString => sources[0].ConnectionString;
@@ -42,6 +39,10 @@ internal sealed class PostgreSqlPool : DbDataSource
         var listDefaults = hasHostList ? "Target Session Attributes=primary;Host Recheck Seconds=3;" : "";
         return $"Timeout=5;{listDefaults}{connectionString}";
     }
+
+    /// <summary>For a client that has its own pool. It tries the host first that last provided a connection.</summary>
+    public static string WithLastUsedHostFirst(NpgsqlConnectionStringBuilder settings) =>
+        WithFirstHost(settings, GetState(settings).FirstHost).ConnectionString;
 
     /// <summary>Must be called for a failed write. A read-only session may stay so after the address has moved to a
     /// writable server.</summary>
@@ -82,6 +83,18 @@ internal sealed class PostgreSqlPool : DbDataSource
         foreach (var source in sources)
             await source.DisposeAsync();
         await base.DisposeAsyncCore();
+    }
+
+    private static FailoverState GetState(NpgsqlConnectionStringBuilder settings) =>
+        StatesByDatabase.GetOrAdd(PostgreSqlAddress.Describe(settings), _ => new FailoverState());
+
+    private static NpgsqlConnectionStringBuilder WithFirstHost(NpgsqlConnectionStringBuilder settings, int first)
+    {
+        var names = (settings.Host ?? "").Split(',');
+        return new(WithDefaults(settings.ConnectionString))
+        {
+            Host = string.Join(',', names[first..].Concat(names[..first])),
+        };
     }
 
     private void OnStateChange(NpgsqlConnection connection)

@@ -74,7 +74,7 @@ public static class PostgreSqlStartup
     {
         foreach (var (section, _) in GetPostgreSqlPlugins(config))
         {
-            var connectionString = PostgreSqlPool.WithDefaults(GetConnectionString(config, section));
+            var connectionString = PostgreSqlPool.WithLastUsedHostFirst(new(GetConnectionString(config, section)));
             config = WithSetting(config, $"{section}.connection-string", connectionString);
         }
         return config;

@@ -97,6 +97,30 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : SingleNodeTest
         );
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(48, false)]
+    public async Task An_executor_reveals_an_emptied_store_also_after_the_scheduler_restarts(int hours, bool isReported)
+    {
+        await JoinAsync();
+        await StartDirectoryAsync();
+        var seen = new StoreWitness("earlier", 0, 1, Clock.GetUtcNow().AddMinutes(-1));
+        var first = StartScheduler();
+        await first.Ask<JobsListed>(new ListJobs(null, 1), Patience);
+        await StopAsync(first);
+        Clock.Advance(TimeSpan.FromHours(hours));
+        Sys.ActorOf(Props.Create(() => new WitnessingExecutor(seen)), ClusterPeers.ExecutorName);
+        Settings = Settings with { WitnessTimeout = TimeSpan.FromHours(1) };
+
+        var second = StartScheduler();
+
+        await second.Ask<JobsListed>(new ListJobs(null, 1), Patience);
+        Assert.Equal(
+            isReported,
+            (await GetSchedulerStatusAsync(second)).Problems.Any(one => one.Code == "store-emptied")
+        );
+    }
+
     [Fact]
     public void A_witness_file_that_a_power_cut_tore_is_ignored()
     {

@@ -83,6 +83,20 @@ public sealed class StoreComparisonSpec
         );
 
     [Fact]
+    public void The_window_of_a_loss_that_an_executor_revealed_begins_before_the_last_term()
+    {
+        var revealed = Intact with
+        {
+            Witness = Seen.ToProofOfLoss(Behind.Positions),
+            PreviousTermStartedAt = Story.Noon.AddHours(-1),
+        };
+
+        var incident = revealed.Decide("new", "", TimeSpan.Zero, Story.Noon.AddSeconds(1)).Store.Incident;
+
+        Assert.Equal(Story.Noon.AddHours(-1), incident?.From);
+    }
+
+    [Fact]
     public void Only_a_stream_that_lost_entries_dates_the_start_of_the_window()
     {
         var incident = Behind.Decide("new", "", TimeSpan.Zero, Story.Noon.AddSeconds(100)).Store.Incident!;

@@ -108,12 +108,18 @@ public sealed class StoreAccidentsSpec(SharedPostgres postgres) : IAsyncDisposab
         await QueryAsync(
             """
             UPDATE snapshot SET snapshot = '\xffffff'
-            WHERE (persistence_id, sequence_number) IN (SELECT persistence_id, max(sequence_number) FROM snapshot GROUP BY 1)
+            WHERE (persistence_id, sequence_number) IN (SELECT persistence_id, max(sequence_number) FROM snapshot GROUP BY 1);
+            DELETE FROM snapshot WHERE persistence_id = 'partition-0';
+            DELETE FROM journal WHERE persistence_id = 'partition-0' AND sequence_number = 1;
+            DROP FUNCTION dcron_no_gap CASCADE;
+            CREATE FUNCTION dcron_no_gap() RETURNS integer LANGUAGE sql AS 'SELECT 1'
             """
         );
         await production.StartAsync();
 
         await UntilShownAsync(production, "doctor", "snapshot of the stream 'access' was damaged");
+        await UntilShownAsync(production, "doctor", "'partition-0' lacks its first entries");
+        await UntilShownAsync(production, "doctor", "Cannot create the journal's trigger");
         Assert.Equal("idle\npayroll\ntransfer\n", await DcronAsync("job list -o name"));
         Assert.DoesNotContain("was rolled back. At-most-once", production.Log);
     }
