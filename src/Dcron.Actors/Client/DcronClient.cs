@@ -89,21 +89,21 @@ public sealed class DcronClient(
     private string? WhyCommandNeedsUpgrade(JobCommand command)
     {
         if (command is JobCommand.Put put)
-            return WhyFeatureNeedsUpgrade("job", put.Job.Value, JobFormats.FindFeatureRequiringFormat3(put.Definition));
-        if (command is JobCommand.MarkSucceeded && FindNodesBlockingFormat3() is { Count: > 0 } blockingNodes)
+            return WhyFeatureNeedsUpgrade("job", put.Job.Value, JobFormats.FindRequirement(put.Definition));
+        if (command is JobCommand.MarkSucceeded && FindNodesBlocking(StoreFormat.V3) is { Count: > 0 } blockingNodes)
             return FormatGate.ExplainMarkSucceededRefusal(blockingNodes);
         return null;
     }
 
     // Returns why a feature cannot be saved until all nodes are upgraded, or null. The scheduler makes the same check,
-    // except in release 0.2.0, which would drop the unknown fields and save the rest.
-    private string? WhyFeatureNeedsUpgrade(string kind, string name, string? feature) =>
-        feature is not null && FindNodesBlockingFormat3() is { Count: > 0 } blockingNodes
-            ? FormatGate.ExplainSaveRefusal(kind, name, feature, blockingNodes)
+    // but one of an earlier release would drop the unknown fields and save the rest.
+    private string? WhyFeatureNeedsUpgrade(string kind, string name, FormatRequirement? required) =>
+        required is not null && FindNodesBlocking(required.Format) is { Count: > 0 } blockingNodes
+            ? FormatGate.ExplainSaveRefusal(kind, name, required, blockingNodes)
             : null;
 
-    private IReadOnlyList<string> FindNodesBlockingFormat3() =>
-        FormatGate.FindBlockingNodes(peers.GetMemberRoles(), StoreFormat.V3);
+    private IReadOnlyList<string> FindNodesBlocking(StoreFormat format) =>
+        FormatGate.FindBlockingNodes(peers.GetMemberRoles(), format);
 
     public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) =>
         SendChangeAsync<PauseAnswer>(pause, cancel);
@@ -155,8 +155,7 @@ public sealed class DcronClient(
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel) =>
         command is CalendarCommand.Put { Definition: var calendar }
-        && WhyFeatureNeedsUpgrade("calendar", calendar.Name.Value, JobFormats.FindFeatureRequiringFormat3(calendar))
-            is { } reason
+        && WhyFeatureNeedsUpgrade("calendar", calendar.Name.Value, JobFormats.FindRequirement(calendar)) is { } reason
             ? Task.FromResult<CalendarReply>(new CalendarReply.Refused(reason))
             : SendChangeAsync<CalendarReply>(command, cancel);
 

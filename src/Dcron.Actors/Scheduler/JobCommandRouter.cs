@@ -63,15 +63,15 @@ internal sealed class JobCommandRouter(
             asker.Tell(reply);
     }
 
-    /// <summary>A job that release 0.2.0 cannot read needs format 3. Returns true if the request is refused or waits
+    /// <summary>A job may need a newer storage format. Returns true if the request is refused or waits
     /// for the store's upgrade.</summary>
     /// <param name="mayWait">False if the request has already waited for one upgrade attempt, because its client would
     /// not wait longer.</param>
     private bool DeferOrRefuseForStorageFormat(JobCommand.Put put, IActorRef asker, bool mayWait)
     {
-        if (formatGate is not { } gate || JobFormats.FindFeatureRequiringFormat3(put.Definition) is not { } feature)
+        if (formatGate is not { } gate || JobFormats.FindRequirement(put.Definition) is not { } required)
             return false;
-        var passing = gate.EnableAsync(StoreFormat.V3);
+        var passing = gate.EnableAsync(required.Format);
         if (mayWait && !passing.IsCompleted)
         {
             waitingPuts.Add(put, asker, clock.Now());
@@ -81,7 +81,7 @@ internal sealed class JobCommandRouter(
 
         if (passing is { IsCompletedSuccessfully: true, Result: true })
             return false;
-        asker.Tell(new JobReply.Refused(gate.ExplainSaveRefusal("job", put.Job.Value, feature)));
+        asker.Tell(new JobReply.Refused(gate.ExplainSaveRefusal("job", put.Job.Value, required)));
         return true;
     }
 

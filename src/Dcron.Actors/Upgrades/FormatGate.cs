@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Upgrades;
@@ -6,8 +7,8 @@ namespace Dcron.Actors.Upgrades;
 /// data.</summary>
 public interface IStoreFormatMarker
 {
-    /// <summary>The newest format that this kind of store can have.</summary>
-    StoreFormat LatestFormat => StoreFormat.V3;
+    /// <summary>False if this kind of store skips <see cref="StoreFormat.V4"/>.</summary>
+    bool SupportsFormat4 => false;
 
     Task<StoreFormat> ReadFormatAsync(CancellationToken cancel);
 
@@ -75,26 +76,27 @@ public sealed class FormatGate(
             return upgradesByFormat.GetValueOrDefault(format).Done ?? Task.FromResult(false);
     }
 
-    /// <summary>Why something that needs format 3 was not saved, and what to do about it.</summary>
+    /// <summary>Why something that needs a newer format was not saved, and what to do about it.</summary>
     /// <param name="kind"><c>job</c> or <c>calendar</c>.</param>
-    internal string ExplainSaveRefusal(string kind, string name, string feature) =>
-        ExplainSaveRefusal(kind, name, feature, GetBlockingNodes(StoreFormat.V3));
+    internal string ExplainSaveRefusal(string kind, string name, FormatRequirement required) =>
+        ExplainSaveRefusal(kind, name, required, GetBlockingNodes(required.Format));
 
     internal static string ExplainSaveRefusal(
         string kind,
         string name,
-        string feature,
+        FormatRequirement required,
         IReadOnlyList<string> holders
     ) =>
-        $"{kind} '{name}' uses {feature}, which needs storage format 3. {DescribeRemedy($"Saving the {kind}", holders)}";
+        $"{kind} '{name}' uses {required.Feature}, which needs storage format {required.Format:D}. "
+        + DescribeRemedy($"Saving the {kind}", required.Format, holders);
 
     internal static string ExplainMarkSucceededRefusal(IReadOnlyList<string> holders) =>
-        $"marking a run as succeeded needs storage format 3. {DescribeRemedy("The first mark", holders)}";
+        $"marking a run as succeeded needs storage format 3. {DescribeRemedy("The first mark", StoreFormat.V3, holders)}";
 
-    private static string DescribeRemedy(string action, IReadOnlyList<string> holders) =>
+    private static string DescribeRemedy(string action, StoreFormat format, IReadOnlyList<string> holders) =>
         holders.Count > 0
             ? $"That format is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}. "
-                + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. {action} then rules out a rollback to 0.2.0"
+                + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. {action} then rules out a rollback to 0.{(int)format - 1}.0"
             : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
 
     /// <summary>Describes the store's format, the possible rollbacks, and the nodes blocking newer formats.</summary>
@@ -106,10 +108,11 @@ public sealed class FormatGate(
             StoreFormat.V1 => "rollback to 0.1.0 or later is possible",
             StoreFormat.V2 => "rollback to 0.2.0 or later is possible",
             StoreFormat.V3 => "rollback to 0.3.0 or later is possible",
-            _ => "rollback to 0.4.0 is possible",
+            StoreFormat.V4 => "rollback to 0.4.0 is possible",
+            _ => "a rollback needs a backup from before the upgrade",
         };
         var newer = Enum.GetValues<StoreFormat>()
-            .Where(format => format > stored && format <= storeFormatMarker.LatestFormat)
+            .Where(format => format > stored && (format != StoreFormat.V4 || storeFormatMarker.SupportsFormat4))
             .Select(format =>
                 GetBlockingNodes(format) is { Count: > 0 } holders
                     ? $"; format {format:D} is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}"

@@ -30,6 +30,7 @@ internal sealed class WatchedCrontabParser(
     private ImmutableSortedDictionary<string, string> variables = ImmutableSortedDictionary<string, string>.Empty;
     private string? zone = file.TimeZone;
     private bool wouldCronRejectFile;
+    private bool hasIgnoredBundledZone;
     private int lineNumber;
     private int? tzVariableLineNumber;
 
@@ -183,13 +184,26 @@ internal sealed class WatchedCrontabParser(
         if (name != CrontabLineEnvironment.TimeZoneVariable)
             return;
 
-        var isKnown = TimeZones.Find(value) is not null;
-        if (!isKnown && value.Length > 0)
+        SetZone(value);
+    }
+
+    private void SetZone(string value)
+    {
+        var found = TimeZones.Find(value);
+        var isIgnored =
+            found is { IsMissingFromSystem: true } && previousState is { AcceptsBundledZones: false, Lines.Count: > 0 };
+        hasIgnoredBundledZone |= isIgnored;
+        if (isIgnored)
+            Warn(
+                "the zone in CRON_TZ is not installed, so the following lines use the machine's zone, as before the upgrade; "
+                    + "install it (tzdata or tzdata-legacy) to move them, or remove the variable"
+            );
+        if (found is null && value.Length > 0)
             Warn(
                 "CRON_TZ is not an IANA time zone such as Europe/Berlin, so the following lines use the machine's zone"
             );
         zone =
-            !isKnown ? file.TimeZone
+            found is null || isIgnored ? file.TimeZone
             : value is "UTC" or "Etc/UTC" ? null
             : value;
     }
@@ -348,7 +362,10 @@ internal sealed class WatchedCrontabParser(
             && !present.Contains((old.Account, old.Key))
         );
         known.AddRange(kept.Take(MaxJobs - known.Count).Select(old => old with { IsBroken = true }));
-        var next = new WatchedFileState(previousState.WasValid || lines.Count > 0, broken, known);
+        var next = new WatchedFileState(previousState.WasValid || lines.Count > 0, broken, known)
+        {
+            AcceptsBundledZones = !hasIgnoredBundledZone,
+        };
         var orderedNotes = notes.Distinct().OrderBy(note => note.LineNumber);
         return new([.. lines], [.. orderedNotes], next, IsFileIgnored: false)
         {

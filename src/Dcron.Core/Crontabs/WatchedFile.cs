@@ -58,6 +58,10 @@ public sealed record WatchedParseResult(
 public sealed record WatchedFileState(bool WasValid, string BrokenLines, IReadOnlyList<KnownLine> Lines)
 {
     public static readonly WatchedFileState None = new(false, "", []);
+
+    /// <summary>False in the state of an earlier release, which ignored a <c>CRON_TZ</c> that tzdata lacks. It stays false
+    /// while the file has one, so that an upgrade does not move its lines.</summary>
+    public bool AcceptsBundledZones { get; init; }
 }
 
 /// <summary>A job from the previous read of the file. Schedule, Command and Program are hashes that help to recognize

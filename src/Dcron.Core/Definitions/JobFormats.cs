@@ -1,15 +1,32 @@
 using Dcron.Core.Calendars;
 using Dcron.Core.Connectors;
+using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Definitions;
 
+/// <summary>A storage format, and the feature that needs it.</summary>
+public sealed record FormatRequirement(StoreFormat Format, string Feature);
+
 /// <summary>Which storage format a job or a calendar needs.</summary>
 public static class JobFormats
 {
+    /// <summary>The newest format that the job needs, or null if every store can hold it.</summary>
+    public static FormatRequirement? FindRequirement(JobDefinition job) =>
+        Require(
+            StoreFormat.V5,
+            DescribeIfBundled(job.Schedule.TimeZone)
+                ?? DescribeIfBundled(job.Expect.TimeZone)
+                ?? JobFields.RequiringStorageFormat5.FindFirstSetField(job)
+        ) ?? Require(StoreFormat.V3, FindFeatureRequiringFormat3(job));
+
+    public static FormatRequirement? FindRequirement(CalendarDefinition calendar) =>
+        Require(StoreFormat.V5, DescribeIfBundled(calendar.TimeZone))
+        ?? Require(StoreFormat.V3, FindFeatureRequiringFormat3(calendar));
+
     /// <summary>Names a feature of this job that release 0.2.0 cannot read, or returns null. The trash and earlier
     /// revisions store job documents, so a field counts even if the job's protobuf form is readable.</summary>
-    public static string? FindFeatureRequiringFormat3(JobDefinition job) =>
+    internal static string? FindFeatureRequiringFormat3(JobDefinition job) =>
         job.Work switch
         {
             ConnectorWork { VersionedFields: [var field, ..] } => $"work.{field.Name}",
@@ -22,7 +39,7 @@ public static class JobFormats
 
     /// <summary>Names a feature of this calendar that release 0.2.0 cannot read, or returns null. A calendar stores the
     /// schedules of its windows as text, so their syntax is checked.</summary>
-    public static string? FindFeatureRequiringFormat3(CalendarDefinition calendar) =>
+    internal static string? FindFeatureRequiringFormat3(CalendarDefinition calendar) =>
         FindSyntaxRequiringFormat3(calendar.Windows.Select(window => window.Start));
 
     private static string? FindSyntaxRequiringFormat3(IEnumerable<Schedule> schedules) =>
@@ -36,4 +53,11 @@ public static class JobFormats
             CronSchedule when HashRanges.ContainsHashRange(schedule.Text) => "a schedule with 'H(a-b)'",
             _ => null,
         };
+
+    private static FormatRequirement? Require(StoreFormat format, string? feature) =>
+        feature is null ? null : new(format, feature);
+
+    // Release 0.4.0 cannot replay a journal that names a zone which its machine lacks.
+    private static string? DescribeIfBundled(string? zone) =>
+        TimeZones.GetStored(zone).IsMissingFromSystem ? $"a time zone that is not installed ({zone})" : null;
 }

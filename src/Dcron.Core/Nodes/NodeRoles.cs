@@ -97,7 +97,10 @@ public static class NodeRoles
     /// need not block <see cref="StoreFormat.V4"/>, because they never open another node's SQLite file.</summary>
     public static readonly KeyValuePair<string, string> Format4Hold = new("formats-4", "off");
 
-    /// <summary>Only scheduler nodes read format 2. Format 3 also travels in messages, so it concerns every
+    /// <summary>Like <see cref="Format3Capability"/>, for <see cref="StoreFormat.V5"/>.</summary>
+    public static readonly KeyValuePair<string, string> Format5Capability = new("formats-5", "on");
+
+    /// <summary>Only scheduler nodes read format 2. Formats 3 and 5 also travel in messages, so they concern every
     /// member.</summary>
     public static bool AllowsFormat(IReadOnlySet<string> encoded, StoreFormat format) =>
         format switch
@@ -105,7 +108,8 @@ public static class NodeRoles
             StoreFormat.V1 => true,
             StoreFormat.V2 => !encoded.Contains(Scheduler) || Advertises(encoded, Format2Capability),
             StoreFormat.V3 => Advertises(encoded, Format3Capability),
-            _ => Advertises(encoded, Format3Capability) && !Advertises(encoded, Format4Hold),
+            StoreFormat.V4 => Advertises(encoded, Format3Capability) && !Advertises(encoded, Format4Hold),
+            _ => Advertises(encoded, Format5Capability),
         };
 
     private static bool Advertises(IEnumerable<string> encoded, KeyValuePair<string, string> capability) =>

@@ -16,4 +16,8 @@ public enum StoreFormat
     /// <summary>Release 0.4.0: a SQLite history that is keyed by due time. Other stores never have this
     /// format.</summary>
     V4 = 4,
+
+    /// <summary>Release 0.5.0: any data that release 0.4.0 cannot read. It does not imply the layout of
+    /// <see cref="V4"/>.</summary>
+    V5 = 5,
 }

@@ -13,6 +13,7 @@ public sealed class JobFields
     public static readonly JobFields AffectingWhatRuns = new(field => field.AffectsWhatRuns);
     public static readonly JobFields UnsupportedByFastPath = new(field => !field.SupportsFastPath);
     public static readonly JobFields RequiringStorageFormat3 = new(field => field.MinStorageFormat == 3);
+    public static readonly JobFields RequiringStorageFormat5 = new(field => field.MinStorageFormat == 5);
 
     private readonly ConcurrentDictionary<Type, JobProperty[]> propertiesByType = new();
     private readonly Func<JobFieldAttribute, bool> fieldFilter;

@@ -40,6 +40,9 @@ public sealed class ZoneClock
     /// <summary>Null unless the rules are from the system's tzdata.</summary>
     internal ZoneFile? SourceFile => rules.SourceFile;
 
+    /// <summary>Whether the zone's file is missing from tzdata. False on Windows, which has no such files.</summary>
+    internal bool IsMissingFromSystem => path is not null && SourceFile is null;
+
     /// <summary>The offset in whole minutes, as <see cref="DateTimeOffset"/> requires.</summary>
     public TimeSpan GetUtcOffset(DateTimeOffset at) =>
         TimeSpan.FromMinutes(

@@ -43,8 +43,8 @@ internal sealed class KnownKeys
         ["dcron.telemetry.protocol"] = TelemetrySettings.ProtocolConstraint,
         ["dcron.telemetry.sample-ratio"] = TelemetrySettings.SampleRatioConstraint,
         [TelemetrySettings.HeadersKey] = TelemetrySettings.HeadersConstraint,
-        ["dcron.cluster.keep-way-back"] = new("on, off or 0.3.0", "on", text =>
-            text == "0.3.0" || ValueConstraint.OnOff.Accepts(text)
+        ["dcron.cluster.keep-way-back"] = new("on, off, 0.3.0 or 0.4.0", "on", text =>
+            text is "0.3.0" or "0.4.0" || ValueConstraint.OnOff.Accepts(text)
         ),
         [NodePorts.ProbePortKey] = ValueConstraint.Between(0, 65535),
         [NodePorts.ProbeHostKey] = new("an IP address", "0.0.0.0", text => IPAddress.TryParse(text, out _)),

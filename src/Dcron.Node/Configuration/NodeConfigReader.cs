@@ -398,6 +398,8 @@ internal sealed partial class NodeConfigReader(
             advertised = advertised.Add(NodeRoles.Format2Capability.Key, NodeRoles.Format2Capability.Value);
         if (!keepsRollbackPossible)
             advertised = advertised.Add(NodeRoles.Format3Capability.Key, NodeRoles.Format3Capability.Value);
+        if (!keepsRollbackPossible && rollback is not ("0.3.0" or "0.4.0"))
+            advertised = advertised.Add(NodeRoles.Format5Capability.Key, NodeRoles.Format5Capability.Value);
         settings.Set("dcron.node.name", name, DerivedOrigin);
         settings.Set("dcron.data-dir", dataDir, DerivedOrigin);
         settings.Set(new Setting(RolesKey, null, [.. NodeRoles.Encode(roles, name, tags, advertised)], DerivedOrigin));

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Dcron.Core.Nodes;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Formats;
@@ -58,7 +59,10 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     {
         await target.InitializeAsync(cancel);
         var format = await HistorySchema.ReadFormatAsync(source, cancel);
-        await target.RaiseFormatAsync(format < target.LatestFormat ? format : target.LatestFormat, cancel);
+        await target.RaiseFormatAsync(
+            format == StoreFormat.V4 && !target.SupportsFormat4 ? StoreFormat.V3 : format,
+            cancel
+        );
         await ForEachPageAsync<AttemptRow>(page => target.WriteAsync([.. page.Select(ToRecord)], [], cancel), cancel);
         await ForEachPageAsync<SkipRow>(
             page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Parse(s.Job)))], cancel),

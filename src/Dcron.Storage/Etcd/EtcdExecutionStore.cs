@@ -62,7 +62,7 @@ public sealed class EtcdExecutionStore : IRowStore
             return EtcdSchema.ToStoreFormat(found)
                 ?? throw new StoreUnavailableException(
                     $"The history in {settings} has schema version {found}, written by a newer dcrond. "
-                        + $"This release supports version {EtcdSchema.ToSchemaVersion(StoreFormat.V3)}. "
+                        + $"This release supports version {EtcdSchema.ToSchemaVersion(StoreFormat.V5)}. "
                         + "Run the newer release, or use a different akka.persistence.etcd.key-prefix."
                 );
         });

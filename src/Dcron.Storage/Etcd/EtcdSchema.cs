@@ -15,7 +15,7 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
     /// <returns>Null for a version that this release does not know.</returns>
     public static StoreFormat? ToStoreFormat(string version) =>
         Enum.GetValues<StoreFormat>()
-            .Where(format => format <= StoreFormat.V3)
+            .Where(format => format != StoreFormat.V4)
             .Cast<StoreFormat?>()
             .FirstOrDefault(format => ToSchemaVersion(format!.Value) == version);
 
@@ -44,7 +44,7 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
 
     // An unknown version belongs to a newer release and must not be overwritten.
     private static StoreFormat GetMinimumFormat(string? version) =>
-        version is null ? StoreFormat.V1 : ToStoreFormat(version) ?? StoreFormat.V3;
+        version is null ? StoreFormat.V1 : ToStoreFormat(version) ?? StoreFormat.V5;
 
     private async Task<(string? Version, long Revision)> ReadVersionAsync(CancellationToken cancel) =>
         (await connection.RangeAsync(OperationName, new RangeRequest { Key = keys.SchemaVersionKey }, cancel)).Kvs

@@ -46,7 +46,7 @@ public static class HistoryStore
     // upgrade. This is safe: the format marker only locks out earlier releases, which refuse a corrupt history anyway.
     private sealed class CorruptionTolerantFormatMarker(IStoreFormatMarker history) : IStoreFormatMarker
     {
-        public StoreFormat LatestFormat => history.LatestFormat;
+        public bool SupportsFormat4 => history.SupportsFormat4;
 
         public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)
         {

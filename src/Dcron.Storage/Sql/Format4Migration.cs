@@ -1,3 +1,5 @@
+using Dcron.Core.Nodes;
+
 namespace Dcron.Storage.Sql;
 
 /// <summary>Changes the key of a SQLite history's attempts from job to due time (see <see cref="AttemptSeries"/>).
@@ -56,6 +58,15 @@ internal static class Format4Migration
     private const string UsersObjectsSql =
         "SELECT sql FROM sqlite_schema WHERE tbl_name = 'dcron_attempts' AND sql IS NOT NULL AND name NOT IN "
         + "('dcron_attempts', 'dcron_attempts_due', 'dcron_attempts_unsuccessful', 'dcron_copy_insert', 'dcron_copy_update', 'dcron_copy_delete')";
+
+    /// <summary>A store can reach a later format without this migration, so only the copy proves it there.</summary>
+    public static async Task<bool> HasBegunAsync(HistoryDatabase database, CancellationToken cancel)
+    {
+        const string sql = "SELECT 1 FROM sqlite_schema WHERE name = 'dcron_copied_through'";
+        var format = await HistorySchema.ReadFormatAsync(database, cancel);
+        return format == StoreFormat.V4
+            || (format > StoreFormat.V4 && await database.QueryAsync(sql, _ => true, cancel) is [_]);
+    }
 
     public static Task<bool> IsCompleteAsync(DbTransaction transaction, CancellationToken cancel) =>
         ExistsAsync(transaction, "dcron_due_times", cancel);

@@ -66,8 +66,8 @@ internal abstract class HistoryDatabase : IAsyncDisposable
 
     public abstract Task<DbConnection> OpenAsync(CancellationToken cancel);
 
-    /// <inheritdoc cref="IStoreFormatMarker.LatestFormat"/>
-    public abstract StoreFormat LatestFormat { get; }
+    /// <inheritdoc cref="IStoreFormatMarker.SupportsFormat4"/>
+    public abstract bool SupportsFormat4 { get; }
 
     /// <summary>Creates or upgrades the tables. Several nodes may do so at the same time.</summary>
     public abstract Task InitializeAsync(DbTransaction transaction, CancellationToken cancel);

@@ -20,6 +20,9 @@ internal static class HistorySchema
     /// <summary>Set before <see cref="Format4Migration"/> begins.</summary>
     private const int Format4SchemaVersion = 8;
 
+    /// <summary>Changes no table.</summary>
+    private const int Format5SchemaVersion = 9;
+
     // The primary key, read backwards, serves a job's pages newest first. The columns that listings read precede the
     // output, so that listing never reads overflow pages. One covering index serves all cross-job queries and counts,
     // because each extra index slows writes. Unsuccessful attempts are rare and have a partial index. "(text)" is a
@@ -119,6 +122,7 @@ internal static class HistorySchema
         const string sql = "SELECT version FROM dcron_schema WHERE part = 'history'";
         return await database.QueryAsync(sql, row => row.GetInt32(0), cancel) switch
         {
+            [>= Format5SchemaVersion] => StoreFormat.V5,
             [>= Format4SchemaVersion] => StoreFormat.V4,
             [>= Format3SchemaVersion] => StoreFormat.V3,
             [>= CompressedJournalSchemaVersion] => StoreFormat.V2,
@@ -138,7 +142,8 @@ internal static class HistorySchema
             StoreFormat.V1 => FirstSchemaVersion,
             StoreFormat.V2 => CompressedJournalSchemaVersion,
             StoreFormat.V3 => Format3SchemaVersion,
-            _ => Format4SchemaVersion,
+            StoreFormat.V4 => Format4SchemaVersion,
+            _ => Format5SchemaVersion,
         };
 
     private static Task RaiseVersionAsync(DbTransaction transaction, int version, CancellationToken cancel)
@@ -157,7 +162,7 @@ internal static class HistorySchema
         );
         var found = await ReadVersionAsync("history");
         var added = await ReadVersionAsync("history-additions");
-        var supported = GetVersion(database.LatestFormat);
+        const int supported = Format5SchemaVersion;
         if (found > supported)
         {
             throw new StoreUnavailableException(

@@ -55,7 +55,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     public override bool StoresOutputInline => false;
 
-    public override StoreFormat LatestFormat => StoreFormat.V3;
+    public override bool SupportsFormat4 => false;
 
     public override string JsonArrayTableSql(string parameter) =>
         $"json_array_elements_text(CAST({parameter} AS json))";

@@ -24,7 +24,7 @@ public sealed class SqlExecutionStore : IRowStore
 
     public HistoryEviction? LastEviction => eviction?.LastEviction;
 
-    public StoreFormat LatestFormat => database.LatestFormat;
+    public bool SupportsFormat4 => database.SupportsFormat4;
 
     // Jobs that are due together share pages, which each commit writes again.
     public int JobsPerTrimStep => 100;

@@ -49,7 +49,7 @@ internal sealed class SqliteHistory : HistoryDatabase
 
     public override string JsonArrayTableSql(string parameter) => $"json_each({parameter})";
 
-    public override StoreFormat LatestFormat => StoreFormat.V4;
+    public override bool SupportsFormat4 => true;
 
     public override string JobConditionSql(string job) =>
         isKeyedByDueTime ? AttemptSeries.JobConditionSql(job) : base.JobConditionSql(job);
@@ -144,7 +144,7 @@ internal sealed class SqliteHistory : HistoryDatabase
     {
         if (isKeyedByDueTime)
             return null;
-        if (await HistorySchema.ReadFormatAsync(this, cancel) < StoreFormat.V4)
+        if (!await Format4Migration.HasBegunAsync(this, cancel))
         {
             var isBusy = Interlocked.Exchange(ref attemptsSinceMigrationCheck, 0) >= Format4AttemptsPerMinute;
             if (!isBusy || !formats.AllMembersAccept(StoreFormat.V4))

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Tests.Wire;
 
 public sealed class FormatGateSpec
 {
-    private const string CurrentReleaseRoles = "setting:formats-2=on setting:formats-3=on";
+    private const string CurrentReleaseRoles = "setting:formats-2=on setting:formats-3=on setting:formats-5=on";
 
     private readonly InMemoryFormatMarker mark = new();
 
@@ -38,7 +38,7 @@ public sealed class FormatGateSpec
 
         Assert.False(gate.TryEnable(StoreFormat.V3));
         Assert.Equal(
-            "Storage format 2: rollback to 0.2.0 or later is possible; format 3 is held back by other",
+            "Storage format 2: rollback to 0.2.0 or later is possible; format 3 is held back by other; format 5 is held back by other",
             await gate.DescribeStoreFormatAsync(TestContext.Current.CancellationToken)
         );
     }
@@ -53,7 +53,7 @@ public sealed class FormatGateSpec
         await WaitForUpgradeAsync(gate, StoreFormat.V3);
 
         Assert.Equal(
-            "Storage format 3: rollback to 0.3.0 or later is possible",
+            "Storage format 3: rollback to 0.3.0 or later is possible; format 5 begins when it is needed, unless dcron.cluster.keep-way-back prevents it",
             await gate.DescribeStoreFormatAsync(TestContext.Current.CancellationToken)
         );
     }

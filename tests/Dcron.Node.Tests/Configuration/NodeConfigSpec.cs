@@ -111,7 +111,8 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Theory]
-    [InlineData("off", StoreFormat.V4)]
+    [InlineData("off", StoreFormat.V5)]
+    [InlineData("0.4.0", StoreFormat.V4)]
     [InlineData("0.3.0", StoreFormat.V3)]
     [InlineData("on", StoreFormat.V1)]
     public void Advertises_newer_formats_unless_rollback_is_allowed(string keep, StoreFormat newest)
@@ -144,7 +145,12 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void An_executor_advertises_only_the_settings_that_a_scheduler_needs() =>
         Assert.Equal(
-            ["setting:dcron.executor.warrant=3s", "setting:formats-3=on", "setting:profiles=on"],
+            [
+                "setting:dcron.executor.warrant=3s",
+                "setting:formats-3=on",
+                "setting:formats-5=on",
+                "setting:profiles=on",
+            ],
             loading
                 .Set("akka.cluster.roles=executor", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4053")
                 .Load()

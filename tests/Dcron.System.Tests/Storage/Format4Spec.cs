@@ -129,10 +129,31 @@ public sealed class Format4Spec : ExecutionStoreSpec
                 (StoreFormat.V4, _) => "Storage format 4: rollback to 0.4.0 is possible",
                 (_, true) => "format 4 begins when it is needed, unless dcron.cluster.keep-way-back prevents it",
                 _ => "format 4 is held back by a",
-            },
+            } + "; format 5 is held back by a",
             await CreateGate(store, accepts).DescribeStoreFormatAsync(Cancel),
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task Format_5_neither_begins_nor_interrupts_the_migration()
+    {
+        await using var store = await CreateStoreAsync("later");
+        var gate = CreateGate(store, accepts: true);
+        await store.RaiseFormatAsync(StoreFormat.V5, Cancel);
+        var runs = Enumerable
+            .Range(0, SqliteHistory.Format4AttemptsPerMinute)
+            .Select(n => Attempt(Noon.AddSeconds(n)))
+            .ToList();
+        await store.WriteAsync([.. runs.Skip(1)], [], Cancel);
+        Assert.Null(await store.ContinueMigrationAsync(gate, Cancel));
+
+        await store.WriteAsync([.. runs], [], Cancel);
+
+        Assert.True(
+            await store.ContinueMigrationAsync(gate, Cancel) < await store.ContinueMigrationAsync(gate, Cancel)
+        );
+        Assert.Equal(StoreFormat.V5, await store.ReadFormatAsync(Cancel));
     }
 
     [Fact]

@@ -124,22 +124,22 @@ internal sealed class CalendarActor(
         }
     }
 
-    // A calendar that release 0.2.0 cannot read waits for the store's upgrade, and later changes wait behind it.
+    // A calendar that needs a newer format waits for the store's upgrade, and later changes wait behind it.
     private void PutCalendar(CalendarDefinition calendar, JobChange change, IActorRef from)
     {
-        if (formatGate is null || JobFormats.FindFeatureRequiringFormat3(calendar) is not { } feature)
+        if (formatGate is null || JobFormats.FindRequirement(calendar) is not { } required)
         {
             PersistChange(new CalendarEntry(catalogue.Version + 1, [calendar], []), change);
             return;
         }
 
         _ = formatGate
-            .EnableAsync(StoreFormat.V3)
+            .EnableAsync(required.Format)
             .PipeTo(Self, success: passed => new FormatDecided(
                 calendar,
                 change,
                 from,
-                passed ? null : formatGate.ExplainSaveRefusal("calendar", calendar.Name.Value, feature)
+                passed ? null : formatGate.ExplainSaveRefusal("calendar", calendar.Name.Value, required)
             ));
     }
 

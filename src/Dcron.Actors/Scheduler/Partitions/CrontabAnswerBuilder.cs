@@ -1,3 +1,5 @@
+using Dcron.Core.Definitions;
+
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Builds one partition's part of a node's <see cref="CrontabOrders"/>.</summary>
@@ -7,17 +9,21 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
 
     private const int MaxProblems = 20;
 
+    public static CrontabsAnswered CreateRejection(CrontabReport report) =>
+        new(CreateEmptyOrders(report) with { IsRejected = true, Problems = [] });
+
     /// <param name="holders">The nodes that block the storage format upgrade.</param>
-    public static CrontabsAnswered CreateRejection(CrontabReport report, IReadOnlyList<string>? holders = null)
+    public static CrontabsAnswered CreateRejection(
+        CrontabReport report,
+        FormatRequirement required,
+        IReadOnlyList<string> holders
+    )
     {
-        var orders = CreateEmptyOrders(report) with { IsRejected = true, Problems = [] };
-        if (holders is null or [])
-            return new(orders);
         var problem =
             "Per-node lines run without history, and once lines do not run, "
-            + $"because storage format 3 is held back by {NameList.Summarize(holders)}. "
+            + $"because storage format {required.Format:D} is held back by {NameList.Summarize(holders)}. It is needed for {required.Feature}. "
             + "Upgrade all nodes and turn dcron.cluster.keep-way-back off";
-        return new(orders with { Problems = [problem] });
+        return new(CreateRejection(report).Orders with { Problems = holders is [] ? [] : [problem] });
     }
 
     public CrontabsAnswered Build(CrontabReport report, bool awaitsNodes)

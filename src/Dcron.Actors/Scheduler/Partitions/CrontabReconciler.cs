@@ -35,12 +35,15 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             return CrontabAnswerBuilder.CreateRejection(report);
         if (report.Declaration is { } declaration)
         {
-            // An older release would treat a per-node line's job as ordinary, and run it on any node.
-            var hasLines = !declaration.Lines.IsEmpty;
-            if (hasLines && partition.Options.FormatGate is { } gate && !gate.TryEnable(StoreFormat.V3))
-                return CrontabAnswerBuilder.CreateRejection(report, gate.GetBlockingNodes(StoreFormat.V3));
             bool IsInPartition(JobId job) => job.GetPartition(reported.PartitionCount) == partition.Index;
-            RegisterDeclaredLines(new WatchingNode(node, declaration, IsInPartition));
+            var declared = new WatchingNode(node, declaration, IsInPartition);
+            if (
+                partition.Options.FormatGate is { } gate
+                && FindRequirement(declared) is { } required
+                && !gate.TryEnable(required.Format)
+            )
+                return CrontabAnswerBuilder.CreateRejection(report, required, gate.GetBlockingNodes(required.Format));
+            RegisterDeclaredLines(declared);
         }
 
         if (table.FindNode(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
@@ -52,6 +55,23 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         var answer = builder.Build(report, IsAwaitingDeclarations(round.Now));
         watching.PausedJobs = [.. answer.Orders.Pauses.Select(pause => pause.Job).Intersect(report.Paused)];
         return answer;
+    }
+
+    // Release 0.2.0 would treat any line's job as ordinary. A stored line needs nothing more, even if an OS upgrade has
+    // removed its zone.
+    private FormatRequirement? FindRequirement(WatchingNode node)
+    {
+        var newer =
+            from line in node.LinesInPartition.Values
+            let required = JobFormats.FindRequirement(line.Job)
+            where required?.Format > StoreFormat.V3
+            where
+                partition.Jobs.Find(line.Job.Name) is not { } stored
+                || JobFormats.FindRequirement(stored.Definition) != required
+            select required;
+        return node.Declaration.Lines.IsEmpty
+            ? null
+            : newer.FirstOrDefault() ?? new(StoreFormat.V3, "watched crontabs");
     }
 
     private void RegisterDeclaredLines(WatchingNode node)

@@ -48,6 +48,9 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 
     public string? Token { get; set; }
 
+    /// <summary>Replaces the system's tzdata.</summary>
+    public string? ZoneDirectory { get; init; }
+
     /// <summary>The directory of the most recently started release.</summary>
     public string? Release { get; private set; }
 
@@ -162,6 +165,6 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
             [.. arguments, .. settings.SelectMany(setting => new[] { "--set", setting })]
         )
         {
-            Variables = new(RuntimeTuning) { ["XDG_CONFIG_HOME"] = DataDirectory },
+            Variables = new(RuntimeTuning) { ["XDG_CONFIG_HOME"] = DataDirectory, ["TZDIR"] = ZoneDirectory },
         };
 }
