@@ -9,9 +9,6 @@ public static class DefaultRetention
     /// <summary>The limit for <c>dcron.history.max-age = auto</c>.</summary>
     internal static readonly TimeSpan ClusterMaxAge = TimeSpan.FromDays(90);
 
-    /// <summary>A stored policy does not record whether its age was written out, so the value decides.</summary>
-    public static bool KeepsLastRuns(HistoryPolicy policy) => policy.MaxAge == HistoryPolicy.Default.MaxAge;
-
     /// <summary>Like <see cref="IExecutionStore.TrimAsync"/>, but also applies <see cref="ClusterMaxAge"/>.</summary>
     internal static async Task<IReadOnlyCollection<JobId>> TrimAsync(
         IExecutionStore store,

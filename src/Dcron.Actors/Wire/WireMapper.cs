@@ -83,7 +83,10 @@ internal static partial class WireMapper
     public static HistoryPolicy ToCore(this Proto.HistoryPolicy policy)
     {
         RequireNotNull(policy);
-        return new HistoryPolicy(policy.Keep, policy.HasMaxAge ? ToDuration(policy.MaxAge) : null);
+        return new HistoryPolicy(policy.Keep, policy.HasMaxAge ? ToDuration(policy.MaxAge) : null)
+        {
+            IsDefaultAgeExplicit = policy.IsDefaultAgeExplicit,
+        };
     }
 
     [UserMapping(Default = false)]

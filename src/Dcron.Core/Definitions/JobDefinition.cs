@@ -379,4 +379,11 @@ public sealed record HistoryPolicy(
 )
 {
     public static readonly HistoryPolicy Default = new(1000, TimeSpan.FromDays(30));
+
+    /// <summary>Whether the job sets <see cref="MaxAge"/> to the default's value, which makes it a strict limit. It
+    /// needs no storage format, because releases that drop it treat every age as strict.</summary>
+    [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
+    public bool IsDefaultAgeExplicit { get; init; }
+
+    public bool HasDefaultAge => MaxAge == Default.MaxAge && !IsDefaultAgeExplicit;
 }

@@ -135,15 +135,16 @@ internal static class JobDocumentParts
 
     private static HistoryPolicy ReadMaxAge(JsonObjectReader json, HistoryPolicy history)
     {
-        var maxAge = json.HasKeyword("maxAge", JobDocumentWords.NoLimitKeyword)
-            ? null
-            : json.ReadDuration("maxAge", OneSecond, 36_500 * OneDay, "720h") ?? history.MaxAge;
-        return history with { MaxAge = maxAge };
+        if (json.HasKeyword("maxAge", JobDocumentWords.NoLimitKeyword))
+            return history with { MaxAge = null };
+        if (json.ReadDuration("maxAge", OneSecond, 36_500 * OneDay, "720h") is not { } age)
+            return history;
+        return history with { MaxAge = age, IsDefaultAgeExplicit = age == HistoryPolicy.Default.MaxAge };
     }
 
     private static void WriteMaxAge(Utf8JsonWriter writer, HistoryPolicy history)
     {
-        if (history.MaxAge == HistoryPolicy.Default.MaxAge)
+        if (history.HasDefaultAge)
             return;
         writer.WriteString(
             "maxAge",

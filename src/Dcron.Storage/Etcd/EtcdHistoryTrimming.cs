@@ -149,7 +149,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             return toDelete;
 
         var before = now - age;
-        if (DefaultRetention.KeepsLastRuns(keep))
+        if (keep.HasDefaultAge)
         {
             if (Math.Min(executions.Count, keep.Keep) < DefaultRetention.KeptRuns)
                 return toDelete;

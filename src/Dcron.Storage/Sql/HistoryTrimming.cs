@@ -100,7 +100,7 @@ internal static class HistoryTrimming
         var hasOldAttempts = contents.OldestDueUnixSeconds < before.ToUnixTimeSeconds();
         if (!hasOldAttempts && !contents.HasSkips)
             return null;
-        if (!DefaultRetention.KeepsLastRuns(keep))
+        if (!keep.HasDefaultAge)
             return before;
         return await FindExecutionAsync(sql, contents.Job, DefaultRetention.KeptRuns - 1, cancel) is var (due, _)
             ? Instants.Earlier(before, DateTimeOffset.FromUnixTimeSeconds(due))

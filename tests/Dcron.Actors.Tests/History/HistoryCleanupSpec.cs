@@ -92,7 +92,7 @@ public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka
         Assert.Equal(own, (await store.NextTrimAsync()).Jobs[Backup]);
         var (capped, now) = await store.NextTrimAsync();
         Assert.Equal(Noon.AddDays(-90) + Minute, now - capped[Backup].MaxAge);
-        Assert.True(DefaultRetention.KeepsLastRuns(capped[Backup]));
+        Assert.True(capped[Backup].HasDefaultAge);
     }
 
     [Fact]

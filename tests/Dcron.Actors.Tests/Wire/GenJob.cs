@@ -272,7 +272,10 @@ internal static class GenJob
                     KillGrace = stop.Item2,
                     StartsAt = span.Item1,
                     ExpiresAt = span.Item2,
-                    History = new HistoryPolicy(history.Item1, history.Item2),
+                    History = new HistoryPolicy(history.Item1, history.Item2)
+                    {
+                        IsDefaultAgeExplicit = history.Item1 % 2 == 0,
+                    },
                     Foreign = history.Item3,
                     JitterPerNode = job.Priority % 2 == 0,
                     Cooldown = stop.Item1 ?? TimeSpan.Zero,

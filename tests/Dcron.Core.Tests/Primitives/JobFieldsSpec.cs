@@ -50,6 +50,8 @@ public sealed class JobFieldsSpec
             let parts = line.Split(": ")
             from name in parts[1].Split(' ')
             select $"{parts[0]}.{name}";
+        // In a document, this is only the presence of maxAge.
+        released = released.Append("HistoryPolicy.IsDefaultAgeExplicit");
 
         Assert.All(Fields(typeof(JobDefinition)).ExceptBy(released, field => field.Name), field =>
             Assert.True(

@@ -13,7 +13,7 @@ internal readonly record struct Retention(int MaxExecutions, long DueCutoffUnixS
         policy.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age
             ? new(policy.Keep, (now - age).ToUnixTimeSeconds(), (now - age).ToUnixTimeMilliseconds())
             {
-                KeptRuns = DefaultRetention.KeepsLastRuns(policy) ? DefaultRetention.KeptRuns : 0,
+                KeptRuns = policy.HasDefaultAge ? DefaultRetention.KeptRuns : 0,
             }
             : new(policy.Keep, long.MinValue, long.MinValue);
 }

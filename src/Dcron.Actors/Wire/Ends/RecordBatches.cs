@@ -129,6 +129,7 @@ internal static class RecordBatches
         proto.OutputCut = record.TruncatedOutputBytes;
         proto.Keep = keep;
         keep.Keep = record.RetentionPolicy.Keep;
+        keep.IsDefaultAgeExplicit = record.RetentionPolicy.IsDefaultAgeExplicit;
         proto.Request = record.ManualRunRequest.ToProto();
         result.Usage = ended.Usage?.ToProto();
         if (record.RetentionPolicy.MaxAge is { } age)
