@@ -143,6 +143,7 @@ internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan ti
         return new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
         {
             IsPaused = job.Pause is not null,
+            MayBeKeepAlive = LineConditions.MayBeKeepAlive(job.Definition, job.Counters.Durations.Samples),
             AutomaticPause = job.Pause is { IsAutomatic: true } ? job.Pause : null,
             HasReachedFailureThreshold = job.ConsecutiveFailures >= (job.Definition.Alerts.AfterFailures ?? 1),
             UnfinishedExecutionIds = [.. job.Open.Select(open => open.Id)],

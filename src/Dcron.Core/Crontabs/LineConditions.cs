@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
 
@@ -16,7 +17,7 @@ public static partial class LineConditions
     public static AttemptResult Classify(WorkSpec work, AttemptResult result, string output) =>
         result is { Outcome: Outcome.Failed, Reason: "exit code 1" or "exit code 127" }
         && output.Length == 0
-        && (TestRegex().IsMatch(GetCommand(work)) || BeginsWithLock(work))
+        && (TestRegex().IsMatch(GetCommand(work)) || LockRegex().IsMatch(GetCommand(work)))
         && !DiscardsErrors(work)
             ? result with
             {
@@ -24,7 +25,16 @@ public static partial class LineConditions
             }
             : result;
 
-    internal static bool BeginsWithLock(WorkSpec work) => LockRegex().IsMatch(GetCommand(work));
+    /// <summary>Whether the line may exist to restart a server that holds its lock. Its run looks like a hung first run,
+    /// so only the schedule is evidence: nobody lets a server stay down for a day.</summary>
+    public static bool MayBeKeepAlive(JobDefinition job, long successes) =>
+        job.Crontab is not null
+        && successes == 0
+        && LockRegex().IsMatch(GetCommand(job.Work))
+        && !(
+            job.Schedule.GetNextDueTime(DateTimeOffset.UnixEpoch) is { } due
+            && job.Schedule.GetNextDueTime(due) >= due.AddDays(1)
+        );
 
     /// <summary>Whether a real failure would be silent too. The test's own redirections do not count.</summary>
     internal static bool DiscardsErrors(WorkSpec work) =>

@@ -4,7 +4,7 @@ namespace Dcron.Core.Executions;
 /// job's <c>onLost</c> policy applies.</summary>
 public static class CutOff
 {
-    public static string FormatReason(string node) => $"node {node} was stopped while it ran";
+    public static string FormatReason(string node) => $"node {node}{StoredReason.NodeShutdownSuffix}";
 
     /// <summary>Converts the first release's Cancelled outcome to Lost. Nodes of that release may still report to newer
     /// schedulers.</summary>

@@ -27,7 +27,7 @@ public static class DefaultDurationLimit
         if (ran <= MinLimit || ran <= LongestRunMultiplier * longest)
             return null;
         // These may start a server that never exits.
-        var isKeepAlive = job.Crontab is not null && known.Samples == 0 && LineConditions.BeginsWithLock(job.Work);
+        var isKeepAlive = LineConditions.MayBeKeepAlive(job, known.Samples);
         var mayRunForDays = job.Schedule is ClusterStartSchedule or ManualSchedule || job.Timeout > ran;
         var usual = $"its longest successful run took {DurationText.FormatElapsed(longest)}";
         var why = known.Samples switch

@@ -20,6 +20,8 @@ public sealed record JobAlertFacts(
 
     public bool IsPaused { get; init; }
 
+    public bool MayBeKeepAlive { get; init; }
+
     /// <summary>Null if the job is not paused, or was paused deliberately.</summary>
     public Pause? AutomaticPause { get; init; }
 

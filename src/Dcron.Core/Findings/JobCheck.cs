@@ -70,6 +70,7 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
             .Select(one => (End: one.Result, Failure: (RunFailure?)one))
             .Concat(job.LastOutcomes.Reverse().Select(end => (End: end, Failure: RunFailure.FromOutcome(end))))
             .Where(x => x.Failure is null ? RunFailure.IsHealthy(x.End) : !IsFromEarlierBoot(x.End.Execution))
+            .Where(x => !(job.MayBeKeepAlive && StoredReason.IsNodeShutdown(x.End.Reason)))
             .OrderBy(x => x.End.At)
             .ToList();
         // For a per-node line, the node uploads the results of a whole outage at once. Only missed due times and the

@@ -1,3 +1,4 @@
+using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
@@ -75,6 +76,9 @@ public static class JobFindings
         if (last.Outcome != Outcome.Skipped && job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures)
             return null;
         if (IsFromEarlierBoot(job.Definition, last.Execution, job.OpenExecutions.Select(open => open.Id)))
+            return null;
+        var successes = job.Counters.Durations.Samples;
+        if (StoredReason.IsNodeShutdown(last.Reason) && LineConditions.MayBeKeepAlive(job.Definition, successes))
             return null;
         var failed = ForDisplay(job, failure.ToFinding() with { Cause = last.Reason });
         return last.Outcome == Outcome.TimedOut ? failed with { StatusText = "timed out" } : failed;

@@ -9,6 +9,7 @@ public static class StoredReason
     internal const string UnmetConditionSuffix = " (condition not met)";
     internal const string RolledBack =
         "the store was rolled back to an earlier state; this may have run before the rollback";
+    internal const string NodeShutdownSuffix = " was stopped while it ran";
     internal const string CooldownPrefix = "cooldown: ";
     internal const string DuplicatePrefix = "duplicate: ";
 
@@ -161,6 +162,9 @@ public static class StoredReason
 
     internal static string WithoutNotStartedPrefix(string reason) =>
         HasPrefix(reason, NotStartedPrefix) ? reason[NotStartedPrefix.Length..] : reason;
+
+    /// <summary>A graceful shutdown of its node interrupted the attempt.</summary>
+    internal static bool IsNodeShutdown(string reason) => reason.EndsWith(NodeShutdownSuffix, StringComparison.Ordinal);
 
     /// <summary>Release 0.1.0 reports this for an attempt that its node's shutdown interrupted.</summary>
     internal static bool IsLegacyNodeShutdown(string reason) => reason == "the node stopped before it had ended";
