@@ -90,9 +90,12 @@ internal sealed class SchedulerActor : JournaledActor
             featureRouter.UpdateStatus(StatusPart.ForProblems(PersistenceId, () => [problem]));
         else if (problem is { Remedy.Length: > 0 })
         {
-            // No token can be verified either, so callers see the cause only in the log and the alert.
+            // No token can be verified either, so only the log and the alert quote the error.
             log.Error("{0}. {1}", problem.Cause.TrimEnd('.'), problem.Remedy);
-            storeMemory.Refusal = new(problem.Cause, IsHealthy: false, IsCritical: true, problem.Remedy);
+            storeMemory.Refusal = new(problem.Cause, IsHealthy: false, IsCritical: true, problem.Remedy)
+            {
+                PublicText = $"The journal stream '{PersistenceId}' is damaged. {problem.Remedy}",
+            };
         }
     }
 

@@ -71,7 +71,8 @@ internal static class ClusterChecks
     {
         if (store.IsHealthy)
             return Finding.Ok("store", store.Description);
-        return new(store.IsCritical ? FindingCode.StoreDown : FindingCode.StoreAtRisk, store.Description, store.Remedy);
+        var code = store.IsCritical ? FindingCode.StoreDown : FindingCode.StoreAtRisk;
+        return new(code, store.Description, store.Remedy) { PublicText = store.PublicText };
     }
 
     public static Finding CreateUnknownFormatFinding(string why)

@@ -41,7 +41,7 @@ public static class HealthResponses
     {
         var worst = findings.MaxBy(finding => finding.Severity)!;
         var detail =
-            !hasDetails ? ""
+            !hasDetails ? worst.PublicText
             : worst is { CheckName: "work", IsProblem: true } ? SummarizeBlockedWork(findings)
             : worst.Cause;
         var isCritical = worst.Severity == Severity.Critical;

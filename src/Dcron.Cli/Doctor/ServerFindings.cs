@@ -9,6 +9,8 @@ namespace Dcron.Cli.Doctor;
 /// <param name="RootCause">Null if no check has failed.</param>
 internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
 {
+    private const string HiddenDetail = "No details, because the node cannot verify your token. See its log.";
+
     private static string ClientVersion => typeof(ServerFindings).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
     /// <exception cref="Failure">The server responds, but denies access.</exception>
@@ -56,7 +58,7 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
                 rows.AddRange(await RunLegacyServerChecksAsync(api, rows, cancel));
             else
                 rows.Add(CheckRow.Create("nodes", "no-response", "critical", failure.Message));
-            return new(rows, rows.Find(row => row.Status == CheckRow.FailStatus));
+            return new(rows, rows.Find(row => row is { Status: CheckRow.FailStatus, Cause: not HiddenDetail }));
         }
     }
 
@@ -99,6 +101,7 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
     private static CheckRow ToRow(string check, HealthCheckItem item)
     {
         var severity = item.Status == "failed" || item.Critical ? "critical" : item.Status;
-        return CheckRow.Create(check, item.Status, severity, item.Detail);
+        var detail = item is { Detail: "", Status: not "ok" } ? HiddenDetail : item.Detail;
+        return CheckRow.Create(check, item.Status, severity, detail);
     }
 }

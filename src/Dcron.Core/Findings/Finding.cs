@@ -37,6 +37,9 @@ public sealed record Finding(FindingCode Code, string Cause, string Remedy = "")
     /// <summary>Distinguishes problems with one code, such as two files, regardless of the nodes they affect.</summary>
     public string Detail { get; init; } = "";
 
+    /// <summary>A fixed text for unauthenticated callers, if the problem also prevents authentication.</summary>
+    public string PublicText { get; init; } = "";
+
     public ExecutionId? Execution { get; init; }
 
     public MissReason Reason { get; init; }
