@@ -72,4 +72,29 @@ public sealed class StatusSpec
 
         Assert.Equal((3, ""), (run.ExitCode, run.Out));
     }
+
+    [Theory]
+    [InlineData("clocks/clock-skew", "2 firing", 2)]
+    [InlineData("journal/journal-down history/history-failing", "3 firing, including store-trouble", 3)]
+    [InlineData("scheduler/no-response journal/no-response", "at least 1 firing, including no-scheduler", null)]
+    public async Task Counts_the_alerts_of_the_scheduler_and_each_kind_of_outage(string codes, string text, int? count)
+    {
+        var findings =
+            from one in codes.Split(' ')
+            let parts = one.Split('/')
+            select $$"""{"check":"{{parts[0]}}","code":"{{parts[1]}}","severity":"critical"}""";
+        await using var server = await FakeServer.StartAsync(request =>
+            request switch
+            {
+                "GET /api/findings" => (200, $$"""{"findings":[{{string.Join(',', findings)}}]}"""),
+                "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}]}"""),
+                _ => (200, """{"openCount":2}"""),
+            }
+        );
+
+        var json = JsonElement.Parse((await server.RunAsync("status", "-o", "json")).Out);
+
+        Assert.Matches($"\nalerts +{text}\n", (await server.RunAsync("status")).Out);
+        Assert.Equal(count, json.TryGetProperty("firingAlerts", out var firing) ? firing.GetInt32() : null);
+    }
 }

@@ -21,6 +21,14 @@ internal sealed record CheckRow(FindingResponse ServerFinding)
 
     public bool IsProblem => ServerFinding.Severity is not ("ok" or "advice");
 
+    /// <summary>The kind of outage alert that this finding raises, if any.</summary>
+    public string? OutageAlert =>
+        FindingCode.All.FirstOrDefault(code => code.CheckName == CheckName && code.Name == ServerFinding.Code)?.Alert
+            is { } kind
+        && kind.IsOutage()
+            ? kind.ToName()
+            : null;
+
     public string Cause =>
         Finding.GetJobName(ServerFinding.Subject) is { } job ? $"{job}: {ServerFinding.Cause}" : ServerFinding.Cause;
 

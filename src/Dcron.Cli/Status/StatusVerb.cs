@@ -38,10 +38,12 @@ internal static class StatusVerb
         var findings = (await ServerFindings.FetchWithEndpointCheckAsync(session, cancel)).Rows;
         if (findings is [{ CheckName: "endpoint", Status: CheckRow.FailStatus } unreachable])
             throw Failure.CreateUnreachable(unreachable.Cause);
+        // The scheduler does not list outage alerts, because a node sends them without it.
+        List<string> outages = [.. findings.Select(row => row.OutageAlert).OfType<string>().Distinct()];
         if (isCompatible)
             findings = CompatibleRows.ForStatus(findings);
         if (findings.Exists(finding => finding is { CheckName: "scheduler", Status: CheckRow.FailStatus }))
-            return new(api.Connection.Endpoint, findings, null, null);
+            return new(api.Connection.Endpoint, findings, null, null, outages);
 
         var cluster = (await FetchOrAddWarningAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
         if (isCompatible)
@@ -52,10 +54,10 @@ internal static class StatusVerb
         }
 
         var alerts = await FetchOrAddWarningAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings);
-        var firing = alerts?.Value.OpenCount;
+        var firing = alerts?.Value.OpenCount + outages.Count;
         var queue = await FetchOrAddWarningAsync("queue", () => api.GetQueueAsync(MaxQueueItems, cancel), findings);
         var waiting = queue?.Value.Items.Count ?? 0;
-        return new(api.Connection.Endpoint, findings, cluster, firing) { WaitingExecutionCount = waiting };
+        return new(api.Connection.Endpoint, findings, cluster, firing, outages) { WaitingExecutionCount = waiting };
     }
 
     // A failed request becomes a warning, so that the other findings are still shown.
@@ -97,8 +99,11 @@ internal static class StatusVerb
             facts.Add("paused labels", string.Join(", ", cluster.Pauses.Select(pause => pause.Label).OfType<string>()));
         }
 
+        var outages = report.OutageAlerts is [] ? "" : $", including {string.Join(" and ", report.OutageAlerts)}";
         if (report.FiringAlertCount is { } firing)
-            facts.Add("alerts", $"{firing} firing");
+            facts.Add("alerts", $"{firing} firing{outages}");
+        else if (outages.Length > 0)
+            facts.Add("alerts", $"at least {report.OutageAlerts.Count} firing{outages}");
         foreach (var problem in report.Problems)
             facts.Add(
                 problem.Status == CheckRow.FailStatus ? "problem" : "warning",
@@ -130,7 +135,8 @@ internal static class StatusVerb
         string Endpoint,
         List<CheckRow> Findings,
         ClusterResponse? Cluster,
-        int? FiringAlertCount
+        int? FiringAlertCount,
+        List<string> OutageAlerts
     )
     {
         /// <summary>Executions waiting for a concurrency limit. No node counts them as queued yet.</summary>
