@@ -26,12 +26,19 @@ internal sealed class FakeAudit : IAudit
 
     public AuditEntry? LastEntry { get; private set; }
 
-    public Task<T> RunAuditedChangeAsync<T>(
+    public async Task<T> RunAuditedChangeAsync<T>(
         AuditEntry asked,
         Func<Task<T>> change,
         Func<AuditEntry, T, AuditEntry> ended,
         CancellationToken cancel
-    ) => IsDown ? throw new SchedulerUnavailableException("The audit is out of reach.") : change();
+    )
+    {
+        if (IsDown)
+            throw new SchedulerUnavailableException("The audit is out of reach.");
+        var answer = await change();
+        LastEntry = ended(asked, answer);
+        return answer;
+    }
 
     public void RecordEvent(AuditEntry entry) => LastEntry = entry;
 
