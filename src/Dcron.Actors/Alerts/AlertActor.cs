@@ -167,7 +167,7 @@ internal sealed class AlertActor(
     private void OnWake()
     {
         Timer.WakeAtNextTick();
-        if (!isEvaluating)
+        if (!isEvaluating && (!evaluator.IsIdle || pendingEvaluatorUpdates.Count > 0 || pendingStallReport is not null))
             StartEvaluation();
         PersistAndContinue(Routing.EnqueueDueDigests(state, Policy, Clock.Now()), QueueDueReminders);
     }

@@ -10,8 +10,6 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
         MaxPeriodicJobsPerEvaluation = 2000,
         MaxConcurrentReads = 8;
 
-    private static readonly TimeSpan StuckJobCheckInterval = TimeSpan.FromSeconds(5);
-
     // Jobs may be saved and deleted in any order.
     private static readonly TimeSpan MissingParentGracePeriod = TimeSpan.FromSeconds(30);
 
@@ -38,7 +36,9 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
 
     private Dictionary<JobId, DateTimeOffset> parentsMissingSince = [];
     private DateTimeOffset executorReportsExpectedBy;
-    private DateTimeOffset nextStuckJobCheckAt;
+
+    /// <summary>Whether an evaluation without new input would find nothing.</summary>
+    public bool IsIdle { get; private set; }
 
     public bool HasBacklog => changedJobs.Count >= MaxChangedJobsPerEvaluation;
 
@@ -56,7 +56,7 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
             pendingFailuresByJob[job] = pendingFailuresByJob[job].Add(setback);
     }
 
-    /// <param name="stalls">The cluster is checked with each new report, and not if this is null.</param>
+    /// <param name="stalls">The cluster and stuck jobs are checked with each new report, and not if this is null.</param>
     public async Task<AlertEntry> EvaluateAsync(
         ImmutableDictionary<string, Watch> watches,
         DateTimeOffset floor,
@@ -64,11 +64,14 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
         CancellationToken cancel
     )
     {
+        IsIdle = false;
         // A cutoff in the future, set by a wrong clock, would hide every result until then.
         var isSetBack = floor > clock.Now();
         if (isSetBack)
             floor = clock.Now() - ClockResets.FutureTimeTolerance;
         await ScanPartitionsAsync(floor, cancel);
+        if (stalls is not null)
+            await EnqueueStuckJobsAsync(cancel);
         if (jobsToRecheck.Count == 0)
             foreach (
                 var job in firingJobs.SelectNext(watches.Values).Union(slaJobs.JobIds).Union(jobsAwaitingResultUpload)
@@ -85,6 +88,7 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
                 clusterAlerts.EvaluateAtScheduler(watches, health, stalls, alerting.Policy.NodeDownGracePeriod, now)
             );
 
+        IsIdle = changedJobs.Count + jobsToRecheck.Count == 0 && AreAllResponding;
         for (var i = 0; i < MaxChangedJobsPerEvaluation && changedJobs.TryDequeue(out var job); i++)
             if (factsReader.IsResponding(job))
                 pendingFailuresByJob.Remove(job);
@@ -116,9 +120,10 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
             unscannedPartitions.Remove(index);
             executorReportsExpectedBy = clock.Now() + ExecutorReportGracePeriod;
         }
+    }
 
-        if (!clock.Now().HasReachedDeadline(nextStuckJobCheckAt, StuckJobCheckInterval))
-            return;
+    private async Task EnqueueStuckJobsAsync(CancellationToken cancel)
+    {
         var (stuck, missing) = await factsReader.FindStuckJobsAsync(cancel);
         parentsMissingSince = missing.ToDictionary(
             job => job,
@@ -126,7 +131,6 @@ internal sealed class AlertEvaluator(AlertFactsReader factsReader, AlertDependen
         );
         foreach (var job in stuck)
             Enqueue(job, null);
-        nextStuckJobCheckAt = clock.Now() + StuckJobCheckInterval;
     }
 
     private async Task<List<AlertEntry>> EvaluateJobsAsync(

@@ -45,7 +45,7 @@ internal sealed class StallMonitor : UntypedActor
     private static Props CreateProps(SchedulerTerm term) =>
         Props.Create(() => new StallMonitor(term.Settings, term.Partitions, new ClusterPeers(term.System), term.Clock));
 
-    protected override void PreStart() => timer.WakeAt(clock.Now() + stallThresholds.SampleInterval);
+    protected override void PreStart() => timer.WakeAfter(stallThresholds.SampleInterval);
 
     protected override void PostStop()
     {
@@ -80,7 +80,7 @@ internal sealed class StallMonitor : UntypedActor
     private void OnWake()
     {
         var now = clock.Now();
-        timer.WakeAt(now + stallThresholds.SampleInterval);
+        timer.WakeAfter(stallThresholds.SampleInterval);
         var report = detector.Evaluate(now);
         LogChanges(report);
         meters.UpdateGauges(report.Stalls);

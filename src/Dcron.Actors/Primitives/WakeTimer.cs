@@ -29,6 +29,14 @@ internal sealed class WakeTimer : IDisposable
     /// <summary>Replaces the pending wake-up with one at the next housekeeping tick.</summary>
     public void WakeAtNextTick() => timer.Change(clock.GetTimeUntilNextTick(), Never);
 
+    /// <summary>Replaces the pending wake-up with one after about this interval. Whole seconds end on a housekeeping
+    /// tick, which saves an idle node a wake-up.</summary>
+    public void WakeAfter(TimeSpan interval)
+    {
+        var isWholeTicks = interval > Clock.TickInterval && interval.Ticks % Clock.TickInterval.Ticks == 0;
+        timer.Change(isWholeTicks ? interval - Clock.TickInterval + clock.GetTimeUntilNextTick() : interval, Never);
+    }
+
     /// <summary>Replaces the pending wake-up. A past time fires at once, and null cancels it.</summary>
     public void WakeAt(DateTimeOffset? when)
     {

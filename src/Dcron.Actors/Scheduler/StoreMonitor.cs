@@ -28,7 +28,7 @@ internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, Tim
             return Props.Create(() => new StoreMonitor(interval, forbidGaps, term.Clock));
         });
 
-    protected override void PreStart() => timer.WakeAt(clock.Now() + interval);
+    protected override void PreStart() => timer.WakeAfter(interval);
 
     protected override void PostStop() => timer.Dispose();
 
@@ -43,7 +43,7 @@ internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, Tim
             case PositionsRead m:
                 foreach (var (stream, stored) in m.Positions)
                     memory.Guard!.VerifyPosition(stream, m.Witness!.GetPosition(stream), stored);
-                timer.WakeAt(clock.Now() + interval);
+                timer.WakeAfter(interval);
                 break;
             default:
                 Unhandled(message);
