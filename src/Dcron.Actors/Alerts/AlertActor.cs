@@ -12,16 +12,12 @@ namespace Dcron.Actors.Alerts;
 /// with the incident that it opens or resolves, and each delivery attempt is journaled before it is made. After a
 /// crash, the next instance re-evaluates all jobs and sends pending notifications.
 /// </summary>
-/// <param name="termStartedAt">The start of the term. If there is no alert state yet, earlier events raise no alerts.</param>
 internal sealed class AlertActor(
-    long term,
-    DateTimeOffset termStartedAt,
+    SchedulerTerm term,
     AlertFactsReader factsReader,
     AlertDependencies alerting,
-    AlertProgress progress,
-    TimeProvider clock,
-    StoreIncident? storeIncident = null
-) : ClusterStateActor(StoredStreams.Alerts, term, clock)
+    AlertProgress progress
+) : ClusterStateActor(StoredStreams.Alerts, term.Number, term.Clock)
 {
     private const int EventsPerSnapshot = 200;
 
@@ -32,7 +28,7 @@ internal sealed class AlertActor(
     private readonly List<Action> pendingEvaluatorUpdates = [];
     private readonly CancellationTokenSource shutdownSource = new();
     private readonly AlertMeters meters = new();
-    private readonly AlertEvaluator evaluator = new(factsReader, alerting, clock);
+    private readonly AlertEvaluator evaluator = new(factsReader, alerting, term.Clock);
     private bool isEvaluating;
     private bool hasDeferredCommands;
     private DateTimeOffset nextReminderCheckAt;
@@ -56,11 +52,7 @@ internal sealed class AlertActor(
         var partitions = new AlertFactsReader(term.Partitions, term.Settings.ClientTimeout);
         var progress = new AlertProgress(term.Clock);
         term.Scheduler.Tell(new StatusPart("alerts", progress.AddToStatus));
-        return Props
-            .Create(() =>
-                new AlertActor(term.Number, term.StartedAt, partitions, alerting, progress, term.Clock, term.Incident)
-            )
-            .WithBackoffSupervisor();
+        return Props.Create(() => new AlertActor(term, partitions, alerting, progress)).WithBackoffSupervisor();
     }
 
     protected override void PostStop()
@@ -112,11 +104,11 @@ internal sealed class AlertActor(
                 Sender.Tell(ResponseSizeLimiter.FitToMessageSize(AlertsShown.FromState(state, Policy, m, Clock.Now())));
                 break;
             case TestAlert m:
-                PersistAndReply(Routing.CreateTestDeliveries(state, m, Policy, Clock.Now()), Sender);
+                PersistAndReply(Routing.CreateTestDeliveries(state, m, Policy, Clock.Now()));
                 break;
             case RecordAlerts m:
                 var finished = m.Deliveries.RemoveAll(d => !d.IsOver);
-                PersistAndReply(new AlertEntry { Alerts = m.Alerts, Deliveries = finished }, Sender);
+                PersistAndReply(new AlertEntry { Alerts = m.Alerts, Deliveries = finished });
                 break;
             // The running evaluation would bring back what these remove.
             case DeleteAlertOutput or AcknowledgeAlerts { Closes: true } when isEvaluating:
@@ -125,16 +117,14 @@ internal sealed class AlertActor(
                 break;
             case AcknowledgeAlerts m:
                 var (entry, answer) = AlertCommandRules.DecideAcknowledgement(state, m);
-                PersistDecisionAndReply(
-                    (m.Closes ? Routing.RouteAlerts(state, entry, Policy, Clock.Now()) : entry, answer),
-                    Sender
-                );
+                var routed = m.Closes ? Routing.RouteAlerts(state, entry, Policy, Clock.Now()) : entry;
+                PersistAndReply(new AlertDecision(routed, answer));
                 break;
             case AddSilence m:
-                PersistDecisionAndReply(AlertCommandRules.DecideAddSilence(state, m, Clock.Now()), Sender);
+                PersistAndReply(AlertCommandRules.DecideAddSilence(state, m, Clock.Now()));
                 break;
             case RemoveSilence m:
-                PersistDecisionAndReply(AlertCommandRules.DecideRemoveSilence(state, m, Clock.Now()), Sender);
+                PersistAndReply(AlertCommandRules.DecideRemoveSilence(state, m, Clock.Now()));
                 break;
             case DeleteAlertOutput m:
                 DeleteOutput(m, Sender);
@@ -144,7 +134,7 @@ internal sealed class AlertActor(
                 break;
             case RestoreIncidents m:
                 var missing = m.Incidents.RemoveAll(w => state.StatesBySubject.ContainsKey(w.Key));
-                PersistAndReply(new AlertEntry { Watches = missing }, Sender);
+                PersistAndReply(new AlertEntry { Watches = missing });
                 break;
             default:
                 return false;
@@ -153,10 +143,11 @@ internal sealed class AlertActor(
         return true;
     }
 
+    // Without earlier alert state, events before this term raise no alerts.
     private AlertEntry CreateFirstEntry() =>
-        storeIncident is { Kind: StoreIncident.Adopted, At: var at } && !(state.EvaluationWatermark >= at)
+        term.Incident is { Kind: StoreIncident.Adopted, At: var at } && !(state.EvaluationWatermark >= at)
             ? AlertCommandRules.SilenceAdoptedStore(state, at)
-            : new AlertEntry { Floor = state.EvaluationWatermark ?? termStartedAt };
+            : new AlertEntry { Floor = state.EvaluationWatermark ?? term.StartedAt };
 
     private void OnPartitionUp(int index)
     {
@@ -200,7 +191,7 @@ internal sealed class AlertActor(
         pendingEvaluatorUpdates.Clear();
         isEvaluating = true;
         var watches = state.StatesBySubject;
-        var floor = state.EvaluationWatermark ?? termStartedAt;
+        var floor = state.EvaluationWatermark ?? term.StartedAt;
         var cancel = shutdownSource.Token;
         var stalls = pendingStallReport;
         pendingStallReport = null;
@@ -266,14 +257,16 @@ internal sealed class AlertActor(
         PersistAndContinue(entry, ProcessNotificationQueue);
     }
 
-    private void PersistAndReply(AlertEntry entry, IActorRef asker) => PersistAndContinue(entry, () =>
+    private void PersistAndReply(AlertEntry entry) =>
+        PersistAndReply(
+            new AlertDecision(entry, AlertsShown.FromPolicy(Policy) with { Deliveries = entry.Deliveries })
+        );
+
+    private void PersistAndReply(AlertDecision decision) => PersistAndContinue(decision.Entry, () =>
         {
-            asker.Tell(AlertsShown.FromPolicy(Policy) with { Deliveries = entry.Deliveries });
+            Sender.Tell(decision.Answer);
             ProcessNotificationQueue();
         });
-
-    private void PersistDecisionAndReply((AlertEntry Entry, AlertsShown Answer) decision, IActorRef asker) =>
-        PersistAndContinue(decision.Entry, () => asker.Tell(decision.Answer));
 
     // Saves a snapshot so that the journal entries that still contain the output are deleted, including those of
     // expired alerts. A SQL journal only marks the last deleted entry and keeps its contents, so two entries are

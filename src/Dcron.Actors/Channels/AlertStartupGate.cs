@@ -27,11 +27,6 @@ internal sealed class AlertStartupGate(long term, Props alertActorProps, Channel
                 var inner = alerts.CreateProps(term);
                 return Props.Create(() => new AlertStartupGate(term.Number, inner, copy));
             },
-            // Accept job events until the first channel update arrives, because until then it is unknown whether a
-            // channel needs them.
-            AcceptsMessage = message =>
-                (copy.LastAppliedUpdate.Value is null && message is JobsToEvaluate)
-                || alerts.AcceptsMessage?.Invoke(message) == true,
         };
 
     protected override void PreStart()

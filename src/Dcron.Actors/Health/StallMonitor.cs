@@ -11,7 +11,7 @@ namespace Dcron.Actors.Health;
 /// <summary>Feeds the <see cref="StallDetector"/>, as a child of each term's scheduler. It never waits for a response,
 /// because a missing one is evidence too. Reports go to the log, the metrics and the scheduler, which serves them to
 /// clients and alerts. It persists nothing: its successor detects a continuing stall again.</summary>
-internal sealed class StallMonitor : UntypedActor
+internal sealed class StallMonitor(SchedulerTerm term, StallThresholds stallThresholds) : UntypedActor
 {
     /// <summary>Limits the number of stalls, which must fit in one message with the rest of the scheduler's
     /// status.</summary>
@@ -19,31 +19,20 @@ internal sealed class StallMonitor : UntypedActor
 
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly StallThresholds stallThresholds;
-    private readonly IReadOnlyList<IActorRef> partitions;
-    private readonly IPeers peers;
-    private readonly TimeProvider clock;
-    private readonly StallDetector detector;
-    private readonly StallMeters meters;
-    private readonly WakeTimer timer;
+    private readonly ClusterPeers peers = new(term.System);
+    private readonly StallDetector detector = new(
+        stallThresholds,
+        term.Settings.NodeName,
+        term.Partitions.Count,
+        term.Clock.Now()
+    );
+    private readonly StallMeters meters = new(term.Settings.NodeName);
+    private readonly WakeTimer timer = new(term.Clock, Context.Self);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private Dictionary<string, string> loggedCauses = [];
 
-    public StallMonitor(DcronSettings settings, IReadOnlyList<IActorRef> partitions, IPeers peers, TimeProvider clock)
-    {
-        stallThresholds = new StallThresholds(settings.StallThreshold);
-        this.partitions = partitions;
-        this.peers = peers;
-        this.clock = clock;
-        detector = new StallDetector(stallThresholds, settings.NodeName, partitions.Count, clock.Now());
-        meters = new StallMeters(settings.NodeName);
-        timer = new WakeTimer(clock, Self);
-    }
-
-    public static SchedulerFeature Feature { get; } = new("stalls", CreateProps);
-
-    private static Props CreateProps(SchedulerTerm term) =>
-        Props.Create(() => new StallMonitor(term.Settings, term.Partitions, new ClusterPeers(term.System), term.Clock));
+    public static SchedulerFeature Feature { get; } =
+        new("stalls", term => Props.Create(() => new StallMonitor(term, new(term.Settings.StallThreshold))));
 
     protected override void PreStart() => timer.WakeAfter(stallThresholds.SampleInterval);
 
@@ -79,7 +68,7 @@ internal sealed class StallMonitor : UntypedActor
 
     private void OnWake()
     {
-        var now = clock.Now();
+        var now = term.Clock.Now();
         timer.WakeAfter(stallThresholds.SampleInterval);
         var report = detector.Evaluate(now);
         LogChanges(report);
@@ -94,7 +83,7 @@ internal sealed class StallMonitor : UntypedActor
             ProbeExecutor(node, now);
         // Queries expire, so that a partition that was stuck does not compute a sample for each queued one.
         var expiresAt = now + stallThresholds.StallAfter;
-        foreach (var (index, partition) in partitions.Index())
+        foreach (var (index, partition) in term.Partitions.Index())
             partition.Tell(
                 new PartitionQuery(
                     (state, at) => new PartitionSampled(index, at > expiresAt ? null : state.SampleWork(at)),

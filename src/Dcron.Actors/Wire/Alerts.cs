@@ -39,14 +39,7 @@ internal static partial class WireMapper
 
     private static partial Proto.AlertLabel ToProto(JobLabel model);
 
-    public static AcknowledgeAlerts ToCore(Proto.AcknowledgeAlerts asked)
-    {
-        var labels = asked.Labels.ToCoreItems(label => label.ToCore());
-        return new(labels, asked.Subject, asked.IsNode, asked.Acknowledgement is { } given ? ToCore(given) : null)
-        {
-            Closes = asked.Closes,
-        };
-    }
+    public static partial AcknowledgeAlerts ToCore(Proto.AcknowledgeAlerts proto);
 
     public static Watch ToCore(this Proto.AlertWatch watch) =>
         new(watch.Key, ToInstant(watch.Seen), watch.Open.ToCoreItems(alert => ToCore(alert)))
@@ -94,15 +87,8 @@ internal static partial class WireMapper
             Kinds = { silence.Kinds.Select(ToFilterNumber) },
         };
 
-    public static Silence ToCore(this Proto.AlertSilence silence) =>
-        new(silence.Id, ToInstant(silence.CreatedAt), ToInstant(silence.Until), silence.By, silence.Reason)
-        {
-            Subject = silence.Subject,
-            Jobs = [.. silence.Jobs],
-            Labels = silence.Labels.ToCoreItems(label => label.ToCore()),
-            Nodes = [.. silence.Nodes],
-            Kinds = silence.Kinds.ToCoreItems(kind => ToFilterKind(kind)),
-        };
+    [MapProperty(nameof(Proto.AlertSilence.Kinds), nameof(Silence.Kinds), Use = nameof(ToFilterKinds))]
+    public static partial Silence ToCore(this Proto.AlertSilence proto);
 
     public static partial Proto.AlertEntry ToProto(this AlertEntry model);
 
@@ -143,9 +129,11 @@ internal static partial class WireMapper
     [UserMapping(Ignore = true)]
     private static int ToFilterNumber(AlertKind kind) => (int)(kind == AlertKind.Degraded ? AlertKind.Test : kind);
 
-    [UserMapping(Ignore = true)]
-    private static AlertKind ToFilterKind(int number) =>
-        number == (int)AlertKind.Test ? AlertKind.Degraded : RequireDefined((AlertKind)number);
+    [UserMapping(Default = false)]
+    private static ImmutableArray<AlertKind> ToFilterKinds(Google.Protobuf.Collections.RepeatedField<int> numbers) =>
+        numbers.ToCoreItems(number =>
+            number == (int)AlertKind.Test ? AlertKind.Degraded : RequireDefined((AlertKind)number)
+        );
 
     private static string ToMissReasonCode(MissReason reason) =>
         reason == MissReason.Unclassified ? "" : reason.ToCode();

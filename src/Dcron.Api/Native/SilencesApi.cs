@@ -55,47 +55,31 @@ internal static class SilencesApi
     }
 
     private static Task<IResult> AcknowledgeAsync(HttpContext http, SilenceService service) =>
-        SetAcknowledgedAsync(http, service, acknowledges: true);
+        ChangeAlertsAsync(http, service, hasNote: true, closes: false);
 
     private static Task<IResult> UnacknowledgeAsync(HttpContext http, SilenceService service) =>
-        SetAcknowledgedAsync(http, service, acknowledges: false);
+        ChangeAlertsAsync(http, service, hasNote: false, closes: false);
 
-    private static async Task<IResult> SetAcknowledgedAsync(HttpContext http, SilenceService service, bool acknowledges)
+    private static Task<IResult> CloseAsync(HttpContext http, SilenceService service) =>
+        ChangeAlertsAsync(http, service, hasNote: true, closes: true);
+
+    private static async Task<IResult> ChangeAlertsAsync(
+        HttpContext http,
+        SilenceService service,
+        bool hasNote,
+        bool closes
+    )
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        string[] fields = acknowledges ? ["job", "node", "reason", "by"] : ["job", "node"];
-        var (note, body) = await NoteBody.ReadAsync(http.Request, fields);
-        var job = body["job"];
-        var node = body["node"];
-        if (job is null == node is null)
-            throw RefusalException.ValidationFailed(new Problem("job", "or node is required, but not both", "backup"));
-        var alerts = await service.AcknowledgeAsync(
-            job ?? node!,
-            isNode: job is null,
-            acknowledges ? note : null,
-            http.RequestAborted
-        );
-        return JsonReply.CreateList(alerts.Select(alert => alert.ToResponse()));
-    }
-
-    private static async Task<IResult> CloseAsync(HttpContext http, SilenceService service)
-    {
-        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
-            return refusal;
-        var (note, body) = await NoteBody.ReadAsync(http.Request, ["job", "node", "code", "reason", "by"]);
-        if (new[] { body["job"], body["node"], body["code"] }.OfType<string>().ToList() is not [var subject])
-            throw RefusalException.ValidationFailed(
-                new Problem("job", "or node or code is required, but only one", "backup")
-            );
-        var alerts = await service.AcknowledgeAsync(
-            subject,
-            body["job"] is null,
-            note,
-            http.RequestAborted,
-            closes: true
-        );
-        return JsonReply.CreateList(alerts.Select(alert => alert.ToResponse()));
+        string[] subjects = closes ? ["job", "node", "code"] : ["job", "node"];
+        var (note, body) = await NoteBody.ReadAsync(http.Request, hasNote ? [.. subjects, "reason", "by"] : subjects);
+        var rule = closes ? "or node or code is required, but only one" : "or node is required, but not both";
+        if (subjects.Select(field => body[field]).OfType<string>().ToList() is not [var subject])
+            throw RefusalException.ValidationFailed(new Problem("job", rule, "backup"));
+        var isNode = body["job"] is null;
+        var found = await service.AcknowledgeAsync(subject, isNode, hasNote ? note : null, http.RequestAborted, closes);
+        return JsonReply.CreateList(found.Select(alert => alert.ToResponse()));
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, SilenceService service) =>

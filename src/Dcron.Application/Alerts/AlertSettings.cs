@@ -4,9 +4,8 @@ using MimeKit;
 
 namespace Dcron.Application.Alerts;
 
-/// <summary>The <c>dcron.alerts</c> settings. The settings types are classes, because a record's ToString would print
-/// secrets.</summary>
-public sealed class AlertSettings
+/// <summary>The <c>dcron.alerts</c> settings. No type here has a generated ToString that would print secrets.</summary>
+public sealed record AlertSettings
 {
     public const string ConfigSection = "dcron.alerts";
 
@@ -34,6 +33,8 @@ public sealed class AlertSettings
     public required Uri? HeartbeatUrl { get; init; }
     public required TimeSpan HeartbeatInterval { get; init; }
     public required TimeSpan OutageGracePeriod { get; init; }
+
+    public override string ToString() => ConfigSection;
 }
 
 /// <param name="values">Keyed by <see cref="Core.Channels.ChannelField.Name"/>, including the credentials.</param>

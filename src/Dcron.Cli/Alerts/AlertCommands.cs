@@ -161,7 +161,7 @@ internal static class AlertCommands
         PrintGridOrEmptyMessage(session, answer, one => one.Id, grid, emptyMessage);
     }
 
-    private static void PrintGridOrEmptyMessage<T>(
+    public static void PrintGridOrEmptyMessage<T>(
         Session session,
         IReadOnlyList<Response<T>> answer,
         Func<T, string> id,

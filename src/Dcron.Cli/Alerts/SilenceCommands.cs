@@ -155,7 +155,12 @@ internal static class SilenceCommands
                 var silence = answer.Value;
                 var summary = $"{silence.Description} until {Instants.Format(silence.Until)}";
                 session.PrintMessage(answer, silence.Id, $"created silence {silence.Id} for {summary}");
-                foreach (var unmatched in await FindUnmatchedFiltersAsync(session.Api, silence, cancel))
+                var pairs = silence.Labels.Select(label => $"{label.Key}={label.Value}");
+                var search =
+                    silence.Nodes.Count > 0
+                        ? UnmatchedFilters.FindForNodesAsync(session.Api, silence.Nodes, cancel)
+                        : UnmatchedFilters.FindForJobsAsync(session.Api, silence.Jobs, pairs, cancel);
+                foreach (var unmatched in await search)
                     session.Terminal.PrintNote(
                         $"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'."
                     );
@@ -172,32 +177,14 @@ internal static class SilenceCommands
         return verb;
     }
 
-    private static Task<List<string>> FindUnmatchedFiltersAsync(
-        DcronApiClient api,
-        SilenceResponse silence,
-        CancellationToken cancel
-    )
-    {
-        if (silence.Nodes.Count > 0)
-            return UnmatchedFilters.FindForNodesAsync(api, silence.Nodes, cancel);
-        var labels = silence.Labels.Select(label => $"{label.Key}={label.Value}");
-        return UnmatchedFilters.FindForJobsAsync(api, silence.Jobs, labels, cancel);
-    }
-
     private static Verb BuildListVerb(GlobalOptions options) =>
         new("list", "Lists the active silences.", "dcron alert silence list", options, async (_, session, cancel) =>
         {
             var answer = await session.Api.ListSilencesAsync(cancel);
-            session.PrintArray(answer, answer.Select(silence => silence.Value.Id), silences =>
-            {
-                var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
-                foreach (var one in silences)
-                    grid.AddRow(one.Id, Instants.Format(one.Until), one.Description, one.By, one.Reason);
-                if (grid.RowCount == 0)
-                    session.Terminal.PrintNote("No silences are active.");
-                else
-                    grid.Print(session.Terminal);
-            });
+            var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
+            foreach (var one in answer.Select(item => item.Value))
+                grid.AddRow(one.Id, Instants.Format(one.Until), one.Description, one.By, one.Reason);
+            AlertCommands.PrintGridOrEmptyMessage(session, answer, one => one.Id, grid, "No silences are active.");
         });
 
     private static Verb BuildDeleteVerb(GlobalOptions options)

@@ -39,14 +39,13 @@ public sealed record DeleteAlertOutput(string Job, string Execution) : AlertQues
 /// <param name="Labels">Restricts the request to a silence that is limited to all of these labels.</param>
 public sealed record RemoveSilence(ImmutableArray<JobLabel> Labels, string Id) : AlertQuestion;
 
-/// <summary>The rules for acknowledgements, silences and output deletion. Each returns the entry to store and the
-/// reply.</summary>
+/// <summary>The entry to store for a request, and the reply.</summary>
+public readonly record struct AlertDecision(AlertEntry Entry, AlertsShown Answer);
+
+/// <summary>The rules for acknowledgements, silences and output deletion.</summary>
 public static class AlertCommandRules
 {
-    public static (AlertEntry Entry, AlertsShown Answer) DecideAcknowledgement(
-        AlertState state,
-        AcknowledgeAlerts asked
-    )
+    public static AlertDecision DecideAcknowledgement(AlertState state, AcknowledgeAlerts asked)
     {
         var watches = state
             .StatesBySubject.Values.Where(watch => watch.Open.Any(Matches))
@@ -54,7 +53,7 @@ public static class AlertCommandRules
             .ToImmutableArray();
         var affected = watches.SelectMany(watch => watch.Open).Where(Matches);
         var entry = asked.Closes ? AlertEntry.Merge([.. watches.Select(Close)]) : new AlertEntry { Watches = watches };
-        return (entry, new AlertsShown { Open = [.. affected] });
+        return new(entry, new AlertsShown { Open = [.. affected] });
 
         AlertEntry Close(Watch watch)
         {
@@ -72,11 +71,7 @@ public static class AlertCommandRules
             && alert.HasLabels(asked.Labels);
     }
 
-    public static (AlertEntry Entry, AlertsShown Answer) DecideAddSilence(
-        AlertState state,
-        AddSilence asked,
-        DateTimeOffset now
-    )
+    public static AlertDecision DecideAddSilence(AlertState state, AddSilence asked, DateTimeOffset now)
     {
         var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
         var active = state.Silences.Values.Except(expired).ToList();
@@ -88,12 +83,12 @@ public static class AlertCommandRules
         var hasRoom = FairShare.AllowsOneMore(own, active.Count, Silence.MaxActiveSilences);
         ImmutableArray<Silence> added = hasRoom ? [asked.Silence] : [];
         var entry = new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.RemovalKey)] };
-        return (entry, new AlertsShown { Silences = added });
+        return new(entry, new AlertsShown { Silences = added });
     }
 
     /// <summary>Removes output excerpts from alerts. Pending notifications refer to alerts by ID, so they lose the
     /// output too.</summary>
-    public static (AlertEntry Entry, AlertsShown Answer) DecideDeleteOutput(AlertState state, DeleteAlertOutput asked)
+    public static AlertDecision DecideDeleteOutput(AlertState state, DeleteAlertOutput asked)
     {
         var watch = state.StatesBySubject.GetValueOrDefault(asked.Job);
         var entry = new AlertEntry
@@ -101,7 +96,7 @@ public static class AlertCommandRules
             Alerts = [.. state.Alerts.Values.Where(HasOutput).Select(AlertFormatter.WithoutOutput)],
             Watches = watch?.Open.Any(HasOutput) == true ? [watch with { Open = [.. watch.Open.Select(Strip)] }] : [],
         };
-        return (entry, new AlertsShown());
+        return new(entry, new AlertsShown());
 
         Alert Strip(Alert alert) => HasOutput(alert) ? AlertFormatter.WithoutOutput(alert) : alert;
 
@@ -111,15 +106,11 @@ public static class AlertCommandRules
             && AlertFormatter.WithoutOutput(alert) != alert;
     }
 
-    public static (AlertEntry Entry, AlertsShown Answer) DecideRemoveSilence(
-        AlertState state,
-        RemoveSilence asked,
-        DateTimeOffset now
-    )
+    public static AlertDecision DecideRemoveSilence(AlertState state, RemoveSilence asked, DateTimeOffset now)
     {
         var removed = state.GetActiveSilences(asked.Labels, now).RemoveAll(silence => silence.Id != asked.Id);
         var entry = new AlertEntry { Forgotten = [.. removed.Select(silence => silence.RemovalKey)] };
-        return (entry, new AlertsShown { Silences = removed });
+        return new(entry, new AlertsShown { Silences = removed });
     }
 
     /// <summary>Forgets the other cluster's incidents and unsent messages, and silences all alerts.</summary>

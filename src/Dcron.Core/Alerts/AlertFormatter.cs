@@ -9,10 +9,8 @@ public static class AlertFormatter
 
     public static string ToName(this DeliveryState state) => state.ToString().ToLowerInvariant();
 
-    public static string FormatHeadline(Alert alert) => FormatHeadline(alert, 1);
-
     /// <summary>The headline for <paramref name="count"/> jobs or nodes with the same alert.</summary>
-    public static string FormatHeadline(Alert alert, int count)
+    public static string FormatHeadline(Alert alert, int count = 1)
     {
         var others = alert.Troubles[0] == AlertKind.Degraded ? "problems" : "jobs";
         var noun = alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : others;

@@ -2,20 +2,9 @@ namespace Dcron.Core.Alerts;
 
 /// <summary>Consolidates one receiver's pending notifications. Before every dispatch, it drops superseded alerts, and
 /// merges notifications that the rate limit would delay into a summary.</summary>
-public sealed class NotificationQueue
+public sealed class NotificationQueue(AlertState state, AlertChannel channel, string recipient)
 {
     internal const string SupersededDetail = "not retried: a later notification supersedes it";
-
-    private readonly AlertState state;
-    private readonly AlertChannel channel;
-    private readonly string recipient;
-
-    private NotificationQueue(AlertState state, AlertChannel channel, string to)
-    {
-        this.state = state;
-        this.channel = channel;
-        recipient = to;
-    }
 
     /// <param name="inFlight">The IDs of in-flight deliveries. Their queues are left unchanged.</param>
     public static AlertEntry ConsolidatePendingDeliveries(

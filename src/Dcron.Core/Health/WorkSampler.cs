@@ -60,9 +60,9 @@ public sealed class WorkSampler(StallThresholds stallThresholds)
             return;
 
         var job = id.Execution.Job;
-        if (NodeFaults.IsNodeFault(result))
+        if (result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNodeFault(result.Reason))
         {
-            var reason = NodeFaults.FormatFaultReason(result);
+            var reason = StoredReason.ToDisplayText(StoredReason.WithoutNotStartedPrefix(result.Reason)).TrimEnd('.');
             failedStarts[(on, job)] = new WorkItem(id.Node, job, WorkState.FailedToStart, startedAt, reason);
         }
         else if (failedStarts.Count > 0)

@@ -57,7 +57,7 @@ internal sealed class FakeAlerts : IAlertClient
             }
         );
 
-    private AlertsShown Store((AlertEntry Entry, AlertsShown Answer) decision)
+    private AlertsShown Store(AlertDecision decision)
     {
         state.Apply(
             decision.Entry.Alerts.IsEmpty

@@ -81,19 +81,13 @@ public sealed partial class ChannelDirectory
                 broken[channel.Name] = string.Join("; ", problems);
         }
 
-        return new AlertSettings
+        return own with
         {
             Policy = own.Policy with { Channels = channels },
             HttpTargetsByChannel = all.SelectMany(one => one.HttpTargetsByChannel).ToDictionary(),
             TimeZonesByChannel = all.SelectMany(one => one.TimeZonesByChannel).ToDictionary(),
             MailServers = all.SelectMany(one => one.MailServers).ToDictionary(),
             ErrorsByChannel = broken,
-            DigestsByChannel = own.DigestsByChannel,
-            EncryptionKeyDirectory = own.EncryptionKeyDirectory,
-            ManagedChannelReader = own.ManagedChannelReader,
-            HeartbeatUrl = own.HeartbeatUrl,
-            HeartbeatInterval = own.HeartbeatInterval,
-            OutageGracePeriod = own.OutageGracePeriod,
         };
     }
 

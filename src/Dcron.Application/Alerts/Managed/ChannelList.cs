@@ -58,19 +58,12 @@ public sealed class ChannelList(
 
     internal ChannelInfo ToChannelInfo(ManagedChannel channel)
     {
-        if (directory.FileSettings.Policy.FindChannel(channel.Name) is not null)
-            return new ChannelInfo(
-                channel.Name,
-                channel.Type,
-                "nothing",
-                channel,
-                ChannelStatus.Overridden,
-                ChannelDirectory.OverriddenMessage
-            );
         var settings = directory.EffectiveSettings;
-        var problem = directory.EffectiveSettings.ErrorsByChannel.GetValueOrDefault(channel.Name);
         var receives = settings.Policy.FindChannel(channel.Name)?.DescribeFilters() ?? "";
+        var problem = settings.ErrorsByChannel.GetValueOrDefault(channel.Name);
         var status = problem is null ? ChannelStatus.Ok : ChannelStatus.Broken;
+        if (directory.FileSettings.Policy.FindChannel(channel.Name) is not null)
+            (receives, status, problem) = ("nothing", ChannelStatus.Overridden, ChannelDirectory.OverriddenMessage);
         return new ChannelInfo(channel.Name, channel.Type, receives, channel, status, problem ?? "");
     }
 
