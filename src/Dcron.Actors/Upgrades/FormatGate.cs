@@ -88,7 +88,8 @@ public sealed class FormatGate(
         IReadOnlyList<string> holders
     ) =>
         $"{kind} '{name}' uses {required.Feature}, which needs storage format {required.Format:D}. "
-        + DescribeRemedy($"Saving the {kind}", required.Format, holders);
+        + DescribeRemedy($"Saving the {kind}", required.Format, holders)
+        + (required.Alternative is { } other ? $". To keep the format, {other}" : "");
 
     internal static string ExplainMarkSucceededRefusal(IReadOnlyList<string> holders) =>
         $"marking a run as succeeded needs storage format 3. {DescribeRemedy("The first mark", StoreFormat.V3, holders)}";

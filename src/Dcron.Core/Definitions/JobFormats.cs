@@ -6,23 +6,21 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Definitions;
 
 /// <summary>A storage format, and the feature that needs it.</summary>
-public sealed record FormatRequirement(StoreFormat Format, string Feature);
+/// <param name="Alternative">A remedy that avoids the format, or null.</param>
+public sealed record FormatRequirement(StoreFormat Format, string Feature, string? Alternative = null);
 
 /// <summary>Which storage format a job or a calendar needs.</summary>
 public static class JobFormats
 {
     /// <summary>The newest format that the job needs, or null if every store can hold it.</summary>
     public static FormatRequirement? FindRequirement(JobDefinition job) =>
-        Require(
-            StoreFormat.V5,
-            DescribeIfBundled(job.Schedule.TimeZone)
-                ?? DescribeIfBundled(job.Expect.TimeZone)
-                ?? JobFields.RequiringStorageFormat5.FindFirstSetField(job)
-        ) ?? Require(StoreFormat.V3, FindFeatureRequiringFormat3(job));
+        ForZone(job.Schedule.TimeZone)
+        ?? ForZone(job.Expect.TimeZone)
+        ?? Require(StoreFormat.V5, JobFields.RequiringStorageFormat5.FindFirstSetField(job))
+        ?? Require(StoreFormat.V3, FindFeatureRequiringFormat3(job));
 
     public static FormatRequirement? FindRequirement(CalendarDefinition calendar) =>
-        Require(StoreFormat.V5, DescribeIfBundled(calendar.TimeZone))
-        ?? Require(StoreFormat.V3, FindFeatureRequiringFormat3(calendar));
+        ForZone(calendar.TimeZone) ?? Require(StoreFormat.V3, FindFeatureRequiringFormat3(calendar));
 
     /// <summary>Names a feature of this job that release 0.2.0 cannot read, or returns null. The trash and earlier
     /// revisions store job documents, so a field counts even if the job's protobuf form is readable.</summary>
@@ -58,6 +56,12 @@ public static class JobFormats
         feature is null ? null : new(format, feature);
 
     // Release 0.4.0 cannot replay a journal that names a zone which its machine lacks.
-    private static string? DescribeIfBundled(string? zone) =>
-        TimeZones.GetStored(zone).IsMissingFromSystem ? $"a time zone that is not installed ({zone})" : null;
+    private static FormatRequirement? ForZone(string? zone) =>
+        TimeZones.GetStored(zone).IsMissingFromSystem
+            ? new(
+                StoreFormat.V5,
+                $"a time zone that is not installed ({zone})",
+                "install tzdata and tzdata-legacy on all nodes"
+            )
+            : null;
 }

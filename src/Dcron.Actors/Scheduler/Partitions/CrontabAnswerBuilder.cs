@@ -1,5 +1,3 @@
-using Dcron.Core.Definitions;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Builds one partition's part of a node's <see cref="CrontabOrders"/>.</summary>
@@ -9,21 +7,17 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
 
     private const int MaxProblems = 20;
 
-    public static CrontabsAnswered CreateRejection(CrontabReport report) =>
-        new(CreateEmptyOrders(report) with { IsRejected = true, Problems = [] });
-
     /// <param name="holders">The nodes that block the storage format upgrade.</param>
-    public static CrontabsAnswered CreateRejection(
-        CrontabReport report,
-        FormatRequirement required,
-        IReadOnlyList<string> holders
-    )
+    public static CrontabsAnswered CreateRejection(CrontabReport report, IReadOnlyList<string>? holders = null)
     {
+        var orders = CreateEmptyOrders(report) with { IsRejected = true, Problems = [] };
+        if (holders is null or [])
+            return new(orders);
         var problem =
             "Per-node lines run without history, and once lines do not run, "
-            + $"because storage format {required.Format:D} is held back by {NameList.Summarize(holders)}. It is needed for {required.Feature}. "
+            + $"because storage format 3 is held back by {NameList.Summarize(holders)}. "
             + "Upgrade all nodes and turn dcron.cluster.keep-way-back off";
-        return new(CreateRejection(report).Orders with { Problems = holders is [] ? [] : [problem] });
+        return new(orders with { Problems = [problem] });
     }
 
     public CrontabsAnswered Build(CrontabReport report, bool awaitsNodes)
@@ -42,6 +36,7 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
             .Select(line =>
                 $"{FormatLocation(line)}: another job has this line's name. Delete the job {line.Name}, or rename the line"
             )
+            .Concat(node.HeldBackLines.Select(line => DescribeHeldBackLine(line.Job)).OfType<string>())
             .Concat(duplicates.Select(DescribeDuplicate))
             .Concat(node.LinesInPartition.Values.Select(line => DescribeVersionConflict(line.Job)).OfType<string>());
         var executions = mirrors
@@ -69,6 +64,12 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
         new(report.Term, report.From, report.Number);
 
     private static string FormatLocation(JobDefinition line) => $"{line.Crontab!.File}:{line.Crontab.Line}";
+
+    private static string? DescribeHeldBackLine(JobDefinition line) =>
+        JobFormats.FindRequirement(line) is { } required
+            ? $"{FormatLocation(line)}: the line {(line.IsLocal ? "runs without history" : "does not run")}, because it uses {required.Feature}, and storage format 5 is held back. "
+                + $"Either {required.Alternative ?? "change the line"}, or finish the upgrade"
+            : null;
 
     private static string DescribeDuplicate(Duplicate duplicate)
     {

@@ -35,19 +35,22 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             return CrontabAnswerBuilder.CreateRejection(report);
         if (report.Declaration is { } declaration)
         {
+            // An older release would treat a per-node line's job as ordinary, and run it on any node.
+            var hasLines = !declaration.Lines.IsEmpty;
+            if (hasLines && partition.Options.FormatGate is { } gate && !gate.TryEnable(StoreFormat.V3))
+                return CrontabAnswerBuilder.CreateRejection(report, gate.GetBlockingNodes(StoreFormat.V3));
             bool IsInPartition(JobId job) => job.GetPartition(reported.PartitionCount) == partition.Index;
-            var declared = new WatchingNode(node, declaration, IsInPartition);
-            if (
-                partition.Options.FormatGate is { } gate
-                && FindRequirement(declared) is { } required
-                && !gate.TryEnable(required.Format)
-            )
-                return CrontabAnswerBuilder.CreateRejection(report, required, gate.GetBlockingNodes(required.Format));
-            RegisterDeclaredLines(declared);
+            var heldBack = declaration.Lines.RemoveAll(line => !IsInPartition(line.Job.Name) || CanStore(line.Job));
+            var storable = declaration with { Lines = declaration.Lines.RemoveRange(heldBack) };
+            if (!heldBack.IsEmpty && partition.Options.FormatGate!.AllMembersAccept(StoreFormat.V5))
+                return CrontabAnswerBuilder.CreateRejection(report); // Until the store's upgrade has finished.
+            RegisterDeclaredLines(new WatchingNode(node, storable, IsInPartition) { HeldBackLines = heldBack });
         }
 
         if (table.FindNode(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
             return CrontabAnswerBuilder.CreateRejection(report);
+        if (watching.HeldBackLines.Any(line => CanStore(line.Job)))
+            return CrontabAnswerBuilder.CreateRejection(report); // The node then declares its lines again.
         watching.SuspendedUntil = report.IsClockSetBack ? report.Clock : null;
         watching.MustResetClock &= report.IsClockSetBack;
         Reconcile(round, watching, report);
@@ -57,22 +60,12 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         return answer;
     }
 
-    // Release 0.2.0 would treat any line's job as ordinary. A stored line needs nothing more, even if an OS upgrade has
-    // removed its zone.
-    private FormatRequirement? FindRequirement(WatchingNode node)
-    {
-        var newer =
-            from line in node.LinesInPartition.Values
-            let required = JobFormats.FindRequirement(line.Job)
-            where required?.Format > StoreFormat.V3
-            where
-                partition.Jobs.Find(line.Job.Name) is not { } stored
-                || JobFormats.FindRequirement(stored.Definition) != required
-            select required;
-        return node.Declaration.Lines.IsEmpty
-            ? null
-            : newer.FirstOrDefault() ?? new(StoreFormat.V3, "watched crontabs");
-    }
+    // A stored line needs no newer format, even if an OS upgrade has removed its zone.
+    private bool CanStore(JobDefinition line) =>
+        partition.Options.FormatGate is not { } gate
+        || JobFormats.FindRequirement(line) is not { Format: StoreFormat.V5 } required
+        || (partition.Jobs.Find(line.Name) is { } stored && JobFormats.FindRequirement(stored.Definition) == required)
+        || gate.TryEnable(StoreFormat.V5);
 
     private void RegisterDeclaredLines(WatchingNode node)
     {

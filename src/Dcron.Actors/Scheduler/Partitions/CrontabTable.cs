@@ -145,6 +145,9 @@ internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration
 
     public bool MustResetClock { get; set; }
 
+    /// <summary>Lines that are left out of the declaration, because they need a storage format that is held back.</summary>
+    public ImmutableArray<DeclaredLine> HeldBackLines { get; init; } = [];
+
     /// <summary>Jobs that are paused on the node and have no pending resume.</summary>
     public ImmutableHashSet<JobId> PausedJobs { get; set; } = [];
 }
