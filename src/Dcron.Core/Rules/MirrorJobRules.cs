@@ -82,7 +82,13 @@ public static class MirrorJobRules
     {
         foreach (var open in (decision.State?.Open ?? []).Where(isUnknown))
         {
-            var reason = $"node {GetNodeName(decision.Job)} has reported no result";
+            var isRolledBack =
+                decision.Context.LatestStoreRollback is { } rollback
+                && open.Due <= rollback.At
+                && decision.Now - rollback.At < NodeRunOrSkipTimeout;
+            var reason = isRolledBack
+                ? Rollbacks.MayHaveRunReason
+                : $"node {GetNodeName(decision.Job)} has reported no result";
             var lost = new AttemptResult(Outcome.Lost, null, reason, null, at);
             foreach (var attempt in open.Attempts.Where(one => !one.IsFinished))
                 decision.Emit(new JobEvent.AttemptFinished(open.Id.Job, at, attempt.Id, lost));
@@ -94,6 +100,12 @@ public static class MirrorJobRules
     public static void SkipUnreportedDueTimes(Decision decision, DateTimeOffset nodeClock, bool isPausedOnNode)
     {
         var through = JobState.TruncateToSecond(Instants.Earlier(nodeClock, decision.Now) - NodeRunOrSkipTimeout);
+        // A node does not repeat acknowledged results, so waiting for those that a rollback lost would look like a stall.
+        if (decision.Context.LatestStoreRollback is { } rollback)
+            through = Instants.Later(
+                through,
+                JobState.TruncateToSecond(Instants.Earlier(rollback.At, Planning.SecondBefore(nodeClock)))
+            );
         if (decision.State is not { Pause: null } job || !(job.Definition.NextDue(job.Cursor) <= through))
             return;
         var reason = isPausedOnNode
@@ -116,6 +128,12 @@ public static class MirrorJobRules
     {
         if (decision.State is not { Deleted: false } job || through <= job.Cursor)
             return;
+        if (
+            decision.Context.LatestStoreRollback is { } rollback
+            && reason == StoredReason.FormatUnrecorded(GetNodeName(job))
+            && job.Definition.NextDue(job.Cursor) <= rollback.At
+        )
+            reason = Rollbacks.MayHaveRunReason;
         var skipped = new JobEvent.DueTimesSkipped(job.Name, at, Instants.Later(after, job.Cursor), through, reason);
         decision.Emit(skipped with { IsUnintended = !StoredReason.IsIntendedSkip(reason) });
     }

@@ -21,6 +21,7 @@ internal sealed class CrontabWorld : IDisposable
     private readonly Dictionary<(ExecutionId, string Node), (int Number, string Command)> lastStarts = [];
     private readonly List<CalendarEntry> calendars = [];
     private long number;
+    private StoreRollback? rollback;
 
     public CrontabWorld() => Scheduler = NewScheduler(1);
 
@@ -139,6 +140,14 @@ internal sealed class CrontabWorld : IDisposable
         Scheduler.Tell(new NodesKnown([.. Members]));
     }
 
+    /// <summary>Fails over to a store that has lost the entries of the last seconds.</summary>
+    public void RollBack(double seconds)
+    {
+        journal.RemoveAll(entry => entry.Events.Any(e => e.At > Now.AddSeconds(-seconds)));
+        rollback = new(Now, Now);
+        FailOver();
+    }
+
     public void RecordStart(AttemptId id, string command)
     {
         var key = (id.Execution, FindJob(id.Execution.Job)?.Definition.Target is { Nodes: not 1 } ? id.Node : "");
@@ -186,5 +195,5 @@ internal sealed class CrontabWorld : IDisposable
     }
 
     private SimulatedScheduler NewScheduler(long term) =>
-        new(term, journal, calendars, pauses, Dependencies, Now, Formats);
+        new(term, journal, calendars, pauses, Dependencies, Now, Formats, rollback);
 }
