@@ -32,6 +32,9 @@ internal abstract class JournaledActor(long? term, FindingCode failureCode, Time
 
     protected abstract void OnMessage(object message);
 
+    protected virtual IEnumerable<(string Text, string Job)> DescribeChanges(object entry) =>
+        ChangeDescriptions.ForClusterEntry(entry).Select(text => (text, ""));
+
     /// <summary>Makes the next snapshot replace all older data, which may hold a secret that a user has deleted.</summary>
     protected void PurgeWithNextSnapshot() => purgeThrough = LastSequenceNr;
 
@@ -45,12 +48,7 @@ internal abstract class JournaledActor(long? term, FindingCode failureCode, Time
         switch (message)
         {
             case WriteMessageSuccess { Persistent: var entry }:
-                Guard?.RecordWrite(
-                    PersistenceId,
-                    entry.SequenceNr,
-                    ChangeDescriptions.Describe(entry.Payload),
-                    Clock.Now()
-                );
+                Guard?.RecordWrite(PersistenceId, entry.SequenceNr, DescribeChanges(entry.Payload), Clock.Now());
                 break;
             case LoadSnapshotFailed failed when IsRecovering:
                 _ = ReloadAsync(new(Context.System), PersistenceId, failed)

@@ -6,10 +6,16 @@ namespace Dcron.Actors.Stores;
 /// hold no values, because nodes keep them on disk.</summary>
 internal static class ChangeDescriptions
 {
-    public static IEnumerable<string> Describe(object entry) =>
+    /// <summary>Each change, with the job that it may have caused to run.</summary>
+    public static IEnumerable<(string Text, string Job)> ForEvents(IEnumerable<JobEvent> events) =>
+        from e in events
+        let text = DescribeEvent(e)
+        where text is not null
+        select (text, e is JobEvent.Deleted or JobEvent.Paused ? "" : e.Job.Value);
+
+    public static IEnumerable<string> ForClusterEntry(object entry) =>
         entry switch
         {
-            PartitionEvents x => x.Events.Select(DescribeEvent).OfType<string>(),
             PauseRules => ["a cluster or label pause"],
             CalendarEntry => ["a calendar"],
             ChannelEntry => ["a notification channel"],
@@ -26,7 +32,7 @@ internal static class ChangeDescriptions
         {
             JobEvent.Put { Definition.Crontab: null } x => $"{(x.Revision == 1 ? "create" : "edit")} {e.Job}",
             JobEvent.Deleted => $"delete {e.Job}",
-            JobEvent.Paused => $"pause {e.Job}",
+            JobEvent.Paused { Rule: null } => $"pause {e.Job}",
             JobEvent.Resumed => $"resume {e.Job}",
             JobEvent.MarkedSucceeded => $"mark {e.Job} as succeeded",
             JobEvent.BackfillBegan => $"backfill {e.Job}",

@@ -41,7 +41,12 @@ internal sealed class StoreGuard(StoreMemory memory, StoreWitness term, Action<o
     public void StopWaitingForNodes() => haveNodesReported = true;
 
     /// <summary>Call it before acting on the entry.</summary>
-    public void RecordWrite(string stream, long sequenceNr, IEnumerable<string> changes, DateTimeOffset now)
+    public void RecordWrite(
+        string stream,
+        long sequenceNr,
+        IEnumerable<(string Text, string Job)> changes,
+        DateTimeOffset now
+    )
     {
         LastWrittenStream = stream;
         memory.Remember(
@@ -53,7 +58,7 @@ internal sealed class StoreGuard(StoreMemory memory, StoreWitness term, Action<o
                 [
                     .. changes
                         .Take(StoreWitness.MaxChanges)
-                        .Select(text => new WitnessedChange(stream, sequenceNr, text)),
+                        .Select(one => new WitnessedChange(stream, sequenceNr, one.Text, one.Job)),
                 ],
             }
         );
@@ -123,5 +128,7 @@ internal sealed class StoreGuard(StoreMemory memory, StoreWitness term, Action<o
         && seen.Term <= Term.Term + MaxTermLead
         && seen.Epoch <= Term.Epoch + MaxEpochLead
         && seen.Positions.All(one => one.Stream.Length is > 0 and <= MaxTextLength && !one.Stream.Any(char.IsControl))
-        && seen.Changes.All(one => one.Text.Length <= MaxTextLength);
+        && seen.Changes.All(one =>
+            one.Text.Length <= MaxTextLength && (one.Job is "" || JobId.TryParse(one.Job, out _))
+        );
 }

@@ -17,17 +17,22 @@ public static class Rollbacks
 
     /// <summary>The restored jobs with work that was pending or due in the missing window, and their dependent
     /// jobs.</summary>
+    /// <param name="changed">The jobs that a lost change may have run.</param>
     public static IEnumerable<JobId> FindJobsThatMayHaveRun(
         IEnumerable<JobState> jobs,
         IReadOnlyDictionary<JobId, ImmutableArray<JobId>> dependents,
-        DateTimeOffset through
+        DateTimeOffset through,
+        IEnumerable<JobId> changed
     )
     {
-        var pending = new Stack<JobId>();
-        foreach (var job in jobs.Where(job => job is { Deleted: false, Definition.IsLocal: false }))
+        var pending = new Stack<JobId>(changed);
+        foreach (var job in jobs.Where(job => !job.Deleted))
         {
             var hasWork =
-                (job.Pause is null && job.NextDue <= through)
+                (
+                    job.Pause is null
+                    && (job.Definition.IsLocal ? job.Definition.NextDue(job.Cursor) : job.NextDue) <= through
+                )
                 || job.Open.Any(open => open.Due <= through)
                 || job.DependentInbox.Joins.Any(join => !join.Settled && join.Due <= through);
             if (hasWork)

@@ -90,7 +90,19 @@ public sealed record StoreComparison(
                 From = Witness!.Epoch > Epoch ? PreviousTermStartedAt : LastTermStartedAt,
                 Streams = [.. Positions.Where(one => one.Value < Witness!.GetPosition(one.Key)).Select(one => one.Key)],
             };
-        var lost = Witness!.GetLostChanges(Positions).Select(change => change.Text);
-        return incident with { LostChanges = [.. lost.Union(incident.LostChanges).Take(2 * StoreWitness.MaxChanges)] };
+        var lost = Witness!.GetLostChanges(Positions).ToList();
+        var texts = lost.Select(change => change.Text);
+        if (lost.Count == StoreWitness.MaxChanges)
+            texts = texts.Append("possibly more, which no node recorded");
+        return incident with
+        {
+            Jobs =
+            [
+                .. incident
+                    .Jobs.Union(lost.Select(change => change.Job).Where(job => job.Length > 0))
+                    .Take(StoreIncident.MaxJobs),
+            ],
+            LostChanges = [.. texts.Union(incident.LostChanges).Take(2 * StoreWitness.MaxChanges)],
+        };
     }
 }

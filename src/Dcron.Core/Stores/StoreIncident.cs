@@ -41,8 +41,8 @@ public sealed record StoreIncident(string Kind, DateTimeOffset At)
     internal string DescribeRollback()
     {
         var jobs = Jobs.IsEmpty ? "none known" : NameList.Summarize(Jobs, MaxListedNames);
-        var changes = LostChanges.IsEmpty ? "none known" : NameList.Summarize(LostChanges, MaxListedNames);
+        var changes = LostChanges.IsEmpty ? "none known" : NameList.Summarize(LostChanges, StoreWitness.MaxChanges + 1);
         return $"The store was rolled back{(IsRepeated ? " again" : "")}, and its missing window is {Instants.Format(From)} to {Instants.Format(Through)}. "
-            + $"Jobs that may have run: {(Jobs.Length == MaxJobs ? "at least " : "")}{jobs}. Lost changes, whose jobs may also have run: {changes}";
+            + $"Jobs that may have run: {(Jobs.Length == MaxJobs ? "at least " : "")}{jobs}. Lost changes: {changes}";
     }
 }

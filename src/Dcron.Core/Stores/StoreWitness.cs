@@ -3,7 +3,8 @@ namespace Dcron.Core.Stores;
 public sealed record StreamPosition(string Stream, long SequenceNr);
 
 /// <summary>A user's change, with the journal entry that holds it.</summary>
-public sealed record WitnessedChange(string Stream, long SequenceNr, string Text);
+/// <param name="Job">The job that the change may have caused to run, or empty.</param>
+public sealed record WitnessedChange(string Stream, long SequenceNr, string Text, string Job = "");
 
 /// <summary>The journal entries that a node knows its store has acknowledged. It may lag behind the store, but is never
 /// ahead of it, unless the store has lost entries.</summary>

@@ -96,6 +96,20 @@ public sealed class StoreComparisonSpec
         Assert.Equal(Story.Noon.AddHours(-1), incident?.From);
     }
 
+    [Theory]
+    [InlineData(StoreWitness.MaxChanges - 1, "edit j18")]
+    [InlineData(StoreWitness.MaxChanges, "possibly more, which no node recorded")]
+    public void A_list_of_lost_changes_says_if_it_may_be_incomplete(int count, string end)
+    {
+        var changes = Enumerable.Range(0, count).Select(n => new WitnessedChange("p", 10, $"edit j{n}", $"j{n}"));
+        var lossy = Behind with { Witness = Seen with { Changes = [.. changes] } };
+
+        var incident = lossy.Decide("new", "", TimeSpan.Zero, Story.Noon).Store.Incident!;
+
+        Assert.EndsWith(end, incident.DescribeRollback(), StringComparison.Ordinal);
+        Assert.Equal(count, incident.Jobs.Length);
+    }
+
     [Fact]
     public void Only_a_stream_that_lost_entries_dates_the_start_of_the_window()
     {

@@ -59,13 +59,23 @@ public sealed class StoreAccidentsSpec(SharedPostgres postgres) : IAsyncDisposab
         );
         Assert.Contains("previous journal entry is missing", gap.Message);
 
+        await DcronAsync(
+            "job apply -f -",
+            """{"name": "next", "after": {"jobs": ["idle"]}, "work": {"kind": "noop"}}"""
+        );
         var rollBack = await PrepareRollbackAsync();
+        await DcronAsync("job run idle");
         await DcronAsync("job pause idle");
+        await DcronAsync("cluster pause --reason test");
+        await DcronAsync("cluster resume");
         await QueryAsync(rollBack);
 
         await UntilNotifiedAsync("pause idle");
         Assert.Equal("", await DcronAsync("job list --state paused -o name"));
-        Assert.Contains("pause idle", await DcronAsync("store accept"));
+        var accepted = await DcronAsync("store accept");
+        Assert.Contains("may have run: idle, next. Lost changes: manual run of idle, pause idle", accepted);
+        Assert.DoesNotMatch("(pause|resume) next", accepted);
+        await DcronAsync("job delete next --yes");
         Assert.Equal("the store has no open incident\n", await DcronAsync("store accept"));
     }
 

@@ -4,6 +4,7 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
+using Dcron.Actors.Stores;
 using Dcron.Actors.Telemetry;
 using Dcron.Actors.Upgrades;
 using Dcron.Actors.Watchdog;
@@ -223,6 +224,12 @@ internal sealed class PartitionActor : JournaledActor
         Self.Tell(StartRound.Instance);
     }
 
+    // Events without a command, and the copies of pause rules and calendars, follow from other stored state.
+    protected override IEnumerable<(string Text, string Job)> DescribeChanges(object entry) =>
+        entry is PartitionEvents written && roundBeingPersisted is { CommandedJobs: { IsEmpty: false } jobs }
+            ? ChangeDescriptions.ForEvents(written.Events.Where(e => jobs.Contains(e.Job)))
+            : [];
+
     private void RunRound()
     {
         if (!hasReportedAffectedJobs && partition.Options.Incident is { Kind: StoreIncident.RolledBack } rollback)
@@ -372,7 +379,12 @@ internal sealed class PartitionActor : JournaledActor
     {
         hasReportedAffectedJobs = true;
         var jobs = partition.Jobs.AllJobs.Where(job => partition.Quarantine.GetQuarantineReason(job.Name) is null);
-        var affected = Rollbacks.FindJobsThatMayHaveRun(jobs, partition.DependentsByParent, rollback.Through);
+        var affected = Rollbacks.FindJobsThatMayHaveRun(
+            jobs,
+            partition.DependentsByParent,
+            rollback.Through,
+            rollback.Jobs.Select(JobId.Parse)
+        );
         scheduler.Tell(
             new RollbackAffects(
                 [.. affected.Take(StoreIncident.MaxJobs).Select(job => job.Value)],

@@ -39,6 +39,8 @@ internal sealed class PartitionRound
 
     public List<JobEvent> Events { get; } = [];
 
+    public ImmutableHashSet<JobId> CommandedJobs { get; private set; } = [];
+
     /// <summary>The calendar changes to persist after the events. If that write is lost, the calendars are resent, and
     /// applying them again is idempotent.</summary>
     public CalendarEntry? CalendarChanges { get; private set; }
@@ -302,6 +304,7 @@ internal sealed class PartitionRound
     {
         var command = asked.Command;
         var id = command.Job;
+        CommandedJobs = CommandedJobs.Add(id);
         var known = Context with { QuarantineReason = partition.Quarantine.GetQuarantineReason(id) };
         var job = partition.Jobs.Find(id);
         var answer = LabelScopeRules.CheckScope(command, job?.Definition, partition.DeletedJobs.Find(id, Now))
