@@ -335,6 +335,9 @@ internal sealed class NodeLifecycle(
         Services = host.Services;
         probePort?.TrackHost(host);
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        var shutdown = CoordinatedShutdown.Get(system);
+        var cause = ShutdownCause.For(system);
         try
         {
             // A restart lets the start finish, because only a started host hands its commands over.
@@ -345,6 +348,13 @@ internal sealed class NodeLifecycle(
             });
             await host.StartAsync();
         }
+        catch (OperationCanceledException)
+            when (!stopToken.IsCancellationRequested && shutdown.ShutdownReason is { } reason)
+        {
+            // The cluster can reject a node before its HTTP server has started. That reason decides the exit code.
+            await host.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return (reason, cause.Reason, null);
+        }
         catch (Exception e)
             when (crontabs is not null || ToStartException(e)?.ExitCode == NodeExitCode.StoreUnavailable)
         {
@@ -353,9 +363,6 @@ internal sealed class NodeLifecycle(
             throw;
         }
 
-        var system = host.Services.GetRequiredService<ActorSystem>();
-        var shutdown = CoordinatedShutdown.Get(system);
-        var cause = ShutdownCause.For(system);
         var readiness = host.Services.GetRequiredService<Readiness>();
         var revocation = RevocationChecker.WatchForRevocationUntilJoinedAsync(
             config,
