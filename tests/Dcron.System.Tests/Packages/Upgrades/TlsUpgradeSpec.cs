@@ -102,6 +102,7 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
             await machine.StopAsync("USR2");
             await machine.StartAsync(release);
             await cluster.Ticks.UntilNextRunAsync("in-turn", machine);
+            await cluster.Ticks.UntilNextRunAsync(Ticks.PerNodeLine, machine);
             await cluster.UntilHealthyAsync();
             misfires.AddRange(Ticks.Seconds(stopped, Ticks.Now - MisfireSeconds));
         }
