@@ -38,6 +38,10 @@ public sealed record RunOverrides(
     /// edited or deleted.</summary>
     public ImmutableArray<string> SecretInputs { get; init; } = [];
 
+    /// <summary>Restricts the run to these nodes of the job's target. Empty allows all. Needs storage format
+    /// 5.</summary>
+    public ImmutableArray<string> Nodes { get; init; } = [];
+
     public bool IsEmpty => Environment.IsEmpty && Arguments.IsEmpty;
 
     public RunOverrides WithOnlyInputVariables() =>

@@ -13,6 +13,7 @@ public static class StoredReason
     internal const string CooldownPrefix = "cooldown: ";
     internal const string DuplicatePrefix = "duplicate: ";
 
+    private const string AbsentPrefix = "absent: ";
     private const string DependencyPrefix = "after: ";
     private const string DeclinedPrefix = "declined: ";
     private const string InactiveLinePrefix = "the line is inactive on node ";
@@ -81,6 +82,13 @@ public static class StoredReason
     /// <summary>The node refused the attempt or could not start it, so there is no output.</summary>
     public static bool IsNotStarted(string reason) =>
         IsForbiddenByPolicy(reason) || HasPrefix(reason, NotStartedPrefix);
+
+    /// <summary>A job for all nodes skipped this node, because it was not connected.</summary>
+    public static bool IsAbsent(string reason) =>
+        HasPrefix(reason, AbsentPrefix)
+        || reason.EndsWith(" left the cluster before the due time", StringComparison.Ordinal);
+
+    public static string FormatAbsent(string node) => $"{AbsentPrefix}node {node} was not connected";
 
     public static string FormatDeclined(string node) =>
         $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";

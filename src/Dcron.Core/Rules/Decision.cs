@@ -80,6 +80,10 @@ public sealed record PlanningContext(
     internal bool ShouldWaitForNodes(Target target, DateTimeOffset due) =>
         IsAwaitingExecutorReports && (target.Nodes != 1 || due > Now.AddSeconds(3));
 
+    /// <summary>The executors that belong to the cluster, whether or not they are connected, without drained and
+    /// retired ones. One that is not in <see cref="Nodes"/> is absent. Their incarnations have no meaning.</summary>
+    public IReadOnlyCollection<NodeInfo> ExpectedNodes { get; init; } = [];
+
     /// <summary>Executors that are stopping or stopped, and have not returned.</summary>
     public ImmutableArray<StoppedNode> StoppedNodes { get; init; } = [];
 
