@@ -90,8 +90,11 @@ public sealed class DcronClient(
     {
         if (command is JobCommand.Put put)
             return WhyFeatureNeedsUpgrade("job", put.Job.Value, JobFormats.FindRequirement(put.Definition));
-        if (command is JobCommand.MarkSucceeded && FindNodesBlocking(StoreFormat.V3) is { Count: > 0 } blockingNodes)
-            return FormatGate.ExplainMarkSucceededRefusal(blockingNodes);
+        if (
+            FormatGate.FindRequiredFormat(command) is { } format
+            && FindNodesBlocking(format) is { Count: > 0 } blockingNodes
+        )
+            return FormatGate.ExplainRefusal(command, blockingNodes);
         return null;
     }
 

@@ -3,7 +3,7 @@ using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Checks the storage format and dependencies before routing a put, delete or mark-succeeded.</summary>
+/// <summary>Checks the storage format and dependencies before routing a command.</summary>
 /// <param name="persistAndRoute">Writes a job's parents to the scheduler's journal, then routes its command.</param>
 internal sealed class JobCommandRouter(
     IActorRef self,
@@ -85,27 +85,23 @@ internal sealed class JobCommandRouter(
         return true;
     }
 
-    // Release 0.2.0 cannot read a MarkedSucceeded event, so the store is upgraded to format 3 before a partition gets
-    // the command.
-    public void UpgradeFormatForMarkSucceeded(JobCommand.MarkSucceeded mark, IActorRef asker, FormatGate gate)
-    {
-        var asked = new RoutedCommand(mark, asker);
-        _ = gate.EnableAsync(StoreFormat.V3)
-            .PipeTo(self, success: passed => new MarkSucceededUpgradeCompleted(
+    // An earlier release would misread the command's events, so the store is upgraded before a partition gets it.
+    public void UpgradeFormatAndRoute(RoutedCommand asked, StoreFormat format, FormatGate gate) =>
+        _ = gate.EnableAsync(format)
+            .PipeTo(self, success: passed => new UpgradeCompleted(
                 asked,
-                passed ? null : FormatGate.ExplainMarkSucceededRefusal(gate.GetBlockingNodes(StoreFormat.V3))
+                passed ? null : FormatGate.ExplainRefusal(asked.Command, gate.GetBlockingNodes(format))
             ));
-    }
 
-    public void OnMarkSucceededUpgradeCompleted(MarkSucceededUpgradeCompleted mark)
+    public void OnUpgradeCompleted(UpgradeCompleted upgrade)
     {
-        if (mark.RefusalReason is { } refusal)
-            mark.Request.ReplyTo.Tell(new JobReply.Refused(refusal));
+        if (upgrade.RefusalReason is { } refusal)
+            upgrade.Request.ReplyTo.Tell(new JobReply.Refused(refusal));
         else
-            partitions.Route(mark.Request.Command.Job, mark.Request);
+            partitions.Route(upgrade.Request.Command.Job, upgrade.Request);
     }
 
-    internal sealed record MarkSucceededUpgradeCompleted(RoutedCommand Request, string? RefusalReason)
+    internal sealed record UpgradeCompleted(RoutedCommand Request, string? RefusalReason)
         : INoSerializationVerificationNeeded;
 
     internal sealed record FormatDecided;

@@ -5,6 +5,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Stores;
+using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.Scheduler;
 
@@ -291,11 +292,11 @@ internal sealed class SchedulerActor : JournaledActor
             case JobCommand.Delete m:
                 commandRouter.SupersedeWaitingPutsAndRoute(m, Sender);
                 break;
-            case JobCommand.MarkSucceeded m when options.FormatGate is { } gate:
-                commandRouter.UpgradeFormatForMarkSucceeded(m, Sender, gate);
+            case JobCommand m when options.FormatGate is { } gate && FormatGate.FindRequiredFormat(m) is { } format:
+                commandRouter.UpgradeFormatAndRoute(new RoutedCommand(m, Sender), format, gate);
                 break;
-            case JobCommandRouter.MarkSucceededUpgradeCompleted m:
-                commandRouter.OnMarkSucceededUpgradeCompleted(m);
+            case JobCommandRouter.UpgradeCompleted m:
+                commandRouter.OnUpgradeCompleted(m);
                 break;
             case JobCommand m:
                 partitions.Route(m.Job, new RoutedCommand(m, Sender));

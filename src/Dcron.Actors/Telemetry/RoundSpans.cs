@@ -71,8 +71,7 @@ internal sealed class RoundSpans(ExecutionTraces traces)
     // result is reported twice.
     private TraceSpan BuildRunSpan(JobEvent.AttemptFinished e, OpenExecution? before)
     {
-        var presumed =
-            e.Result.Outcome == Outcome.Lost ? before?.Attempts.FirstOrDefault(a => a.Id == e.Attempt)?.StartAt : null;
+        var presumed = e.Result.Outcome == Outcome.Lost ? before?.FindAttempt(e.Attempt)?.StartAt : null;
         return new TraceSpan("run", e.Result.StartedAt ?? presumed ?? e.Result.FinishedAt, e.Result.FinishedAt)
         {
             Id = traces.GetRunSpanId(e.Attempt),

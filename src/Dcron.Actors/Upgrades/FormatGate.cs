@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
 using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Upgrades;
@@ -91,8 +92,19 @@ public sealed class FormatGate(
         + DescribeRemedy($"Saving the {kind}", required.Format, holders)
         + (required.Alternative is { } other ? $". To keep the format, {other}" : "");
 
-    internal static string ExplainMarkSucceededRefusal(IReadOnlyList<string> holders) =>
-        $"marking a run as succeeded needs storage format 3. {DescribeRemedy("The first mark", StoreFormat.V3, holders)}";
+    /// <summary>The format that the events of a command other than a put need, or null if any format will do.</summary>
+    internal static StoreFormat? FindRequiredFormat(JobCommand command) =>
+        command switch
+        {
+            JobCommand.MarkSucceeded => StoreFormat.V3,
+            JobCommand.Run { Overrides.Nodes.IsEmpty: false } => StoreFormat.V5,
+            _ => null,
+        };
+
+    internal static string ExplainRefusal(JobCommand command, IReadOnlyList<string> holders) =>
+        command is JobCommand.Run
+            ? $"a run on named nodes needs storage format 5. {DescribeRemedy("The first such run", StoreFormat.V5, holders)}"
+            : $"marking a run as succeeded needs storage format 3. {DescribeRemedy("The first mark", StoreFormat.V3, holders)}";
 
     private static string DescribeRemedy(string action, StoreFormat format, IReadOnlyList<string> holders) =>
         holders.Count > 0

@@ -137,6 +137,7 @@ internal static partial class WireMapper
                 Environment = { overrides.Environment },
                 Arguments = { overrides.Arguments },
                 SecretInputs = { overrides.SecretInputs },
+                Nodes = { overrides.Nodes },
             };
 
     public static RunOverrides? ToCore(this Proto.RunOverrides? overrides) =>
@@ -145,6 +146,7 @@ internal static partial class WireMapper
             : new RunOverrides(overrides.Environment.ToCoreItems(), [.. overrides.Arguments])
             {
                 SecretInputs = [.. overrides.SecretInputs],
+                Nodes = [.. overrides.Nodes],
             };
 
     private static Proto.RunOverrides? ToProtoOrNull(RunOverrides overrides) => overrides.ToProto();

@@ -103,6 +103,7 @@ internal static partial class WireMapper
         {
             Place = RequireDefined((PlacementPolicy)(int)target.Place),
             Wait = target.HasWait ? ToDuration(target.Wait) : null,
+            Independent = target.Independent,
         };
     }
 

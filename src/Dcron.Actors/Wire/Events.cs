@@ -65,7 +65,12 @@ internal static partial class WireMapper
                 proto.AttemptFinished = new() { Attempt = e.Attempt.ToProto(e.Job), Result = e.Result.ToProto() };
                 break;
             case JobEvent.ExecutionKilled e:
-                proto.ExecutionKilled = new() { Execution = e.Execution.ToProto(e.Job), Reason = e.Reason };
+                proto.ExecutionKilled = new()
+                {
+                    Execution = e.Execution.ToProto(e.Job),
+                    Reason = e.Reason,
+                    Node = e.Node,
+                };
                 break;
             case JobEvent.ExecutionEnded e:
                 proto.ExecutionEnded = MapExecutionEnded(e);
@@ -135,7 +140,10 @@ internal static partial class WireMapper
                 return MapExecutionEnded(job, at, fact.ExecutionEnded);
             case Kind.ExecutionKilled:
                 var killed = fact.ExecutionKilled;
-                return new JobEvent.ExecutionKilled(job, at, killed.Execution.ToCore(job), killed.Reason);
+                return new JobEvent.ExecutionKilled(job, at, killed.Execution.ToCore(job), killed.Reason)
+                {
+                    Node = killed.Node,
+                };
             case Kind.ParentEnded:
                 return MapParentEnded(fact.ParentEnded, job, at);
             case Kind.FollowerTold:

@@ -153,6 +153,8 @@ internal static partial class WireMapper
         proto.EndedAheadAt.AddRange(state.EndedAhead.Select(ToMillis));
         if (state.StartedThrough != DateTimeOffset.MinValue)
             proto.StartedThroughAt = ToMillis(state.StartedThrough);
+        if (state.FailuresByNode is { } failures)
+            proto.FailuresByNode.Add(failures);
         if (state.LastRunEnd is { } end)
             proto.LastRunEndAt = ToMillis(end);
         if (state.ScheduleSince is { } since)
@@ -185,6 +187,7 @@ internal static partial class WireMapper
             RecentRuns = state.RecentRuns.ToCoreItems(r => ToCore(r, job)),
             LastNode = state.LastNode,
             Rate = state.Rate is { } rate ? new JobRate(ToInstant(rate.SinceAt), rate.Count) : JobRate.None,
+            FailuresByNode = state.FailuresByNode.Count == 0 ? null : state.FailuresByNode.ToImmutableDictionary(),
             DependentInbox = state.Following.ToCore(),
             ParentOutbox = state.Telling.ToCore(),
             Backfill = state.Backfill?.ToCore(),
@@ -325,10 +328,12 @@ internal static partial class WireMapper
             Overrides = execution.Overrides.ToProto(),
             ChainInputs = execution.ChainInputs.ToProto(),
             By = execution.By,
-            Attempts = { execution.Attempts.ToProtoItems(a => ToProto(a, job)) },
+            Attempts = { execution.Attempts.Select(a => ToProto(a, job)) },
         };
         if (execution.KillReason is { } reason)
             proto.KillReason = reason;
+        if (execution.KillReasonsByNode is { } reasons)
+            proto.KillReasonsByNode.Add(reasons);
         if (execution.InPlaceOf is { } place)
             proto.InPlaceOf = place;
         return proto;
@@ -339,7 +344,7 @@ internal static partial class WireMapper
             execution.Id.ToCore(job),
             MapEnum(execution.Trigger),
             execution.Revision,
-            execution.Attempts.ToCoreItems(a => ToCore(a, job))
+            [.. execution.Attempts.Select(a => ToCore(a, job))]
         )
         {
             Withdrawn = execution.Withdrawn,
@@ -348,6 +353,8 @@ internal static partial class WireMapper
             ChainInputs = execution.ChainInputs.ToCore(),
             By = execution.By,
             KillReason = execution.HasKillReason ? execution.KillReason : null,
+            KillReasonsByNode =
+                execution.KillReasonsByNode.Count == 0 ? null : execution.KillReasonsByNode.ToImmutableDictionary(),
             InPlaceOf = execution.HasInPlaceOf ? execution.InPlaceOf : null,
         };
 

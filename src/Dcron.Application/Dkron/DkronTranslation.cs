@@ -1,3 +1,5 @@
+using Dcron.Core.Nodes;
+
 namespace Dcron.Application.Dkron;
 
 /// <summary>
@@ -54,7 +56,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             Target =
                 shown is not null && DkronJob.MapsEqual(shown.Tags, sent.Tags)
                     ? stored!.Definition.Target
-                    : DkronTags.ToTarget(sent.Tags, knownTag),
+                    : KeepIndependentNodes(DkronTags.ToTarget(sent.Tags, knownTag), initial.Target),
             Retry = shown?.Retries == sent.Retries ? stored!.Definition.Retry : GetRetryPolicy(sent.Retries),
             Overlap = GetOverlapPolicy(sent, stored),
             Misfire = GetMisfirePolicy(sent, shown, stored?.Definition.Misfire ?? MisfirePolicy.Default),
@@ -203,4 +205,10 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     }
 
     private static DkronRefusal CreateValidationError(string message) => new($"Job validation failed: {message}.");
+
+    private static Target KeepIndependentNodes(Target sent, Target stored) =>
+        sent with
+        {
+            Independent = stored.Independent && sent.Nodes is null,
+        };
 }

@@ -88,7 +88,9 @@ internal static class JobWhyVerb
             terminal.Out.WriteLine("Currently blocked by:");
         else if (answer.Finding is { } doubt && doubt.Code == MissReason.MayHaveRun.ToCode())
             terminal.Out.WriteLine(
-                $"A store rollback lost the job's latest state. A due time that is listed as succeeded or failed did run, and others may have. {doubt.Remedy}".ReplaceControlCharacters()
+                "A store rollback lost the job's latest state. "
+                    + "A due time that is listed as succeeded or failed did run, and others may have. "
+                    + $"{doubt.Remedy}".ReplaceControlCharacters()
             );
         else if (answer.Finding is { } found)
             terminal.Out.WriteLine(

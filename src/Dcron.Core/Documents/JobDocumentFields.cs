@@ -95,6 +95,7 @@ internal static class JobDocumentFields
             last: ["calendars", "onExcluded", "ignoreBlackouts", "jitter", "jitterPerNode"]
         )
         .AddCheck(CheckCooldown)
+        .AddCheck(CheckIndependentNodes)
         .AddCheck(CheckAlertThreshold);
 
     public static readonly ImmutableArray<string> FieldNames = All.Names;
@@ -240,6 +241,17 @@ internal static class JobDocumentFields
             document.AddProblem("cooldown", notTimed);
         else if (job.Overlap != OverlapPolicy.Skip)
             document.AddProblem("cooldown", notSkipping);
+    }
+
+    private static void CheckIndependentNodes(JsonObjectReader document, JobDefinition job)
+    {
+        if (job.Target is { Independent: true, Nodes: not null })
+            document.AddProblem("target.independent", "requires 'nodes: all'; set that, or remove this field");
+        else if (job.Target.Independent && job.Cooldown > TimeSpan.Zero)
+            document.AddProblem(
+                "target.independent",
+                "conflicts with a cooldown, which waits for all nodes; remove one of them"
+            );
     }
 
     private static void CheckAlertThreshold(JsonObjectReader document, JobDefinition job)

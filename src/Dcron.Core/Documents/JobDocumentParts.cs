@@ -44,6 +44,7 @@ internal static class JobDocumentParts
         .AddCustom("nodes", ReadNodeCount, WriteNodeCount)
         .Add("place", OneOf(JobDocumentWords.Placement), t => t.Place, (t, v) => t with { Place = v })
         .Add("wait", Duration(TimeSpan.Zero, 30 * OneDay, "10m"), t => t.Wait, (t, v) => t with { Wait = v })
+        .Add("independent", Flag, t => t.Independent, (t, v) => t with { Independent = v })
         .AsObject("""{"tags": {"dc": "eu"}, "nodes": 1}""");
 
     public static readonly ValueFormat<MisfirePolicy> MisfireFormat = new DocumentFields<MisfirePolicy>(

@@ -42,13 +42,16 @@ public sealed record RunOverrides(
     /// 5.</summary>
     public ImmutableArray<string> Nodes { get; init; } = [];
 
-    public bool IsEmpty => Environment.IsEmpty && Arguments.IsEmpty;
+    public bool IsEmpty => !ChangesWork && Nodes.IsEmpty;
+
+    public bool ChangesWork => !Environment.IsEmpty || !Arguments.IsEmpty;
 
     public RunOverrides WithOnlyInputVariables() =>
         this with
         {
             Environment = Environment.RemoveRange(Environment.Keys.Where(name => !JobInput.IsInputVariableName(name))),
             Arguments = [],
+            Nodes = [],
         };
 
     /// <summary>Sets <see cref="SecretInputs"/> from the inputs that the job declares.</summary>
@@ -60,14 +63,14 @@ public sealed record RunOverrides(
 
     /// <summary>Why these overrides cannot be applied to the work, or null if they can.</summary>
     public string? WhyNotApplicable(WorkSpec work) =>
-        IsEmpty || work is ShellWork
+        !ChangesWork || work is ShellWork
             ? null
             : $"only shell jobs accept environment variables and arguments, and this job's type is {work.Kind}; run it without them";
 
     /// <summary>Applies the overrides to shell work. Other work is returned unchanged, because the job's type may have
     /// been edited since.</summary>
     public WorkSpec Apply(WorkSpec work) =>
-        IsEmpty || work is not ShellWork shell
+        !ChangesWork || work is not ShellWork shell
             ? work
             : shell with
             {
@@ -88,6 +91,7 @@ public sealed record RunOverrides(
         other is not null
         && Environment.SequenceEqual(other.Environment)
         && Arguments.SequenceEqual(other.Arguments)
+        && Nodes.SequenceEqual(other.Nodes)
         && SecretInputs.SequenceEqual(other.SecretInputs);
 
     public override int GetHashCode() => HashCode.Combine(Environment.Count, Arguments.Length);

@@ -92,21 +92,38 @@ public static class OutcomeCheck
         {
             foreach (var attempt in open.Attempts)
             {
-                if (attempt.IsFinished || attempt.StartAt > cutoff)
+                if (attempt.IsFinished || attempt.StartAt > cutoff || WaitsForOwnNode(job, open, attempt, context))
                     continue;
                 if (context.FindStartTime(attempt.Id) is not { } started)
                     waiting ??= CheckNotStarted(job, open, attempt, context, cutoff);
                 else if (started <= cutoff && IsHung(job, started, context.Now))
-                    return CreateHungProblem(started);
+                    return CreateHungProblem(
+                        started,
+                        job.Definition.Target.Independent ? $" on {attempt.Id.Node}" : ""
+                    );
             }
         }
 
         return waiting;
     }
 
-    private static JobProblem CreateHungProblem(DateTimeOffset started)
+    /// <summary>One absent node of a group is a problem of that node, and of the job once it has missed the
+    /// run.</summary>
+    internal static bool WaitsForOwnNode(
+        JobState job,
+        OpenExecution open,
+        OpenAttempt attempt,
+        IOutcomeContext context
+    ) =>
+        attempt.Phase == AttemptPhase.Unplaced
+        && NodeGroups.IsBoundToNode(job, open, attempt.Id)
+        && !context.IsNodeActive(attempt.Id.Node)
+        && context.GetMaxWaitForEligibleNode(job) == TimeSpan.Zero;
+
+    private static JobProblem CreateHungProblem(DateTimeOffset started, string where)
     {
-        var cause = $"the run that started at {Instants.Format(started)} has not finished, and holds back later runs";
+        var cause =
+            $"the run that started at {Instants.Format(started)} has not finished, and holds back later runs{where}";
         return new(MissReason.Hung, cause) { Since = started };
     }
 
@@ -169,8 +186,10 @@ public static class OutcomeCheck
         {
             if (other.Due <= open.Due || other.Forced)
                 continue;
-            var hasStarted = IsRunning(other, context) || other.Attempts.Any(IsArmedRetry);
-            if (hasStarted && other.Attempts.Any(IsPlannedLaterOnSameNode))
+            if (
+                other.Attempts.OnNode(attempt.Id.Node).Any(IsPlannedLaterOnSameNode)
+                && (IsRunning(other.Attempts, context) || other.Attempts.Any(IsArmedRetry))
+            )
                 return true;
         }
 
@@ -183,8 +202,8 @@ public static class OutcomeCheck
             && candidate.PlannedAt > attempt.PlannedAt;
     }
 
-    private static bool IsRunning(OpenExecution open, IOutcomeContext context) =>
-        open.Attempts.Any(one => context.FindStartTime(one.Id) is not null);
+    private static bool IsRunning(IEnumerable<OpenAttempt> attempts, IOutcomeContext context) =>
+        attempts.Any(one => context.FindStartTime(one.Id) is not null);
 
     internal static bool WaitsForEarlierRun(
         JobState job,
@@ -201,8 +220,8 @@ public static class OutcomeCheck
         return !mayOverlap && job.Open.Any(other => other.Id != open.Id && IsBlocking(other));
 
         bool IsBlocking(OpenExecution other) =>
-            IsRunning(other, context)
-            || (!isAheadOfQueue && other.Attempts.Any(one => one.On == attempt.On && IsArmedRetry(one)));
+            IsRunning(OverlapRules.GetRivals(job, other, attempt.Id.Node), context)
+            || (!isAheadOfQueue && other.Attempts.OnProcess(attempt.On).Any(IsArmedRetry));
     }
 
     private static bool IsArmedRetry(OpenAttempt attempt) => attempt is { Phase: AttemptPhase.Armed, Id.Number: > 1 };

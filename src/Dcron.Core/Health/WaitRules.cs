@@ -59,7 +59,7 @@ public static class WaitRules
         if (job.Open.Length < 2 && job.Open is not [{ Attempts.Length: > 1 }])
             return null;
         var pending = job
-            .Open.SelectMany(open => open.Attempts)
+            .Open.SelectMany(open => open.Attempts.Where(one => !OutcomeCheck.WaitsForOwnNode(job, open, one, context)))
             .Where(one => !one.IsFinished && context.FindStartTime(one.Id) is null)
             .ToList();
         var retry = pending.Find(one => one.Id.Number > 1 && one.StartAt > context.Now);

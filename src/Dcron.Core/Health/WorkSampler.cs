@@ -160,7 +160,10 @@ public sealed class WorkSampler(StallThresholds stallThresholds)
         var waitsForTurn =
             OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null
             || job.Open.Any(other =>
-                other.Id != open.Id && other.Attempts.Any(a => context.AttemptStartTimes.ContainsKey(a.Id))
+                other.Id != open.Id
+                && OverlapRules
+                    .GetRivals(job, other, attempt.Id.Node)
+                    .Any(a => context.AttemptStartTimes.ContainsKey(a.Id))
             );
         return waitsForTurn
             ? null

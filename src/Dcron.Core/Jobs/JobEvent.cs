@@ -68,7 +68,11 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
 
     /// <summary>The execution's running attempts must stop, and no further ones start.</summary>
     public sealed record ExecutionKilled(JobId Job, DateTimeOffset At, ExecutionId Execution, string Reason)
-        : JobEvent(Job, At);
+        : JobEvent(Job, At)
+    {
+        /// <summary>The only node on which it is killed, or empty for all. Needs storage format 5.</summary>
+        public string Node { get; init; } = "";
+    }
 
     /// <summary>One more attempt of an open execution: a retry, or a rerun of a lost one.</summary>
     public sealed record AttemptPlanned(JobId Job, DateTimeOffset At, ExecutionId Execution, PlannedAttempt Attempt)

@@ -64,6 +64,9 @@ public sealed record JobState
     /// <remarks>Resuming a job with <see cref="JobDefinition.PauseAfterFailures"/> also resets it.</remarks>
     public int ConsecutiveFailures { get; init; }
 
+    /// <summary>See <see cref="NodeFailures"/>.</summary>
+    public ImmutableDictionary<string, int>? FailuresByNode { get; init; }
+
     public Counters Counters { get; init; } = Counters.None;
 
     /// <summary>Recent manual runs, newest first, kept to deduplicate repeated requests.</summary>
@@ -117,11 +120,10 @@ public sealed record JobState
 
     /// <summary>Whether any open attempt is in this phase. It is called for every job on each change, so it allocates
     /// nothing.</summary>
-    internal bool HasAttemptInPhase(AttemptPhase phase)
+    public bool HasAttemptInPhase(AttemptPhase phase)
     {
         foreach (var execution in Open)
-        foreach (var attempt in execution.Attempts)
-            if (attempt.Phase == phase)
+            if (execution.Attempts.CountInPhase(phase) > 0)
                 return true;
         return false;
     }
@@ -208,7 +210,7 @@ public sealed record JobState
             {
                 StartedThrough = AdvanceStartedThrough(GetExecution(x.Attempt.Execution)),
             },
-            JobEvent.ExecutionKilled x => WithExecution(GetExecution(x.Execution) with { KillReason = x.Reason }),
+            JobEvent.ExecutionKilled x => WithExecution(GetExecution(x.Execution).WithKill(x)),
             JobEvent.AttemptFinished x => ApplyAttemptFinished(x),
             JobEvent.ExecutionEnded x => ApplyExecutionEnded(x),
             JobEvent.ParentEnded x => this with { DependentInbox = DependentInbox.RecordUpstreamResult(x, Parents) },
@@ -297,16 +299,22 @@ public sealed record JobState
     private JobState ApplyResumed()
     {
         var failures = Definition.PauseAfterFailures > 0 && Pause is { Rule: null } ? 0 : ConsecutiveFailures;
-        return this with { Pause = null, Rate = JobRate.None, ConsecutiveFailures = failures };
+        return this with
+        {
+            Pause = null,
+            Rate = JobRate.None,
+            ConsecutiveFailures = failures,
+            FailuresByNode = Pause?.Rule is null ? null : FailuresByNode,
+        };
     }
 
     private JobState ApplyExecutionPlanned(JobEvent.ExecutionPlanned e)
     {
-        var attempts = ImmutableArray.CreateBuilder<OpenAttempt>(e.Attempts.Length);
-        foreach (var attempt in e.Attempts)
-            attempts.Add(OpenAttempt.CreateArmed(e.Execution, attempt, e.At));
+        var attempts = new OpenAttempt[e.Attempts.Length];
+        for (var i = 0; i < attempts.Length; i++)
+            attempts[i] = OpenAttempt.CreateArmed(e.Execution, e.Attempts[i], e.At);
         var join = e.Trigger == Trigger.After ? DependentInbox.FindJoin(e.Execution.Due, e.Execution.Suffix) : null;
-        var open = new OpenExecution(e.Execution, e.Trigger, Revision, attempts.MoveToImmutable())
+        var open = new OpenExecution(e.Execution, e.Trigger, Revision, new(attempts))
         {
             Forced = e.IgnoresOverlapPolicy,
             Overrides = e.Overrides,
@@ -359,6 +367,7 @@ public sealed record JobState
         {
             Open = ReplaceOpenAttempt(attempt),
             Counters = isOrphan ? Counters : Counters.Add(e.Result),
+            FailuresByNode = isOrphan ? FailuresByNode : NodeFailures.Apply(this, open, e),
             StartedThrough = mayHaveStarted ? AdvanceStartedThrough(open) : StartedThrough,
         };
         return isOrphan ? next : next.RecordRunEnd(e.Result, e.At);
@@ -536,7 +545,11 @@ public sealed record JobState
     private JobState DropIfRevokedAfterCursor(ExecutionId id, DateTimeOffset at)
     {
         var open = FindOpenExecution(id)!;
-        if (open.IsScheduled && open.Due > Cursor && open.KillReason is null && open.Attempts.All(a => a.NeverStarted))
+        if (
+            open.IsScheduled
+            && open.Due > Cursor
+            && open is { KillReason: null, Attempts: { AreAllFinished: true, HasBegun: false } }
+        )
             return this with { Open = Open.Remove(open), Rate = Rate.AdjustCount(open, at, -1) };
         return this;
     }

@@ -5,7 +5,7 @@ namespace Dcron.Core.Jobs;
 
 /// <summary>An execution with at least one attempt that has not ended.</summary>
 /// <param name="Revision">The revision of the definition that it was planned with.</param>
-public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revision, ImmutableArray<OpenAttempt> Attempts)
+public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revision, AttemptList Attempts)
 {
     /// <summary>Whether an edit, pause or deletion moved the job's cursor back before this execution's due time. The
     /// execution's pending attempts then never start, and if no attempt has started, the execution is dropped without a
@@ -33,6 +33,9 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
     /// attempts.</summary>
     public string? KillReason { get; init; }
 
+    /// <summary>Like <see cref="KillReason"/>, for single nodes of a job with independent nodes.</summary>
+    public ImmutableDictionary<string, string>? KillReasonsByNode { get; init; }
+
     public DateTimeOffset Due => Id.Due;
 
     public bool IsScheduled => Trigger is Trigger.Schedule or Trigger.CatchUp;
@@ -43,40 +46,35 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
     /// <summary>Whether a pause cancels its pending attempts. Manual runs are exempt.</summary>
     public bool StopsWithPause => !IsManual;
 
-    public OpenAttempt? FindAttempt(AttemptId id)
-    {
-        foreach (var attempt in Attempts)
-            if (attempt.Id == id)
-                return attempt;
-        return null;
-    }
+    public OpenAttempt? FindAttempt(AttemptId id) => Attempts.Find(id);
+
+    public string? GetKillReason(string node) => KillReason ?? KillReasonsByNode?.GetValueOrDefault(node);
 
     /// <summary>Adds an attempt, or replaces the one with the same ID.</summary>
-    internal OpenExecution WithAttempt(OpenAttempt attempt)
-    {
-        for (var i = 0; i < Attempts.Length; i++)
-            if (Attempts[i].Id == attempt.Id)
-                return this with { Attempts = Attempts.SetItem(i, attempt) };
-        return this with { Attempts = Attempts.Add(attempt) };
-    }
+    internal OpenExecution WithAttempt(OpenAttempt attempt) =>
+        this with
+        {
+            Attempts = Attempts.Set(attempt.Id, attempt),
+        };
 
     internal OpenExecution WithAttemptMoved(JobEvent.AttemptMoved e)
     {
-        var attempts = ImmutableArray.CreateBuilder<OpenAttempt>(Attempts.Length);
-        foreach (var attempt in Attempts)
-        {
-            if (attempt.Id != e.OriginalAttempt)
-                attempts.Add(attempt);
-            else if (e.Replacement is { } target)
-                attempts.Add(OpenAttempt.CreateArmed(Id, target, e.At));
-            else
-                attempts.Add(attempt with { Phase = AttemptPhase.Unplaced });
-        }
+        if (FindAttempt(e.OriginalAttempt) is not { } attempt)
+            return this;
+        var moved = e.Replacement is { } target
+            ? OpenAttempt.CreateArmed(Id, target, e.At)
+            : attempt with
+            {
+                Phase = AttemptPhase.Unplaced,
+            };
+        return this with { Attempts = Attempts.Set(attempt.Id, moved) };
+    }
 
-        return this with
-        {
-            Attempts = attempts.MoveToImmutable(),
-        };
+    internal OpenExecution WithKill(JobEvent.ExecutionKilled e)
+    {
+        if (e.Node.Length == 0)
+            return this with { KillReason = e.Reason };
+        return this with { KillReasonsByNode = (KillReasonsByNode ?? []).SetItem(e.Node, e.Reason) };
     }
 }
 
@@ -121,6 +119,8 @@ public sealed record OpenAttempt(
 
     /// <summary>Whether the attempt is finished and is known not to have started.</summary>
     public bool NeverStarted => Phase == AttemptPhase.Disarmed || Result is { Outcome: Outcome.Skipped };
+
+    internal bool HasBegun => Phase != AttemptPhase.Unplaced && !NeverStarted;
 
     internal static OpenAttempt CreateArmed(ExecutionId execution, PlannedAttempt plan, DateTimeOffset at) =>
         new(new AttemptId(execution, plan.Node, plan.Number), plan.On, plan.StartAt, AttemptPhase.Armed, null)

@@ -24,6 +24,8 @@ public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
             hash = CombineHash(CombineHash(hash, name), value);
         foreach (var argument in overrides.Arguments)
             hash = CombineHash(hash, "\0" + argument);
+        foreach (var node in overrides.Nodes.Order(StringComparer.Ordinal))
+            hash = CombineHash(hash, "\0\0\0" + node);
         if (inPlaceOf is not null)
             hash = CombineHash(hash, "\0\0" + inPlaceOf);
         return unchecked((long)hash);

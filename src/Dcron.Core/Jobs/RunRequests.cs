@@ -16,4 +16,14 @@ public static class RunRequests
             }
             : null;
     }
+
+    /// <summary>The request as kept with one attempt. It names only that attempt's node, because a thousand attempts
+    /// must not each repeat a thousand names.</summary>
+    public static RunRequest? ForAttempt(OpenExecution open, string node)
+    {
+        var request = FromExecution(open);
+        if (request is not { Overrides.Nodes.Length: > 1 } || node.Length == 0)
+            return request;
+        return request with { Overrides = request.Overrides with { Nodes = [node] } };
+    }
 }

@@ -19,6 +19,11 @@ public sealed record Target(
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true)]
     public TimeSpan? Wait { get; init; }
 
+    /// <summary>For a job on all nodes: whether overlap, misfires and the failure limit apply to each node
+    /// separately.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, AffectsWhatRuns = false, MinStorageFormat = 5)]
+    public bool Independent { get; init; }
+
     /// <summary>For a watched crontab job, the names of the nodes that have its line. Null allows any node.</summary>
     public IReadOnlyList<string>? AllowedNodes { get; internal init; }
 
@@ -31,6 +36,7 @@ public sealed record Target(
         && Nodes == other.Nodes
         && Place == other.Place
         && Wait == other.Wait
+        && Independent == other.Independent
         && Tags.SequenceEqual(other.Tags);
 
     public override int GetHashCode() => HashCode.Combine(Nodes, Tags.Count);

@@ -96,7 +96,7 @@ public static class Targeting
         return true;
     }
 
-    internal static IReadOnlyList<NodeInfo> GetEligibleNodes(Target target, IReadOnlyList<NodeInfo> nodes)
+    public static IReadOnlyList<NodeInfo> GetEligibleNodes(Target target, IReadOnlyList<NodeInfo> nodes)
     {
         if (target.AllowedNodes is { } holders)
             return [.. holders.Select(name => FindNode(nodes, name)).OfType<NodeInfo>()];

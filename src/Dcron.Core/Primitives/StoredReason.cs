@@ -14,6 +14,7 @@ public static class StoredReason
     internal const string DuplicatePrefix = "duplicate: ";
 
     private const string AbsentPrefix = "absent: ";
+    private const string LeftTargetPrefix = "left the target: ";
     private const string DependencyPrefix = "after: ";
     private const string DeclinedPrefix = "declined: ";
     private const string InactiveLinePrefix = "the line is inactive on node ";
@@ -34,6 +35,8 @@ public static class StoredReason
         ("overlap:", MissReason.Overlap),
         (DuplicatePrefix, MissReason.Duplicate),
         ("no eligible node:", MissReason.NoNode),
+        (AbsentPrefix, MissReason.NoNode),
+        (LeftTargetPrefix, MissReason.Drained),
         ("misfire:", MissReason.Misfire),
         (DependencyPrefix, MissReason.Upstream),
         ("quarantined: ", MissReason.Quarantined),
@@ -99,6 +102,12 @@ public static class StoredReason
     /// may still run the line.</summary>
     public static string FormatDeclinedAsInactive(string node, string cause) =>
         DeclinedPrefix + FormatInactiveLine(node, cause);
+
+    internal static string FormatLeftTarget(string node) =>
+        $"{LeftTargetPrefix}node {node} was drained or retired, or lacks the tags";
+
+    internal static string FormatPausedNode(JobId job, string node) =>
+        $"pauseAfterFailures: node {node} is paused; fix the cause, then run 'dcron job resume {job}'";
 
     public static string FormatOverlap(ExecutionId open) => $"overlap: {open} was still open";
 

@@ -32,7 +32,7 @@ public static class AttemptResultRules
         if (decision.State?.FindOpenExecution(id.Execution) is not { } open)
             return;
 
-        if (MayRunOnAnotherNode(decision, open, id))
+        if (MayBePlacedAgain(decision, open, id))
             ReassignRevokedAttempt(decision, open, attempt);
         else
             EndExecutionIfFinished(decision, id.Execution);
@@ -55,8 +55,8 @@ public static class AttemptResultRules
     public static void RevokeUnstartedAttempts(Decision decision, Incarnation? on, string reason)
     {
         var armed = decision
-            .Job.Open.SelectMany(o => o.Attempts)
-            .Where(a => a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed)
+            .Job.Open.SelectMany(o => on is { } process ? o.Attempts.OnProcess(process) : o.Attempts)
+            .Where(a => a.Phase == AttemptPhase.Armed)
             .Where(a => !decision.Context.HasAttemptStarted(a.Id))
             .Select(a => a.Id)
             .ToImmutableArray();
@@ -74,9 +74,9 @@ public static class AttemptResultRules
         var doubtfulThrough = stoppedBy ?? decision.Now + Instants.MaxClockSkew;
         foreach (var open in decision.State?.Open ?? [])
         {
-            foreach (var attempt in open.Attempts)
+            foreach (var attempt in open.Attempts.OnProcess(on))
             {
-                if (!IsHeldBy(attempt, on))
+                if (!IsPlaced(attempt))
                     continue;
                 var hasStarted = decision.Context.HasAttemptStarted(attempt.Id);
                 if (attempt.StartAt > doubtfulThrough && !hasStarted)
@@ -99,9 +99,9 @@ public static class AttemptResultRules
     {
         foreach (var open in decision.State?.Open ?? [])
         {
-            foreach (var attempt in open.Attempts)
+            foreach (var attempt in open.Attempts.OnProcess(on))
             {
-                if (!IsHeldBy(attempt, on) || isKnown(attempt.Id))
+                if (!IsPlaced(attempt) || isKnown(attempt.Id))
                     continue;
                 if (attempt.Phase == AttemptPhase.Revoking || TryPrepareRearm(decision, attempt))
                     MoveAttemptOffNode(decision, attempt);
@@ -117,7 +117,7 @@ public static class AttemptResultRules
     {
         if (Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
             return false;
-        if (decision.Job.FindOpenExecution(attempt.Id.Execution)?.KillReason is { } killed)
+        if (decision.Job.FindOpenExecution(attempt.Id.Execution)?.GetKillReason(attempt.Id.Node) is { } killed)
         {
             FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
             return false;
@@ -134,8 +134,7 @@ public static class AttemptResultRules
         return false;
     }
 
-    private static bool IsHeldBy(OpenAttempt attempt, Incarnation on) =>
-        attempt.On == on && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking;
+    private static bool IsPlaced(OpenAttempt attempt) => attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking;
 
     private static bool ShouldKeepAttemptOpen(
         JobState job,
@@ -164,13 +163,13 @@ public static class AttemptResultRules
 
         var job = decision.Job;
         var open = job.FindOpenExecution(attempt.Id.Execution)!;
-        if (open.KillReason is { } killed)
+        if (open.GetKillReason(attempt.Id.Node) is { } killed)
         {
             FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
             return;
         }
 
-        if (CanDropAllNodesAttempt(job, open, attempt.Id) || !MayStartAttempt(job, open))
+        if (!MayStartAttempt(job, open, attempt.Id))
         {
             var reason = $"node {attempt.Id.Node} left the cluster before the due time";
             FinishAttempt(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
@@ -180,7 +179,7 @@ public static class AttemptResultRules
         // If overlap is forbidden, leave the attempt unplaced: all of the job's attempts move to one other node
         // together, once none is left on this one.
         NodeInfo? node = null;
-        if (job.Definition.Overlap == OverlapPolicy.Allow)
+        if (job.Definition.Overlap == OverlapPolicy.Allow && !NodeGroups.RunsOnGroup(job, open))
             node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
         MoveAttempt(decision, attempt, node);
     }
@@ -205,7 +204,7 @@ public static class AttemptResultRules
     {
         var job = decision.Job;
         var open = job.FindOpenExecution(id.Execution)!;
-        if (!MayStartAttempt(job, open))
+        if (!MayStartAttempt(job, open, id))
             return false;
         var definition = job.Definition;
         var retry = IsRetryable(definition.Work, result) ? definition.Retry.GetDelayAfterAttempt(id) : null;
@@ -229,13 +228,12 @@ public static class AttemptResultRules
             return false;
 
         var next = id with { Number = id.Number + 1 };
-        var taken = GetExcludedNodes(open, next);
         // If another attempt already has this ID, the two could not be distinguished.
         if (open.FindAttempt(next) is not null)
             return false;
         var elsewhere = rerun || definition.Retry.OtherNode;
-        var node = ChooseNodeForRetry(job, decision.Context, open, next, taken, elsewhere);
-        if (node is null && NotAllowedResults.IsNotAllowedResult(result))
+        var node = ChooseNodeForRetry(job, decision.Context, open, next, elsewhere);
+        if ((node is null || NodeGroups.RunsOnGroup(job, open)) && NotAllowedResults.IsNotAllowedResult(result))
             return false;
         // The lost attempt's start time may still be slightly in the future by this node's clock.
         var previous = open.FindAttempt(id)!;
@@ -265,37 +263,39 @@ public static class AttemptResultRules
         PlanningContext context,
         OpenExecution open,
         AttemptId next,
-        IReadOnlyCollection<string> taken,
         bool elsewhere
     )
     {
         var place = OverlapRules.GetPlacementConstraint(job, context, open, next);
         if (place.BlockingExecution is not null)
             return null;
+        if (NodeGroups.IsBoundToNode(job, open, next))
+            return NodeGroups.FindEligibleNode(job, context, next.Node);
+        var taken = GetExcludedNodes(open, next);
         if (place.RequiredNode is { } only)
             return taken.Contains(only.Name) ? null : only;
-        var same = FindAssignedNode(job, context, next) is { } own && !taken.Contains(own.Name) ? own : null;
+        var same =
+            NodeGroups.FindEligibleNode(job, context, next.Node) is { } own && !taken.Contains(own.Name) ? own : null;
         return elsewhere
             ? Placement.ChooseUnusedNode(job, context, next.Execution, [next.Node, .. taken]) ?? same
             : same ?? Placement.ChooseUnusedNode(job, context, next.Execution, taken);
     }
 
-    private static bool MayRunOnAnotherNode(Decision decision, OpenExecution open, AttemptId id)
+    private static bool MayBePlacedAgain(Decision decision, OpenExecution open, AttemptId id)
     {
         var job = decision.Job;
         // A withdrawn execution's first attempt is planned again from the schedule. A retry is not, because its
         // execution has started.
         var isPlannedAnew = open.Withdrawn && id.Number == 1;
-        return MayStartAttempt(job, open)
+        return MayStartAttempt(job, open, id)
             && !isPlannedAnew
             && !IsLostAndExcludedByCalendar(job, open)
-            && IsWithinTargetNodeCount(job, open, id)
-            && !ShouldDropAttemptOfIneligibleNode(job, decision.Context, open, id);
+            && IsWithinTargetNodeCount(job, open, id);
     }
 
-    private static bool MayStartAttempt(JobState job, OpenExecution open)
+    private static bool MayStartAttempt(JobState job, OpenExecution open, AttemptId id)
     {
-        if (job.Deleted || open.KillReason is not null)
+        if (job.Deleted || open.GetKillReason(id.Node) is not null)
             return false;
         var isPaused = job.Pause is not null && open.StopsWithPause;
         return !isPaused && !job.BelongsToDeletedJob(open);
@@ -305,9 +305,9 @@ public static class AttemptResultRules
     /// Such an execution is not rerun.</summary>
     internal static bool IsLostAndExcludedByCalendar(JobState job, OpenExecution open) =>
         open.IsScheduled
+        && job.Definition.WhyExcluded(open.Due) is not null
         && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
-        && open.Attempts.All(a => a.Result is null or { Outcome: Outcome.Lost })
-        && job.Definition.WhyExcluded(open.Due) is not null;
+        && open.Attempts.All(a => a.Result is null or { Outcome: Outcome.Lost or Outcome.Skipped });
 
     // An edit may have reduced the target's node count since the execution was planned.
     private static bool IsWithinTargetNodeCount(JobState job, OpenExecution open, AttemptId id) =>
@@ -316,29 +316,8 @@ public static class AttemptResultRules
             a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended
         ) < wanted;
 
-    // A job that targets all nodes can skip a removed node. Only its last remaining attempt waits for a node.
-    private static bool CanDropAllNodesAttempt(JobState job, OpenExecution open, AttemptId id) =>
-        job.Definition.Target.Nodes is null
-        && open.Attempts.Any(a => a.Id != id && a.Phase != AttemptPhase.Unplaced && !a.NeverStarted);
-
-    // A job that targets all nodes skips a drained or stopping node. A retry moves to another node instead, because its
-    // execution has started.
-    private static bool ShouldDropAttemptOfIneligibleNode(
-        JobState job,
-        PlanningContext context,
-        OpenExecution open,
-        AttemptId id
-    ) => id.Number == 1 && CanDropAllNodesAttempt(job, open, id) && FindAssignedNode(job, context, id) is null;
-
     // Limits at-least-once reruns, so that a job that crashes its node cannot take down the whole cluster.
     private const int MaxLostAttemptReruns = 3;
-
-    // Null if the attempt's node is gone or no longer matches the job's target.
-    private static NodeInfo? FindAssignedNode(JobState job, PlanningContext context, AttemptId id)
-    {
-        var node = Targeting.FindNode(context.Nodes, id.Node);
-        return node is not null && Targeting.Matches(job.Definition.EffectiveTarget, node) ? node : null;
-    }
 
     /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even
     /// an unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy
@@ -365,22 +344,23 @@ public static class AttemptResultRules
         // under a possibly new limit.
         var waits =
             PendingPlacement.HasPlaceholderNode(attempt.Id)
-            || job.Definition.Overlap != OverlapPolicy.Allow
+            || job.Definition is { Overlap: not OverlapPolicy.Allow } or { Target.Independent: true }
             || decision.Context.Slots.HasConcurrencyLimit(job.Definition);
-        var node = waits
-            ? null
-            : FindAssignedNode(job, decision.Context, attempt.Id)
-                ?? Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
+        var node = waits ? null : NodeGroups.FindEligibleNode(job, decision.Context, attempt.Id.Node);
+        if (node is null && !waits && !NodeGroups.RunsOnGroup(job, open))
+            node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
         MoveAttempt(decision, attempt, node);
     }
 
     private static void EndExecutionIfFinished(Decision decision, ExecutionId id)
     {
-        if (decision.State?.FindOpenExecution(id) is not { } open || !open.Attempts.All(a => a.IsFinished))
+        if (decision.State?.FindOpenExecution(id) is not { Attempts.AreAllFinished: true } open)
             return;
         var (outcome, reason) = open.Attempts is [{ Result: { } only }]
             ? (only.Outcome, only.Reason)
             : GetExecutionOutcome(open, decision.Job);
+        if (outcome != Outcome.Cancelled && NodeGroups.RunsOnGroup(decision.Job, open))
+            RecordRevokedNodes(decision, open);
         // An execution of a deleted job must not affect a new job with the same name.
         var orphan = decision.Job.BelongsToDeletedJob(open);
         var dependents = decision.Context.GetDependents(id.Job);
@@ -400,14 +380,23 @@ public static class AttemptResultRules
             JobDecisions.DeleteAndRevokeAttempts(decision);
     }
 
+    // A pause can stop a group halfway, and the execution must show which nodes did not run.
+    private static void RecordRevokedNodes(Decision decision, OpenExecution open)
+    {
+        var result = new AttemptResult(Outcome.Skipped, null, WhyNotStarted(decision.Job, open), null, decision.Now);
+        foreach (var attempt in open.Attempts.Where(a => a is { Phase: AttemptPhase.Disarmed, Id.Number: 1 }))
+            decision.Emit(new JobEvent.AttemptFinished(open.Id.Job, decision.Now, attempt.Id, result));
+    }
+
+    private static string WhyNotStarted(JobState job, OpenExecution open) =>
+        open.KillReason ?? $"the job was {GetCancellationCause(job, open)} before it started";
+
     private static (Outcome Outcome, string Reason) GetExecutionOutcome(OpenExecution open, JobState job)
     {
         var ended = open.Attempts.Where(a => a.Result is not null).ToList();
         if (ended.Count == 0)
-        {
-            var reason = open.KillReason ?? $"the job was {GetCancellationCause(job, open)} before it started";
-            return (Outcome.Cancelled, reason);
-        }
+            return (Outcome.Cancelled, WhyNotStarted(job, open));
+
         var outcome = Outcomes.FromAttempts(ended.Select(a => (a.Id.Node, a.Id.Number, a.Result!.Outcome)));
         return (outcome, ended.LastOrDefault(a => a.Result!.Outcome == outcome)?.Result!.Reason ?? "");
     }

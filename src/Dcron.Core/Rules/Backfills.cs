@@ -66,7 +66,7 @@ public static class Backfills
             if (decision.Context.Slots.HasConcurrencyLimit(job.Definition))
                 PendingPlacement.PlanUnplacedExecution(decision, id, Trigger.Backfill, now);
             else
-                decision.Emit(Planning.CreatePlannedEvent(job, now, id, Trigger.Backfill, nodes, now));
+                NodeGroups.Open(decision, Planning.CreatePlannedEvent(job, now, id, Trigger.Backfill, nodes, now), now);
         }
     }
 
@@ -85,6 +85,8 @@ public static class Backfills
     {
         if (job.Definition.Overlap == OverlapPolicy.Allow)
             return FailureGuard.FindBlockingExecution(job, waiting: null) is null;
+        if (job.Definition.Target.Independent)
+            return job.Backfill!.Running == 0;
         foreach (var open in job.Open)
             if (open.Due <= context.Now || !OverlapRules.IsEnforcedByExecutor(job.Definition))
                 return false;

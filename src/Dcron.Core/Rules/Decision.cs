@@ -74,6 +74,9 @@ public sealed record PlanningContext(
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
     public bool IsAwaitingExecutorReports { get; init; }
 
+    /// <summary>Whether a live executor has yet to report to this scheduler, however long ago it took over.</summary>
+    public bool AreReportsMissing { get; init; }
+
     /// <summary>Whether a due time should wait for the executors that have not reported yet. Without the wait, the
     /// first executor to report would get all the work, and a job that targets all nodes would miss the
     /// others.</summary>

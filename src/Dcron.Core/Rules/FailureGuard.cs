@@ -12,7 +12,7 @@ internal static class FailureGuard
     /// persisted in one journal write.</summary>
     public static void PauseIfFailureLimitReached(Decision decision, ExecutionId ended, Outcome outcome)
     {
-        if (!FailureStreak.IsFailure(outcome))
+        if (!FailureStreak.IsFailure(outcome) || decision.State is { Definition.Target.Independent: true })
             return;
         if (decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job)
             return;
@@ -33,7 +33,7 @@ internal static class FailureGuard
     /// <param name="waiting">The waiting execution, or null for a new one, which comes after all open ones.</param>
     public static OpenExecution? FindBlockingExecution(JobState job, OpenExecution? waiting)
     {
-        if (job.Definition.PauseAfterFailures == 0)
+        if (job.Definition is { PauseAfterFailures: 0 } or { Target.Independent: true })
             return null;
         if (waiting is not null && (waiting.Forced || WasEverPlaced(waiting)))
             return null;

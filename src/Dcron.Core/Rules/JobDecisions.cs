@@ -61,7 +61,11 @@ public static class JobDecisions
         var now = context.Now;
         var isLimited = context.Slots.HasConcurrencyLimit(state.Definition);
         if (!isLimited && OverlapRules.ChooseNodes(state, context, id, forced: false) is { Count: > 0 } nodes)
-            return decision.Emit(Planning.CreatePlannedEvent(state, now, id, Trigger.Schedule, nodes, now));
+            return NodeGroups.Open(
+                decision,
+                Planning.CreatePlannedEvent(state, now, id, Trigger.Schedule, nodes, now),
+                now
+            );
 
         // The target node may start slightly later than the scheduler, so the execution is planned without a node and
         // waits for one.

@@ -239,7 +239,7 @@ public static class Joins
         if (nodes is null || context.Slots.HasConcurrencyLimit(job.Definition))
             PendingPlacement.PlanUnplacedExecution(decision, PlannedOn([PendingPlacement.PlaceholderNode]));
         else if (nodes.Count > 0)
-            decision.Emit(PlannedOn(nodes));
+            NodeGroups.Open(decision, PlannedOn(nodes), decision.Now);
         else
         {
             var target = job.Definition.EffectiveTarget;

@@ -24,14 +24,16 @@ internal static class Kills
         return decision;
     }
 
-    public static void Kill(Decision decision, ExecutionId id, string reason)
+    /// <param name="node">Empty for all nodes.</param>
+    public static void Kill(Decision decision, ExecutionId id, string reason, string node = "")
     {
-        if (decision.State?.FindOpenExecution(id) is not { KillReason: null } open)
+        if (decision.State?.FindOpenExecution(id) is not { } open || open.GetKillReason(node) is not null)
             return;
-        decision.Emit(new JobEvent.ExecutionKilled(id.Job, decision.Now, id, reason));
+        decision.Emit(new JobEvent.ExecutionKilled(id.Job, decision.Now, id, reason) { Node = node });
         // No executor holds these attempts, so they can be cancelled directly.
         var cancelled = new AttemptResult(Outcome.Cancelled, null, reason, null, decision.Now);
-        foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Unplaced))
+        var attempts = node.Length == 0 ? open.Attempts : open.Attempts.OnNode(node);
+        foreach (var attempt in attempts.Where(a => a.Phase == AttemptPhase.Unplaced))
             AttemptResultRules.FinishAttempt(decision, attempt.Id, cancelled);
     }
 }

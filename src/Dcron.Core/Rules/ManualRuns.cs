@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -27,6 +28,17 @@ internal static class ManualRuns
                     .Select(n => n with { Incarnation = Incarnation.LocalPlanner }),
             ]
             : OverlapRules.ChooseNodes(job, context, id, run.Force);
+        if (GetNamedNodes(job, run) is [_, ..] named)
+        {
+            // The rules for unplaced attempts handle absent nodes, and other executions on other nodes.
+            var connected = Placement.GetNamedNodes(job, context, named);
+            var isFree =
+                job.Open.IsEmpty
+                || job.Definition.Overlap == OverlapPolicy.Allow
+                || nodes?.SequenceEqual(connected) == true;
+            nodes = nodes is not null && isFree && connected.Count == named.Length ? connected : null;
+        }
+
         if (nodes is { Count: 0 } && !(job.Definition.Target.Wait > TimeSpan.Zero))
         {
             var noNode = Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
@@ -35,17 +47,49 @@ internal static class ManualRuns
 
         if (nodes is { Count: > 0 } && !context.Slots.HasConcurrencyLimit(job.Definition))
         {
-            decision.Emit(CreateRunPlannedEvent(job, context, id, run, nodes));
+            NodeGroups.Open(decision, CreateRunPlannedEvent(job, context, id, run, nodes), context.Now);
+            if (job.Definition.Target.Independent)
+                QueueLaterRunsBehind(decision, run);
             return decision.WithReply(new JobReply.RunAccepted(id));
         }
 
         var unplaced = CreateRunPlannedEvent(job, context, id, run, [PendingPlacement.PlaceholderNode]);
         PendingPlacement.PlanUnplacedExecution(decision, unplaced);
-        // The run has to wait, and attempts armed for later would overlap it. Revoke them, so they queue behind it.
-        if (nodes is null && !OverlapRules.IsEnforcedByExecutor(job.Definition))
+        var isQueuedByExecutor = OverlapRules.IsEnforcedByExecutor(job.Definition) && run.Overrides.Nodes.IsEmpty;
+        if (nodes is null && !isQueuedByExecutor)
+            QueueLaterRunsBehind(decision, run);
+        else
+            Planning.PlanDueTimes(decision);
+        return decision.WithReply(new JobReply.RunAccepted(id));
+    }
+
+    // Attempts that are armed for later would overlap the run, so they are revoked and placed again after it.
+    private static void QueueLaterRunsBehind(Decision decision, JobCommand.Run run)
+    {
+        if (!run.Force && decision.Job.Definition is not { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
             JobDecisions.RevokeExecutions(decision, o => o.Due > decision.Now, "a run by hand comes before it");
         Planning.PlanDueTimes(decision);
-        return decision.WithReply(new JobReply.RunAccepted(id));
+    }
+
+    // A per-node line has only one node, so there is nothing to restrict.
+    private static ImmutableArray<string> GetNamedNodes(JobState job, JobCommand.Run run) =>
+        job.Definition.IsLocal ? [] : [.. run.Overrides.Nodes.Distinct()];
+
+    private static string? WhyNodesRefused(JobState job, JobCommand.Run run, PlanningContext context)
+    {
+        var named = run.Overrides.Nodes.Distinct().ToList();
+        if (named.Count > job.Definition.Target.Nodes)
+            return $"{named.Count} nodes were named, but target.nodes is {job.Definition.Target.Nodes}; start a run for each";
+        var unavailable = named.FindAll(name => NodeGroups.FindEligibleNode(job, context, name) is null);
+        if (unavailable.Count == 0)
+            return null;
+        var foreign = unavailable.Except(NodeGroups.GetAbsentNodes(job, context).Select(node => node.Name)).ToList();
+        // A rerun names the nodes that failed, some of which may have been retired since.
+        if (foreign.Count == named.Count || (foreign.Count > 0 && run.InPlaceOf is null))
+            return $"the job cannot run on {NameList.Summarize(foreign)} (unknown, drained or outside its target); check 'dcron node list'";
+        return unavailable.Count == named.Count && !(job.Definition.Target.Wait > TimeSpan.Zero)
+            ? $"no named node is connected ({NameList.Summarize(named)}); try again when one has returned"
+            : null;
     }
 
     private static JobEvent.ExecutionPlanned CreateRunPlannedEvent(
@@ -56,12 +100,13 @@ internal static class ManualRuns
         IReadOnlyList<NodeInfo> nodes
     )
     {
+        var overrides = run.Overrides with { Nodes = GetNamedNodes(job, run) };
         var trigger = run.InPlaceOf is null ? Trigger.Manual : Trigger.Backfill;
         return Planning.CreatePlannedEvent(job, context.Now, id, trigger, nodes, context.Now) with
         {
             ReplacedSuffix = GetReplacedExecutionSuffix(run),
             IgnoresOverlapPolicy = run.Force,
-            Overrides = run.Overrides.IsEmpty ? null : run.Overrides.WithSecretInputsFromJob(job.Definition),
+            Overrides = overrides.IsEmpty ? null : overrides.WithSecretInputsFromJob(job.Definition),
             RequestedBy = run.By,
         };
     }
@@ -104,12 +149,14 @@ internal static class ManualRuns
             return kind;
         if (run.InPlaceOf is { } replaced && WhyNotReplaceable(job, replaced, context) is { } place)
             return place;
+        if (WhyNodesRefused(job, run, context) is { } nodes)
+            return nodes;
         if (run.Force)
             return null;
         if (OverlapRules.IsBacklogFull(job))
             return $"{job.Open.Length} executions of the job are open, and no more may wait; "
                 + "kill some, or force the run";
-        if (job.Definition.Overlap != OverlapPolicy.Skip || job.Open.IsEmpty)
+        if (job.Definition is not { Overlap: OverlapPolicy.Skip, Target.Independent: false } || job.Open.IsEmpty)
             return null;
         if (job.Open.FirstOrDefault(o => o.Due <= context.Now) is { } open)
             return $"{open.Id} is still running or queued, and the job's overlap policy is skip; "

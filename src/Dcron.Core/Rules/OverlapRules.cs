@@ -6,7 +6,7 @@ namespace Dcron.Core.Rules;
 
 /// <summary>The rules for jobs that forbid overlap. If one executor holds all open attempts of a single-node job, that
 /// executor decides at each start time. Otherwise the scheduler decides at the due time, and queues the executions that
-/// must wait.</summary>
+/// must wait. <see cref="IndependentNodes"/> does the same per node.</summary>
 public static class OverlapRules
 {
     /// <summary>With overlap <c>queue</c>, a due time is skipped if this many executions are open.</summary>
@@ -34,6 +34,11 @@ public static class OverlapRules
     /// <summary>Whether the next execution cannot be planned ahead of its due time.</summary>
     internal static bool MustPlanAtDueTime(JobState job, PlanningContext context)
     {
+        // Each node can hold only one armed attempt, so a second execution ahead would consist of waiting attempts.
+        if (job.Definition.Target.Independent)
+            return job.Definition.Overlap != OverlapPolicy.Allow
+                && job.Open is [.., var last]
+                && last.Due > context.Now;
         // A job with a cooldown is not armed ahead: a manual run may still start the cooldown before the due time, and
         // the executor cannot enforce it because it does not track ended attempts.
         if (job.Definition.Cooldown > TimeSpan.Zero)
@@ -69,6 +74,7 @@ public static class OverlapRules
     internal static string? GetOverlapSkipReason(JobState job) =>
         job switch
         {
+            { Definition.Target.Independent: true } when !IsBacklogFull(job) => null,
             { Definition.Overlap: OverlapPolicy.Skip, Open: [var first, ..] } => $"overlap: {first.Id} was still open",
             { Definition.Overlap: OverlapPolicy.Queue } when IsBacklogFull(job) =>
                 $"overlap: {MaxQueuedExecutions} executions of the job are open, and no more may wait",
@@ -92,9 +98,9 @@ public static class OverlapRules
     internal static bool IsBacklogFull(JobState job) =>
         job.Definition.Overlap switch
         {
-            OverlapPolicy.Queue => job.Open.Length >= MaxQueuedExecutions,
-            OverlapPolicy.Allow => job.Open.Length >= MaxUnplacedExecutions
-                && job.Open.Count(o => o.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)) >= MaxUnplacedExecutions,
+            OverlapPolicy.Queue when !job.Definition.Target.Independent => job.Open.Length >= MaxQueuedExecutions,
+            OverlapPolicy.Allow or OverlapPolicy.Queue => job.Open.Length >= MaxUnplacedExecutions
+                && job.Open.Count(o => o.Attempts.CountInPhase(AttemptPhase.Unplaced) > 0) >= MaxUnplacedExecutions,
             _ => false,
         };
 
@@ -109,7 +115,7 @@ public static class OverlapRules
     {
         if (!forced && FailureGuard.FindBlockingExecution(job, waiting: null) is not null)
             return null;
-        if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty)
+        if (job.Definition is { Overlap: OverlapPolicy.Allow } or { Target.Independent: true } || job.Open.IsEmpty)
             return Placement.ChooseNodes(job, context, id);
         if (FindNodeHoldingAllAttempts(job, context) is { } node)
             return [node];
@@ -124,6 +130,10 @@ public static class OverlapRules
         AttemptId attempt
     )
     {
+        if (job.Definition.Target.Independent)
+            return IndependentNodes.FindBlocker(job, open, attempt) is { } blocker
+                ? new(null, job.FindOpenExecution(blocker.Id.Execution))
+                : PlacementConstraint.Anywhere;
         if (job.Definition.Overlap == OverlapPolicy.Allow)
             return new PlacementConstraint(null, FailureGuard.FindBlockingExecution(job, open));
         // Under a concurrency limit, the scheduler enforces overlap itself, because an attempt that is queued on an
@@ -132,7 +142,11 @@ public static class OverlapRules
         var live = FindArmedExecution(job, attempt, open, others: !atExecutor);
         if (live is { } first)
         {
-            if (atExecutor && FindNodeHoldingAllAttempts(job, context, besides: attempt) is { } node)
+            if (
+                atExecutor
+                && FindNodeHoldingAllAttempts(job, context, besides: attempt) is { } node
+                && (open.Overrides is not { Nodes: [_, ..] named } || (named is [var only] && only == node.Name))
+            )
                 return new PlacementConstraint(node, null);
             return open.Forced ? PlacementConstraint.Anywhere : new PlacementConstraint(null, first);
         }
@@ -148,6 +162,11 @@ public static class OverlapRules
     {
         if (open.Forced || attempt.IsFinished)
             return null;
+        if (job.Definition.Target.Independent)
+            return
+                attempt.Phase == AttemptPhase.Unplaced && IndependentNodes.FindBlocker(job, open, attempt.Id) is { } own
+                ? $"overlap: waiting for {own.Id.Execution} to finish"
+                : null;
         if (job.Definition.Overlap == OverlapPolicy.Allow)
             return FailureGuard.FindBlockingExecution(job, open) is { } awaited
                 ? $"pauseAfterFailures: waiting for {awaited.Id}, whose failure could pause the job"
@@ -205,9 +224,9 @@ public static class OverlapRules
         {
             if (others && open.Id == own.Id)
                 continue;
-            foreach (var attempt in open.Attempts)
-                if (attempt.Id != besides && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
-                    return open;
+            var excluded = open.FindAttempt(besides) is { Phase: AttemptPhase.Armed or AttemptPhase.Revoking } ? 1 : 0;
+            if (open.Attempts.PlacedCount > excluded)
+                return open;
         }
 
         return null;
@@ -220,15 +239,21 @@ public static class OverlapRules
                 open.Id != own.Id
                 && !open.Forced
                 && IsEarlierInQueue(open, own)
-                && open.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)
+                && open.Attempts.CountInPhase(AttemptPhase.Unplaced) > 0
             )
                 return open;
         return null;
     }
 
     /// <summary>The queue order: by due time, then by suffix.</summary>
-    internal static bool IsEarlierInQueue(OpenExecution a, OpenExecution b) =>
-        a.Due != b.Due ? a.Due < b.Due : string.CompareOrdinal(a.Id.Suffix, b.Id.Suffix) < 0;
+    internal static bool IsEarlierInQueue(OpenExecution a, OpenExecution b) => IsEarlierInQueue(a.Id, b.Id);
+
+    internal static bool IsEarlierInQueue(ExecutionId a, ExecutionId b) =>
+        a.Due != b.Due ? a.Due < b.Due : string.CompareOrdinal(a.Suffix, b.Suffix) < 0;
+
+    /// <summary>The attempts of another execution that can hold back an attempt on the node.</summary>
+    internal static IEnumerable<OpenAttempt> GetRivals(JobState job, OpenExecution other, string node) =>
+        job.Definition.Target.Independent ? other.Attempts.OnNode(node) : other.Attempts;
 
     /// <param name="RequiredNode">The only allowed node, or null if any matching node is allowed.</param>
     /// <param name="BlockingExecution">The execution that the attempt must wait for, or null.</param>

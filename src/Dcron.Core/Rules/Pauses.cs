@@ -57,6 +57,12 @@ public static class Pauses
     internal static Decision Resume(Decision decision, bool skipsMissed = false)
     {
         var job = decision.Job;
+        if (job.Pause is null && NodeFailures.IsAnyNodePaused(job))
+        {
+            Planning.PlanDueTimes(decision.Emit(new JobEvent.Resumed(job.Name, decision.Now)));
+            return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+        }
+
         if (job.Pause is null)
             return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
         if (decision.Context.PauseRules.FindFor(job.Definition) is { } rule)

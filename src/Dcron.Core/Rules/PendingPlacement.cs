@@ -42,20 +42,69 @@ public static class PendingPlacement
     {
         if (!decision.Job.HasAttemptInPhase(AttemptPhase.Unplaced))
             return;
-        var seen = decision.Job;
+        var affected = FindAffectedNodes(decision);
+        if (affected is null)
+            AbsentNodes.EndExpiredWaits(decision);
+        if (decision.State is not { } seen)
+            return;
         foreach (var open in seen.Open.OrderBy(o => o.Due).ThenBy(o => o.Id.Suffix, StringComparer.Ordinal))
         {
-            foreach (var attempt in open.Attempts)
-            {
-                var wasUnplaced = attempt.Phase == AttemptPhase.Unplaced;
-                // Placing another attempt may have ended this attempt.
-                if (wasUnplaced && FindIfStillUnplaced(decision, seen, open, attempt) is { } still)
-                    PlaceOrSkip(decision, still, attempt);
-                if (decision.State is null)
-                    return;
-            }
+            if (open.Attempts.CountInPhase(AttemptPhase.Unplaced) == 0)
+                continue;
+            var attempts =
+                affected is null || open.Attempts.Length == 1
+                    ? open.Attempts.Unplaced
+                    : affected.SelectMany(open.Attempts.OnNode);
+            PlaceEach(decision, seen, open, attempts);
         }
     }
+
+    private static void PlaceEach(
+        Decision decision,
+        JobState seen,
+        OpenExecution open,
+        IEnumerable<OpenAttempt> attempts
+    )
+    {
+        // Placing one attempt may end another.
+        foreach (var attempt in attempts)
+            if (
+                attempt.Phase == AttemptPhase.Unplaced
+                && FindIfStillUnplaced(decision, seen, open, attempt) is { } still
+            )
+                PlaceOrSkip(decision, still, attempt);
+    }
+
+    /// <summary>The nodes whose results or slots caused this decision, or null if it may concern any node. The
+    /// attempts of the other nodes, perhaps thousands, are checked once per second.</summary>
+    private static List<string>? FindAffectedNodes(Decision decision)
+    {
+        var job = decision.Job;
+        if (job.Definition.Target.Nodes is not null || decision.Steps is [{ StateBefore.IsRevoking: true }, ..])
+            return null;
+        var nodes = decision
+            .Context.Slots.GrantedAttempts.Where(a => a.Execution.Job == job.Name)
+            .Select(a => a.Node)
+            .ToList();
+        foreach (var e in decision.Events)
+        {
+            if (
+                e is JobEvent.AttemptFinished finished
+                && !MayOnlyAwaitAbsentNodes(decision, finished.Attempt.Execution)
+            )
+                nodes.Add(finished.Attempt.Node);
+            else if (e is JobEvent.AttemptMoved moved)
+                nodes.Add(moved.OriginalAttempt.Node);
+            else if (e is not JobEvent.AttemptPlanned)
+                return null;
+        }
+
+        return nodes.Count == 0 || Planning.HasRunToPlan(job, decision.Now) ? null : nodes;
+    }
+
+    private static bool MayOnlyAwaitAbsentNodes(Decision decision, ExecutionId id) =>
+        decision.Job.FindOpenExecution(id) is { Attempts.PlacedCount: 0 }
+        && !decision.Context.Slots.HasConcurrencyLimit(decision.Job.Definition);
 
     // Up to 1,000 attempts may be waiting, so search the job's state again only in the rare case that the state has
     // changed.
@@ -70,14 +119,19 @@ public static class PendingPlacement
             return open;
         if (decision.State?.FindOpenExecution(open.Id) is not { } current)
             return null;
-        return current.Attempts.Any(a => a.Id == attempt.Id && a.Phase == AttemptPhase.Unplaced) ? current : null;
+        return current.FindAttempt(attempt.Id) is { Phase: AttemptPhase.Unplaced } ? current : null;
     }
 
     private static void PlaceOrSkip(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
         var context = decision.Context;
-        if (OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution is { } before)
+        var isBound = NodeGroups.IsBoundToNode(job, open, attempt.Id);
+        if (isBound && NodeGroups.FindEligibleNode(job, context, attempt.Id.Node) is null)
+            return;
+        if (isBound && job.Definition.Target.Independent)
+            IndependentNodes.ApplyPolicies(decision, open, attempt);
+        else if (OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution is { } before)
             ApplyOverlapPolicy(decision, open, attempt, before);
         if (FindIfStillUnplaced(decision, job, open, attempt) is not { } still)
             return;
@@ -98,19 +152,19 @@ public static class PendingPlacement
 
         if (WaitsForSlot(job, context, still, attempt) || TryPlace(decision, still, attempt))
             return;
-        if (HasNodeWaitTimedOut(job, context, attempt))
+        if (!isBound && HasNodeWaitTimedOut(job, context, attempt))
             Skip(decision, attempt.Id, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes));
     }
 
-    private static void Skip(Decision decision, AttemptId id, string reason) =>
+    internal static void Skip(Decision decision, AttemptId id, string reason) =>
         AttemptResultRules.FinishAttempt(
             decision,
             id,
             new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now)
         );
 
-    // Handles a due attempt that an earlier execution blocks. A retry belongs to a started execution, so it waits under
-    // any policy.
+    // Handles a due attempt that an earlier execution blocks. A retry or the next node of a rolling run belongs to a
+    // started execution, so it waits under any policy.
     private static void ApplyOverlapPolicy(
         Decision decision,
         OpenExecution open,
@@ -118,7 +172,7 @@ public static class PendingPlacement
         OpenExecution before
     )
     {
-        if (attempt.Id.Number > 1 || attempt.StartAt > decision.Now)
+        if (attempt.Id.Number > 1 || open.Attempts.HasBegun || attempt.StartAt > decision.Now)
             return;
         switch (decision.Job.Definition.Overlap)
         {
@@ -155,7 +209,7 @@ public static class PendingPlacement
         DateTimeOffset startAt
     )
     {
-        var neverWaits = job is { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 };
+        var neverWaits = job is { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 } or { Target.Independent: true };
         DateTimeOffset? ended = null;
         for (var i = 0; !neverWaits && ended is null && i < last.Count; i++)
             ended = last[i] is { Outcome: not Outcome.Skipped } run ? run.At : null;
@@ -168,20 +222,35 @@ public static class PendingPlacement
     private static bool WaitsForSlot(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
         context.Slots.HasConcurrencyLimit(job.Definition)
         && !context.Slots.IsGranted(attempt.Id)
-        && CountAttemptsWhenPlaced(job, context, open, attempt) > 0;
+        && CountSlotsNeeded(job, context, open, attempt) > 0
+        && !(job.Definition.Target.Independent && IsFirstPlacement(open, attempt));
 
-    public static string WhyUnplaced(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
-        WaitsForSlot(job, context, open, attempt)
-            ? $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.GetLimitNames(job.Definition))}"
+    public static string WhyUnplaced(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt)
+    {
+        if (WaitsForSlot(job, context, open, attempt))
+            return $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.GetLimitNames(job.Definition))}";
+        if (IndependentNodes.IsPaused(job, open, attempt.Id))
+            return StoredReason.FormatPausedNode(job.Name, attempt.Id.Node);
+        return NodeGroups.IsBoundToNode(job, open, attempt.Id)
+            ? $"waiting for node {attempt.Id.Node} to become available"
             : "waiting for a node: " + Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
+    }
 
-    /// <summary>The number of attempts that placement would create, or 0 if no node is eligible.</summary>
-    internal static int CountAttemptsWhenPlaced(
-        JobState job,
-        PlanningContext context,
-        OpenExecution open,
-        OpenAttempt attempt
-    ) => ChooseNodes(job, context, open, attempt).Count;
+    /// <summary>The number of slots to request for the attempt, or 0 if no node is eligible.</summary>
+    internal static int CountSlotsNeeded(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt)
+    {
+        var count = ChooseNodes(job, context, open, attempt).Count;
+        return IsRolling(job, context, count) ? 1 : count;
+    }
+
+    // A fixed number of nodes start together if the limits are large enough. Otherwise each takes its own turn.
+    private static bool IsRolling(JobState job, PlanningContext context, int nodeCount) =>
+        nodeCount > 1
+        && context.Slots.Limits.GetLowestLimit(job.Definition) is { } limit
+        && (job.Definition.Target.Nodes is null || nodeCount > limit);
+
+    private static bool IsFirstPlacement(OpenExecution open, OpenAttempt attempt) =>
+        HasPlaceholderNode(attempt.Id) && open.Attempts.Length == 1;
 
     private static IReadOnlyList<NodeInfo> ChooseNodes(
         JobState job,
@@ -190,15 +259,20 @@ public static class PendingPlacement
         OpenAttempt attempt
     )
     {
-        var isFirstPlacement = HasPlaceholderNode(attempt.Id) && open.Attempts.Length == 1;
-        if (isFirstPlacement)
-            return Placement.ChooseNodes(job, context, open.Id);
-        if (
-            Placement.ChooseUnusedNode(job, context, open.Id, AttemptResultRules.GetExcludedNodes(open, attempt.Id)) is
-            { } other
-        )
-            return [other];
-        return [];
+        if (IsFirstPlacement(open, attempt))
+            return open.Overrides is { Nodes: [_, ..] named }
+                ? Placement.GetNamedNodes(job, context, named)
+                : Placement.ChooseNodes(job, context, open.Id);
+        if (IndependentNodes.IsPaused(job, open, attempt.Id))
+            return [];
+        var isBound = NodeGroups.IsBoundToNode(job, open, attempt.Id);
+        var waitedForTurn = attempt.On == default;
+        if ((isBound || waitedForTurn) && NodeGroups.FindEligibleNode(job, context, attempt.Id.Node) is { } own)
+            return [own];
+        if (isBound)
+            return [];
+        var taken = AttemptResultRules.GetExcludedNodes(open, attempt.Id);
+        return Placement.ChooseUnusedNode(job, context, open.Id, taken) is { } other ? [other] : [];
     }
 
     internal static TimeSpan GetNodeWaitTimeout(JobState job, PlanningContext context) =>
@@ -210,20 +284,31 @@ public static class PendingPlacement
     {
         var job = decision.Job;
         var nodes = ChooseNodes(job, decision.Context, open, attempt);
-        if (nodes.Count == 0)
+        if (IsFirstPlacement(open, attempt))
+            return TryPlaceExecution(decision, open, nodes);
+        if (nodes is not [var node])
             return false;
-        decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, PlanOnNode(nodes[0])));
-        foreach (var node in nodes.Skip(1))
-            decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, open.Id, PlanOnNode(node)));
+        var to = new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+        decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
         return true;
+    }
 
-        // An attempt that has had a node keeps its start time, which includes that node's offset.
-        PlannedAttempt PlanOnNode(NodeInfo node)
+    private static bool TryPlaceExecution(Decision decision, OpenExecution open, IReadOnlyList<NodeInfo> nodes)
+    {
+        var job = decision.Job;
+        if (job.Definition.Target.Independent)
         {
-            var startAt = attempt.StartAt;
-            if (HasPlaceholderNode(attempt.Id))
-                startAt = Planning.GetStartTimeOnNode(node, job, open.Trigger, startAt, decision.Now);
-            return new(node.Name, node.Incarnation, attempt.Id.Number, startAt);
+            if (!NodeGroups.TryReplacePlaceholder(decision, open, nodes, armedCount: 0))
+                return false;
+            var group = decision.Job.FindOpenExecution(open.Id)!;
+            PlaceEach(decision, decision.Job, group, group.Attempts);
+            return true;
         }
+
+        // A rolling run has been granted one slot, which it must not hold during a node's offset.
+        var armedCount = nodes.Count;
+        if (IsRolling(job, decision.Context, nodes.Count))
+            armedCount = job.Definition.HasNodeOffsets ? 0 : 1;
+        return nodes.Count > 0 && NodeGroups.TryReplacePlaceholder(decision, open, nodes, armedCount);
     }
 }

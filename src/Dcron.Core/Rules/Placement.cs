@@ -27,6 +27,13 @@ public static class Placement
             : Targeting.TakeWithWraparound(eligible, GetNextRoundRobinIndex(job.LastNode, eligible), wanted);
     }
 
+    /// <summary>The eligible nodes among those that a manual run names.</summary>
+    internal static IReadOnlyList<NodeInfo> GetNamedNodes(
+        JobState job,
+        PlanningContext context,
+        IEnumerable<string> names
+    ) => [.. names.Select(name => NodeGroups.FindEligibleNode(job, context, name)).OfType<NodeInfo>()];
+
     public static NodeInfo? ChooseUnusedNode(
         JobState job,
         PlanningContext context,

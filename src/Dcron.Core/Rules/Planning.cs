@@ -97,7 +97,7 @@ public static class Planning
             return null;
         if (!context.Slots.HasConcurrencyLimit(job.Definition))
             return again;
-        var unplaced = job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Unplaced);
+        var unplaced = job.Open.SelectMany(o => o.Attempts.Unplaced.Take(1));
         return Instants.Later(unplaced.Min(a => a.StartAt), again);
     }
 
@@ -136,12 +136,12 @@ public static class Planning
         if (nodes.Count > 0)
         {
             var startAt = job.Definition.GetPlannedStart(due);
-            decision.Emit(CreatePlannedEvent(job, decision.Now, id, trigger, nodes, startAt));
+            NodeGroups.Open(decision, CreatePlannedEvent(job, decision.Now, id, trigger, nodes, startAt), startAt);
             return true;
         }
 
         // The job's wait for a node may exceed the misfire threshold, and must not delay later due times.
-        if (job.Definition.Target.Wait > TimeSpan.Zero)
+        if (job.Definition.Target.Wait > TimeSpan.Zero || job.Definition.Target.Independent)
             return TryPlanWithoutNode(decision, id, trigger);
         if (ShouldKeepWaitingForNode(decision, due, trigger))
             return false;
@@ -259,7 +259,7 @@ public static class Planning
         var attempts = ImmutableArray.CreateBuilder<PlannedAttempt>(nodes.Count);
         for (var i = 0; i < nodes.Count; i++)
         {
-            var nodeStart = GetStartTimeOnNode(nodes[i], job, trigger, startAt, now);
+            var nodeStart = GetStartTimeOnNode(nodes[i].Name, job, trigger, startAt, now);
             attempts.Add(new PlannedAttempt(nodes[i].Name, nodes[i].Incarnation, 1, nodeStart));
         }
         return new JobEvent.ExecutionPlanned(job.Name, now, id, trigger, attempts.MoveToImmutable());
@@ -267,7 +267,7 @@ public static class Planning
 
     /// <summary>The start time of a node's first attempt, including the node's offset.</summary>
     internal static DateTimeOffset GetStartTimeOnNode(
-        NodeInfo node,
+        string node,
         JobState job,
         Trigger trigger,
         DateTimeOffset startAt,
@@ -275,12 +275,15 @@ public static class Planning
     )
     {
         var hasOffset = job.Definition.HasNodeOffsets && trigger is Trigger.Schedule or Trigger.CatchUp;
-        if (!hasOffset || node.Name == PendingPlacement.PlaceholderNode.Name)
+        if (!hasOffset || node == PendingPlacement.PlaceholderNode.Name)
             return startAt;
         // If the start time has already passed, after an outage or a wait, count the node's offset from now. Otherwise
         // all nodes would start together.
-        return Instants.Later(startAt, JobState.TruncateToSecond(now)) + job.Definition.GetNodeStartDelay(node.Name);
+        return Instants.Later(startAt, JobState.TruncateToSecond(now)) + job.Definition.GetNodeStartDelay(node);
     }
+
+    internal static bool HasRunToPlan(JobState job, DateTimeOffset now) =>
+        job.NextDue <= now || Joins.HasReadyJoin(job);
 
     internal static DateTimeOffset SecondBefore(DateTimeOffset due) => due.AddSeconds(-1);
 

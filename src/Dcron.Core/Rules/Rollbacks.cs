@@ -91,8 +91,11 @@ public static class Rollbacks
 
         if (!decision.Job.HasAttemptInPhase(AttemptPhase.Unplaced))
             return;
-        var attempts = decision.Job.Open.SelectMany(open => open.Attempts);
-        foreach (var attempt in attempts.Where(attempt => attempt.Phase == AttemptPhase.Unplaced))
+        foreach (
+            var attempt in decision.Job.Open.SelectMany(open =>
+                open.Attempts.Unplaced.TakeWhile(a => a.StartAt <= GetLatestPossibleStart(rollback))
+            )
+        )
             TryEndPossiblyStartedAttempt(decision, attempt);
     }
 
@@ -103,16 +106,16 @@ public static class Rollbacks
     {
         if (FindApplicableRollback(decision) is not { } rollback)
             return false;
-        // A retry may be armed beyond the window, and its executor may have run it during the outage.
-        if (
-            attempt.StartAt > Instants.Later(rollback.Through, rollback.At + RedeliveryPeriod)
-            || attempt.PlannedAt > rollback.At
-        )
+        if (attempt.StartAt > GetLatestPossibleStart(rollback) || attempt.PlannedAt > rollback.At)
             return false;
         var lost = new AttemptResult(Outcome.Lost, null, MayHaveRunReason, null, decision.Now);
         AttemptResultRules.FinishAttempt(decision, attempt.Id, lost);
         return true;
     }
+
+    // A retry may be armed beyond the window, and its executor may have run it during the outage.
+    private static DateTimeOffset GetLatestPossibleStart(StoreRollback rollback) =>
+        Instants.Later(rollback.Through, rollback.At + RedeliveryPeriod);
 
     private static StoreRollback? FindApplicableRollback(Decision decision)
     {

@@ -17,6 +17,13 @@ public sealed record SlotLimits(int ClusterLimit, ImmutableArray<(JobLabel Label
             LabelLimits.Select(l => (l.Label.ToString(), l.Max))
         );
 
+    /// <summary>Null if no limit applies to the job.</summary>
+    internal int? GetLowestLimit(JobDefinition job)
+    {
+        var names = GetLimitNames(job);
+        return AllLimits.Where(limit => names.Contains(limit.Name)).Min(limit => (int?)limit.Max);
+    }
+
     /// <summary>The names of the limits that apply to a job. Usually empty.</summary>
     public ImmutableArray<string> GetLimitNames(JobDefinition job)
     {
@@ -44,11 +51,15 @@ public sealed record JobSlots(
     ImmutableArray<SlotRequest> WaitingRequests
 )
 {
+    /// <summary>The number of further nodes in rolling runs, which request their slots later.</summary>
+    public int LaterRequestCount { get; init; }
+
     public bool Equals(JobSlots? other) =>
         other is not null
         && Job == other.Job
         && Priority == other.Priority
         && UsedSlots == other.UsedSlots
+        && LaterRequestCount == other.LaterRequestCount
         && LimitNames.SequenceEqual(other.LimitNames)
         && WaitingRequests.SequenceEqual(other.WaitingRequests);
 
@@ -56,5 +67,5 @@ public sealed record JobSlots(
 }
 
 /// <param name="StartAt">The attempt's planned start time.</param>
-/// <param name="SlotCount">The number of slots needed: more than one if it runs on several nodes.</param>
+/// <param name="SlotCount">The number of slots needed: more than one if several nodes start together.</param>
 public readonly record struct SlotRequest(AttemptId Attempt, DateTimeOffset StartAt, int SlotCount);

@@ -93,10 +93,11 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
     public IEnumerable<QueuedView> GetQueuedExecutions(DateTimeOffset now)
     {
         var position = 0;
+        var listed = new HashSet<ExecutionId>();
         var kept = new Dictionary<string, AttemptId>();
         foreach (var place in waitingEntries)
         {
-            if (IsGranted(place))
+            if (IsGranted(place) || !listed.Add(place.Request.Attempt.Execution))
                 continue;
             var full = FindBlockingLimits(place, kept, now);
             var usage = full.Select(l =>
@@ -149,9 +150,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
             ? $", the rest reserved for {kept[limit].Execution.Job}, which needs more slots"
             : "";
 
-    // A request larger than the limit takes all slots, or it would wait forever.
-    private bool HasEnoughFreeSlots(string limit, int weight) =>
-        usedSlotsByLimit[limit] + Math.Min(weight, GetMaxSlots(limit)) <= GetMaxSlots(limit);
+    private bool HasEnoughFreeSlots(string limit, int weight) => usedSlotsByLimit[limit] + weight <= GetMaxSlots(limit);
 
     private int GetMaxSlots(string limit)
     {
@@ -182,7 +181,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
         foreach (var limit in job.LimitNames)
         {
             usedSlotsByLimit[limit] += sign * job.UsedSlots;
-            waitingCountByLimit[limit] += sign * job.WaitingRequests.Length;
+            waitingCountByLimit[limit] += sign * (job.WaitingRequests.Length + job.LaterRequestCount);
         }
     }
 
@@ -196,9 +195,12 @@ public sealed class SlotQueue(SlotLimits limits, int partitionCount)
             var order = other.Priority.CompareTo(Priority);
             if (order == 0)
                 order = Request.StartAt.CompareTo(other.Request.StartAt);
-            return order != 0
-                ? order
-                : string.CompareOrdinal(Request.Attempt.ToString(), other.Request.Attempt.ToString());
+            var (own, rival) = (Request.Attempt, other.Request.Attempt);
+            if (order == 0 && own.Execution != rival.Execution)
+                order = string.CompareOrdinal(own.Execution.ToString(), rival.Execution.ToString());
+            if (order == 0)
+                order = string.CompareOrdinal(own.Node, rival.Node);
+            return order != 0 ? order : own.Number.CompareTo(rival.Number);
         }
     }
 

@@ -7,6 +7,9 @@ namespace Dcron.Core.Rules;
 /// waiting attempts request theirs again.</summary>
 public sealed class SlotState(SlotLimits limits)
 {
+    // A job's requests are computed and reported after each result, so only the next nodes of a rolling run ask.
+    private const int MaxNodeRequests = 32;
+
     private readonly HashSet<AttemptId> grantedAttempts = [];
     private readonly Dictionary<AttemptId, DateTimeOffset> lastRequestTimes = [];
     private readonly Dictionary<JobId, JobSlots> reportedUsageByJob = [];
@@ -25,6 +28,8 @@ public sealed class SlotState(SlotLimits limits)
     public bool HasConcurrencyLimit(JobDefinition job) => !Limits.GetLimitNames(job).IsEmpty;
 
     public ImmutableArray<string> GetLimitNames(JobDefinition job) => Limits.GetLimitNames(job);
+
+    internal IEnumerable<AttemptId> GrantedAttempts => grantedAttempts;
 
     public bool IsGranted(AttemptId attempt) => grantedAttempts.Contains(attempt);
 
@@ -45,7 +50,7 @@ public sealed class SlotState(SlotLimits limits)
     {
         var slots = ComputeUsage(id, after, context);
         if (isSuspended || after is { IsRevoking: true })
-            slots = slots with { WaitingRequests = [] };
+            slots = slots with { WaitingRequests = [], LaterRequestCount = 0 };
         var isIdle = slots is { UsedSlots: 0, WaitingRequests.IsEmpty: true };
         if (
             reportedUsageByJob.TryGetValue(id, out var before)
@@ -64,32 +69,48 @@ public sealed class SlotState(SlotLimits limits)
     }
 
     private static bool IsUnplaced(JobState? job, AttemptId id) =>
-        job?.FindOpenExecution(id.Execution)?.Attempts.Any(a => a.Id == id && a.Phase == AttemptPhase.Unplaced) == true;
+        job?.FindOpenExecution(id.Execution)?.FindAttempt(id) is { Phase: AttemptPhase.Unplaced };
 
     private JobSlots ComputeUsage(JobId id, JobState? job, PlanningContext context)
     {
         if (job is null || Limits.GetLimitNames(job.Definition) is not { IsEmpty: false } names)
             return new JobSlots(id, [], 0, 0, []);
         var taken = 0;
+        var nodeRequests = 0;
+        var later = 0;
         var waiting = ImmutableArray.CreateBuilder<SlotRequest>();
         foreach (var open in job.Open)
         {
-            foreach (var attempt in open.Attempts)
+            taken += open.Attempts.PlacedCount;
+            var left = open.Attempts.CountInPhase(AttemptPhase.Unplaced);
+            foreach (var attempt in open.Attempts.Unplaced)
             {
-                if (attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
-                    taken++;
                 // An attempt requests no slot before its start time, because it would hold the slot without running.
-                if (attempt.Phase != AttemptPhase.Unplaced || attempt.StartAt > context.Now)
-                    continue;
+                if (attempt.StartAt > context.Now)
+                    break;
+                var isBound = NodeGroups.IsBoundToNode(job, open, attempt.Id);
+                if (isBound && nodeRequests == MaxNodeRequests)
+                {
+                    later += left;
+                    break;
+                }
+
+                left--;
                 if (OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution is not null)
                     continue;
-                if (PendingPlacement.CountAttemptsWhenPlaced(job, context, open, attempt) is not (> 0 and var weight))
+                if (PendingPlacement.CountSlotsNeeded(job, context, open, attempt) is not (> 0 and var weight))
                     continue;
-                lastRequestTimes[attempt.Id] = context.Now;
+                if (isBound)
+                    nodeRequests++;
+                else
+                    lastRequestTimes[attempt.Id] = context.Now;
                 waiting.Add(new SlotRequest(attempt.Id, attempt.StartAt, weight));
             }
         }
 
-        return new JobSlots(id, names, job.Definition.Priority, taken, waiting.ToImmutable());
+        return new JobSlots(id, names, job.Definition.Priority, taken, waiting.ToImmutable())
+        {
+            LaterRequestCount = later,
+        };
     }
 }

@@ -185,7 +185,16 @@ public sealed class SteadyJob
         var after = DateTimeOffset.MinValue;
         foreach (var open in job.Open)
         {
-            if (open is not { Trigger: Trigger.Schedule, Withdrawn: false, KillReason: null, Attempts: [var attempt] })
+            if (
+                open
+                is not {
+                    Trigger: Trigger.Schedule,
+                    Withdrawn: false,
+                    KillReason: null,
+                    KillReasonsByNode: null,
+                    Attempts: [var attempt]
+                }
+            )
                 return false;
             if (attempt is not { Phase: AttemptPhase.Armed, Id.Number: 1, PlannedAt: not null })
                 return false;

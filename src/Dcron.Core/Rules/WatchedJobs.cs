@@ -55,7 +55,7 @@ public static class WatchedJobs
             (_, null) => null,
             (JobCommand.Put, _) => WhyReadOnly(present),
             (JobCommand.Delete, _) when present.Crontab!.Nodes.Any(hasDeclared) => WhyDeleteRefused(present),
-            (JobCommand.Run { Overrides.IsEmpty: false }, _) => WhyOverridesRefused(present),
+            (JobCommand.Run { Overrides.ChangesWork: true }, _) => WhyOverridesRefused(present),
             (JobCommand.Backfill or JobCommand.Run { InPlaceOf: not null }, _) => WhyRerunRefused(present),
             (JobCommand.MarkSucceeded, _) => WhyMarkSucceededRefused(present),
             _ => null,

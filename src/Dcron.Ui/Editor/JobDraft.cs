@@ -123,8 +123,13 @@ public sealed class JobDraft
 
     /// <summary>Stores the text as a JSON number if it is a number in canonical form. Other text is stored as a string,
     /// and left to validation.</summary>
-    public void SetNumber(string path, string text) =>
+    public void SetNumber(string path, string text)
+    {
         SetAtPath(path, text.Length == 0 ? null : ToNumberOrString(text));
+        // A new job on all nodes gets independent nodes. An existing job keeps its behaviour.
+        if (path == "target.nodes" && (existingJobName is null || int.TryParse(text, out _)))
+            Set("target.independent", text == "all" && !HasField("cooldown"));
+    }
 
     public void SetNumbers(string path, IReadOnlyList<string> items) =>
         SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(ToNumberOrString)]));

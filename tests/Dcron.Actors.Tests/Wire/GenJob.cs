@@ -183,7 +183,12 @@ internal static class GenJob
                 job with
                 {
                     Priority = where.Item3,
-                    Target = job.Target with { Place = where.Item1, Wait = where.Item2 },
+                    Target = job.Target with
+                    {
+                        Place = where.Item1,
+                        Wait = where.Item2,
+                        Independent = job.Target.Nodes is null && job.Ephemeral,
+                    },
                 }
         );
 

@@ -68,6 +68,7 @@ internal static class Samples
         ("pe.empty", new PartitionEvents([])),
         .. OutputSamples.CreateAll(),
         .. ThirdReleaseSamples.CreateAll(),
+        .. GroupSamples.CreateAll(),
         (
             "pe.restored",
             new PartitionEvents([

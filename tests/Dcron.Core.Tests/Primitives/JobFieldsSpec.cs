@@ -55,8 +55,8 @@ public sealed class JobFieldsSpec
 
         Assert.All(Fields(typeof(JobDefinition)).ExceptBy(released, field => field.Name), field =>
             Assert.True(
-                field.Traits?.MinStorageFormat == 3,
-                $"Release 0.2.0 cannot read a document with {field.Name}: declare it with Format = 3."
+                field.Traits?.MinStorageFormat >= 3,
+                $"Release 0.2.0 cannot read a document with {field.Name}: declare its MinStorageFormat."
             )
         );
     }

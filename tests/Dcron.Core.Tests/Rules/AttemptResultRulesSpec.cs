@@ -275,11 +275,11 @@ public sealed class AttemptResultRulesSpec
         );
         story.At(50).DrainNode("a");
         story.DisarmAll();
-        Assert.Single(story.Job.Open[0].Attempts, a => !a.IsFinished);
+        Assert.Equal("b60", story.Armed());
 
         story.At(55).DrainNode("b");
         story.DisarmAll();
-        Assert.Equal(AttemptPhase.Unplaced, Assert.Single(story.Job.Open[0].Attempts, a => !a.IsFinished).Phase);
+        Assert.All(story.Job.Open[0].Attempts, a => Assert.Equal(AttemptPhase.Unplaced, a.Phase));
         story.Nodes.Add(Story.Node("c", 3));
         story.At(58).Plan().At(61).Finish(story.FirstAttempt(60, "c"), Outcome.Succeeded);
 

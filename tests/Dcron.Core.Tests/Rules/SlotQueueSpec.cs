@@ -99,15 +99,17 @@ public sealed class SlotQueueSpec
     }
 
     [Fact]
-    public void A_request_larger_than_the_limit_takes_all_slots()
+    public void Lists_a_rolling_run_once_and_counts_all_its_nodes()
     {
-        var queue = CreateQueue(new SlotLimits(2, []));
-        queue.ApplyReport(0, 0, [RunningJob("a", 1), WaitingJob("b", 0, 0, weight: 5)]);
-        Assert.Empty(queue.GrantFreeSlots(Noon));
+        var queue = CreateQueue(new SlotLimits(1, []));
+        var job = WaitingJob("a", 0, 0);
+        var request = job.WaitingRequests[0];
+        var requests = "xyz".Select(node => request with { Attempt = request.Attempt with { Node = $"{node}" } });
+        queue.ApplyReport(0, 0, [job with { WaitingRequests = [.. requests], LaterRequestCount = 97 }]);
 
-        queue.ApplyReport(0, 0, [RunningJob("a", 0)]);
-
-        Assert.Equal(["b"], GrantNextJobs(queue));
+        Assert.Equal("x", queue.GrantFreeSlots(Noon).Single().Entry.Request.Attempt.Node);
+        Assert.Single(queue.GetQueuedExecutions(Noon));
+        Assert.Equal([new LimitView("cluster", 1, 1, 100)], queue.LimitViews);
     }
 
     [Fact]

@@ -94,6 +94,8 @@ public sealed class SteadyJobSpec
         if (expected is IList some && steady is IList others && some.Count == others.Count)
             for (var i = 0; i < some.Count; i++)
                 AssertSame(some[i], others[i], path);
+        else if (expected is AttemptList attempts && steady is AttemptList steadyAttempts)
+            Assert.Equal(attempts.ToList(), steadyAttempts.ToList());
         else if (expected is LastOutcomeList outcomes && steady is LastOutcomeList steadyOutcomes)
             Assert.Equal(outcomes.ToList(), steadyOutcomes.ToList());
         else if (expected is JobState or OpenExecution or JobEvent && expected.GetType() == steady?.GetType())

@@ -28,6 +28,10 @@ internal sealed class Story
 
     public List<NodeInfo> Nodes { get; set; } = [Node("a", 1)];
 
+    public List<NodeInfo> Expected { get; init; } = [];
+
+    public DateTimeOffset ActiveSince { get; set; }
+
     public ImmutableArray<StoppedNode> Stopped { get; set; } = [];
 
     public List<JobEvent> Events { get; } = [];
@@ -180,6 +184,7 @@ internal sealed class Story
     {
         var drained = Nodes.Single(n => n.Name == node);
         Nodes.Remove(drained);
+        Expected.RemoveAll(n => n.Name == node);
         ApplyRule(d => AttemptResultRules.HandleNodeLeaving(d, drained.Incarnation));
     }
 
@@ -226,6 +231,8 @@ internal sealed class Story
         {
             HasAttemptStarted = started.Contains,
             Calendars = Calendars,
+            ExpectedNodes = Expected,
+            SchedulerActiveSince = ActiveSince,
             StoppedNodes = Stopped,
             PauseRules = Rules,
             LatestStoreRollback = Rollback,

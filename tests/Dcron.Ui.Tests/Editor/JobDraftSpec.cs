@@ -259,4 +259,21 @@ public sealed class JobDraftSpec
         Assert.Equal("backup-2", copy.GetText("name"));
         Assert.Equal(draft.Definition! with { Name = JobId.Parse("backup-2") }, copy.Definition);
     }
+
+    [Fact]
+    public void Only_a_new_job_on_all_nodes_gets_independent_nodes()
+    {
+        var draft = JobDraft.ForNewJob();
+        draft.SetYaml(Backup);
+        var edit = JobDraft.ForEdit(draft.Definition!);
+
+        draft.SetNumber("target.nodes", "all");
+        edit.SetNumber("target.nodes", "all");
+        Assert.Equal((true, false), (draft.Definition!.Target.Independent, edit.Definition!.Target.Independent));
+
+        draft.SetNumber("target.nodes", "");
+        Assert.Equal(Backup, draft.Yaml);
+        draft.Set("target.independent", true);
+        Assert.Equal("target.independent", Assert.Single(draft.Problems).Field);
+    }
 }

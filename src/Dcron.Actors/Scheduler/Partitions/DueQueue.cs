@@ -23,6 +23,8 @@ internal sealed class DueQueue
         queue.Enqueue(job, at);
     }
 
+    public DateTimeOffset? GetWakeTime(JobId job) => wakeTimesByJob.TryGetValue(job, out var at) ? at : null;
+
     public DateTimeOffset? NextWakeAt
     {
         get

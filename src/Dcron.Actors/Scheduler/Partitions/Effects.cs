@@ -21,7 +21,8 @@ internal static class Effects
                     job,
                     x.OriginalAttempt.Execution,
                     GetTrigger(job, x.OriginalAttempt.Execution),
-                    to
+                    to,
+                    hasWaited: true
                 );
                 break;
             case JobEvent.AttemptsRevoked x:
@@ -29,7 +30,7 @@ internal static class Effects
                     StartRevocation(partition, job, id);
                 break;
             case JobEvent.ExecutionKilled x when job.FindOpenExecution(x.Execution) is { } open:
-                foreach (var attempt in open.Attempts)
+                foreach (var attempt in x.Node.Length == 0 ? open.Attempts : open.Attempts.OnNode(x.Node))
                     QueueKillOrderIfKilled(partition, open, attempt);
                 break;
         }
@@ -114,7 +115,7 @@ internal static class Effects
                     new AttemptRecord(x.Attempt, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                     {
                         PlannedAt = open.FindAttempt(x.Attempt)?.PlannedAt,
-                        ManualRunRequest = RunRequests.FromExecution(open),
+                        ManualRunRequest = RunRequests.ForAttempt(open, x.Attempt.Node),
                     }
                 );
                 break;
@@ -169,7 +170,7 @@ internal static class Effects
                 new AttemptRecord(attempt.Id, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                 {
                     PlannedAt = attempt.PlannedAt,
-                    ManualRunRequest = RunRequests.FromExecution(open),
+                    ManualRunRequest = RunRequests.ForAttempt(open, attempt.Id.Node),
                 }
             );
     }
@@ -196,7 +197,8 @@ internal static class Effects
         JobState job,
         ExecutionId execution,
         Trigger trigger,
-        PlannedAttempt planned
+        PlannedAttempt planned,
+        bool hasWaited = false
     )
     {
         // The same decision may have withdrawn the attempt: a retry that found no node is recorded on the old node,
@@ -206,7 +208,11 @@ internal static class Effects
             return;
         if (open.FindAttempt(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On)
             return;
-        var askedAt = partition.SlotState.GetLastRequestTime(id);
+        // The executor must not take the wait for a node's turn or return for a misfire.
+        var askedAt =
+            hasWaited && NodeGroups.IsBoundToNode(job, open, id)
+                ? armed.PlannedAt
+                : partition.SlotState.GetLastRequestTime(id);
         var turnAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, askedAt, planned.StartAt);
         var attempt = BuildArmedAttempt(job, execution, trigger, planned, armed.PlannedAt, open, turnAt);
         partition.Nodes.QueueOrder(planned.On, new Order.Arm(attempt));
@@ -240,7 +246,7 @@ internal static class Effects
         {
             Overlap = open is null ? definition.Overlap : OverlapRules.GetExecutorOverlapPolicy(definition, open),
             TurnAt = turnAt,
-            Request = open is null ? null : RunRequests.FromExecution(open),
+            Request = open is null ? null : RunRequests.ForAttempt(open, planned.Node),
             Exclusive = definition.Overlap != OverlapPolicy.Allow,
             RetryPossible = definition.Retry.Attempts > id.Number,
             StartBy =
@@ -260,7 +266,10 @@ internal static class Effects
 
     public static void QueueKillOrderIfKilled(Partition partition, OpenExecution open, OpenAttempt attempt)
     {
-        if (open.KillReason is { } reason && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
+        if (
+            open.GetKillReason(attempt.Id.Node) is { } reason
+            && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking
+        )
             partition.Nodes.QueueOrder(
                 partition.Nodes.GetSuccessorOrSelf(attempt.On),
                 new Order.Kill(attempt.Id, reason)

@@ -24,6 +24,9 @@ internal sealed class JobFeed(int partitionIndex)
     public static readonly TimeSpan IntervalPerOpenExecution = TimeSpan.FromMilliseconds(2),
         MaxBatchInterval = TimeSpan.FromSeconds(5);
 
+    // For the interval, this many attempts of a large group count as one more execution.
+    private const int AttemptsPerExecution = 5;
+
     public const int MaxJobsPerMessage = 250;
 
     /// <summary>With more fast-path jobs than this, their runs are sent only on request, because building a view costs
@@ -151,7 +154,9 @@ internal sealed class JobFeed(int partitionIndex)
     private void PlanNextBatch(Part sent, DateTimeOffset now)
     {
         lastBatchSentAt = now;
-        openExecutionsInBatch += sent.Jobs.Sum(job => job.OpenExecutions.Length);
+        openExecutionsInBatch += sent.Jobs.Sum(job =>
+            job.OpenExecutions.Sum(open => 1 + (open.Attempts.Length / AttemptsPerExecution))
+        );
         var ticks = openExecutionsInBatch * IntervalPerOpenExecution.Ticks;
         currentInterval = TimeSpan.FromTicks(Math.Clamp(ticks, BatchInterval.Ticks, MaxBatchInterval.Ticks));
         if (changedJobs.Count == 0)

@@ -57,15 +57,8 @@ internal sealed class JobTable
 
     public JobState? Find(JobId id) => FindFastPathJob(id)?.State ?? jobs.GetValueOrDefault(id);
 
-    public OpenAttempt? FindOpenAttempt(AttemptId id)
-    {
-        if (Find(id.Execution.Job)?.FindOpenExecution(id.Execution) is not { } open)
-            return null;
-        foreach (var attempt in open.Attempts)
-            if (attempt.Id == id)
-                return attempt;
-        return null;
-    }
+    public OpenAttempt? FindOpenAttempt(AttemptId id) =>
+        Find(id.Execution.Job)?.FindOpenExecution(id.Execution)?.FindAttempt(id);
 
     public SteadyJob? FindFastPathJob(JobId id) => fastPathJobs.TryGetValue(id, out var job) ? job : null;
 
@@ -140,8 +133,11 @@ internal sealed class JobTable
     public static bool HasUnfinishedAttemptOn(JobState job, Incarnation on)
     {
         foreach (var open in job.Open)
-        foreach (var attempt in open.Attempts)
-            if (attempt.On == on && !attempt.IsFinished)
+            if (
+                open.Attempts is [var only]
+                    ? only.On == on && !only.IsFinished
+                    : open.Attempts.OnProcess(on).Any(a => !a.IsFinished)
+            )
                 return true;
         return false;
     }

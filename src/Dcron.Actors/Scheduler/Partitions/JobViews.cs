@@ -59,7 +59,7 @@ internal static class JobViews
     /// <summary>Every attempt of the execution must have a result.</summary>
     public static ExecutionView CreateEndedExecutionView(OpenExecution ended)
     {
-        var attempts = ImmutableArray.CreateRange(ended.Attempts, a => new AttemptView(
+        var attempts = ended.Attempts.Select(a => new AttemptView(
             a.Id,
             AttemptState.Ended,
             a.StartAt,
@@ -69,7 +69,7 @@ internal static class JobViews
         {
             PlannedAt = a.PlannedAt,
         });
-        var view = CreateExecutionView(ended, attempts);
+        var view = CreateExecutionView(ended, [.. attempts]);
         return OmitLargeOverrides(view with { Request = RunRequests.FromExecution(ended) ?? RunRequest.None });
     }
 
@@ -81,8 +81,7 @@ internal static class JobViews
     ) =>
         CreateExecutionView(
             open,
-            ImmutableArray.CreateRange(
-                open.Attempts,
+            open.Attempts.ConvertAll(
                 static (attempt, of) => CreateAttemptView(of.job, of.open, attempt, of.partition, of.now),
                 (job, open, partition, now)
             )
@@ -106,7 +105,10 @@ internal static class JobViews
 
     private static ExecutionView OmitLargeOverrides(ExecutionView open)
     {
-        if (open.Request.Overrides.IsEmpty || MessageSize.Of(open.Request.Overrides) <= MaxOverrideBytes)
+        if (
+            open.Request.Overrides.IsEmpty
+            || MessageSize.Of(open.Request.Overrides with { Nodes = [] }) <= MaxOverrideBytes
+        )
             return open;
         return open with { Request = open.Request with { Overrides = RunOverrides.TooLargePlaceholder } };
     }

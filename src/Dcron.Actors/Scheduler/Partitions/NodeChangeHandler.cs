@@ -25,11 +25,8 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
     /// <summary>Reconciles an executor's ledger with the partition's plans.</summary>
     public void HandleNodeReady(NodeReady ready)
     {
-        var jobsOnNode = ready
-            .Predecessors.Prepend(ready.Node.Incarnation)
-            .SelectMany(jobsByNode.GetJobsOnProcess)
-            .DistinctBy(job => job.Name)
-            .ToList();
+        var processes = ready.Predecessors.Insert(0, ready.Node.Incarnation);
+        var jobsOnNode = processes.SelectMany(jobsByNode.GetJobsOnProcess).DistinctBy(job => job.Name).ToList();
         var node = ready.PreviousTerm == 0 ? ready.Node with { AvailableSince = round.Now } : ready.Node;
         partition.Nodes.MarkReady(node, ready.Link, ready.Session, ready.Predecessors);
         partition.StoppedNodes.MarkReady(ready.Node);
@@ -41,7 +38,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
         StopOrphanedAdoptedCommands(ready);
         foreach (var job in jobsOnNode)
         {
-            foreach (var attempt in job.Open.SelectMany(o => o.Attempts))
+            foreach (var attempt in job.Open.SelectMany(o => processes.SelectMany(o.Attempts.OnProcess)))
             {
                 if (attempt.IsFinished)
                     continue;
@@ -125,7 +122,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
         {
             var open = partition.Jobs.Find(entry.Id.Execution.Job)?.FindOpenExecution(entry.Id.Execution);
             var on = ready.Node.Incarnation;
-            if (open is null || !open.Attempts.Any(a => a.Id == entry.Id && a.On == on && !a.IsFinished))
+            if (open?.FindAttempt(entry.Id) is not { IsFinished: false } attempt || attempt.On != on)
                 partition.Nodes.QueueOrder(on, new Order.Disarm(entry.Id, 0));
         }
     }

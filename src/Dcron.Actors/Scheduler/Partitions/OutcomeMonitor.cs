@@ -102,7 +102,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
             .Min(limit => FindSlotHolder(limit, FindSlotHolder(limit, isLatest: true)?.Due <= ready)?.Deadline);
 
     public TimeSpan GetMaxWaitForEligibleNode(JobState job) =>
-        partition.Nodes.EligibleNodes.Any(node => Targeting.Matches(job.Definition.EffectiveTarget, node))
+        Targeting.GetEligibleNodes(job.Definition.EffectiveTarget, partition.Nodes.EligibleNodes).Count > 0
             ? TimeSpan.Zero
             : partition.Settings.NoEligibleNodeGrace;
 

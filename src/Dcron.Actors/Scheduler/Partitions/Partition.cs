@@ -136,6 +136,7 @@ internal sealed class Partition(
                 Settings.AcceptsLinkedExecutors
                 && Nodes.MissingLedgerCount != 0
                 && !now.HasReachedDeadline(ActiveSince + LedgerTimeout, LedgerTimeout),
+            AreReportsMissing = Nodes.MissingLedgerCount > 0,
             HasAttemptStarted = IsAttemptStarted,
             StoppedNodes = StoppedNodes.GetStoppedNodes(now),
             Calendars = Jobs.Calendars,
@@ -337,7 +338,11 @@ internal sealed class Partition(
         try
         {
             var next = job.NextDue;
-            DueQueue.SetWakeTime(id, Planning.GetNextPlanningTime(job, next, context));
+            var wake = Planning.GetNextPlanningTime(job, next, context);
+            // A stream of results must not keep postponing the check of the job's unplaced attempts.
+            if (wake is not null && job.HasAttemptInPhase(AttemptPhase.Unplaced))
+                wake = Instants.Earliest(wake, DueQueue.GetWakeTime(id));
+            DueQueue.SetWakeTime(id, wake);
             if (next <= context.PlanningHorizon && !job.IsRevoking)
                 JobsWaitingForNode.Add(id);
         }

@@ -32,7 +32,8 @@ internal sealed class ArmedJobStateMapper
                     Overrides: null,
                     By: "",
                     InPlaceOf: null,
-                    KillReason: null
+                    KillReason: null,
+                    KillReasonsByNode: null
                 }
                 and { Attempts: [{ Phase: AttemptPhase.Armed, Id.Number: 1, PlannedAt: not null, Result: null }] };
 

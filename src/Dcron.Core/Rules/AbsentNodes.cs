@@ -1,0 +1,134 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>Decides how long an execution on a group waits for its absent nodes.</summary>
+internal static class AbsentNodes
+{
+    // Thousands of executors need longer than the usual grace period to report to a new scheduler.
+    private static readonly TimeSpan ReconnectionPeriod = TimeSpan.FromMinutes(1);
+
+    /// <summary>Skips the attempts whose node has not returned in time.</summary>
+    public static void EndExpiredWaits(Decision decision)
+    {
+        var context = decision.Context;
+        HashSet<string>? absent = null;
+        foreach (var open in decision.Job.Open)
+        {
+            if (decision.State is not { } job)
+                return;
+            if (!NodeGroups.RunsOnGroup(job, open) || open.Attempts.CountInPhase(AttemptPhase.Unplaced) == 0)
+                continue;
+            if (PendingPlacement.HasPlaceholderNode(open.Attempts[0].Id))
+                continue;
+            absent ??= [.. NodeGroups.GetAbsentNodes(job, context).Select(node => node.Name)];
+            if (job.FindOpenExecution(open.Id) is { } current)
+                EndExpiredWaits(decision, current, absent);
+        }
+    }
+
+    private static void EndExpiredWaits(Decision decision, OpenExecution open, HashSet<string> absent)
+    {
+        var job = decision.Job;
+        var context = decision.Context;
+        var target = job.Definition.EffectiveTarget;
+        var byPresence = open.Attempts.Unplaced.ToLookup(a =>
+            NodeGroups.FindEligibleNode(job, context, a.Id.Node) is not null
+        );
+
+        // In a rolling run, a node that restarts before its turn moves to the end of the queue.
+        if (context.Slots.HasConcurrencyLimit(job.Definition) && byPresence[true].Any(HasTurnAhead))
+            return;
+
+        // Without any node, the execution waits as that of any other job does, also for nodes that replace its own.
+        var hasNoNode = !open.Attempts.HasBegun && !byPresence[true].Any();
+        if (hasNoNode && open.Overrides is not { Nodes.IsEmpty: false })
+            NodeGroups.AddNewNodes(
+                decision,
+                open,
+                open.IsScheduled ? job.Definition.GetPlannedStart(open.Due) : decision.Now
+            );
+        hasNoNode = hasNoNode && open.Attempts.CountInPhase(AttemptPhase.Ended) == 0;
+
+        var isInTheWay = !hasNoNode && HoldsBackLaterRuns(job, open, decision.Now);
+        foreach (var attempt in byPresence[false].Where(a => a.StartAt <= decision.Now))
+        {
+            var isAbsent = absent.Contains(attempt.Id.Node);
+            var isAwaited = isAbsent || hasNoNode || attempt.Id.Number > 1;
+            if (MayStillReport(context, attempt))
+                continue;
+            if (
+                isAwaited
+                && !isInTheWay
+                && decision.Now < GetDeadline(job, context, open, attempt, hasNoNode)
+                && !IsSuperseded(job, open, attempt, decision.Now)
+            )
+                continue;
+            var reason =
+                isAbsent ? StoredReason.FormatAbsent(attempt.Id.Node)
+                : hasNoNode ? Targeting.WhyNoEligibleNode(target, context.Nodes)
+                : StoredReason.FormatLeftTarget(attempt.Id.Node);
+            PendingPlacement.Skip(decision, attempt.Id, reason);
+        }
+
+        bool HasTurnAhead(OpenAttempt attempt) =>
+            !target.Independent || IndependentNodes.FindBlocker(job, open, attempt.Id) is null;
+    }
+
+    // After a failover, a node that was waiting for its turn looks absent until it reports.
+    private static bool MayStillReport(PlanningContext context, OpenAttempt attempt) =>
+        context.IsAwaitingExecutorReports
+        || (
+            attempt.StartAt < context.SchedulerActiveSince
+            && context.Now < context.SchedulerActiveSince + context.DefaultNodeWaitTimeout
+        )
+        || (context.AreReportsMissing && context.Now < context.SchedulerActiveSince + ReconnectionPeriod);
+
+    private static DateTimeOffset GetDeadline(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        OpenAttempt attempt,
+        bool hasNoNode
+    )
+    {
+        var target = job.Definition.EffectiveTarget;
+        var from = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
+        var wait = target.Wait ?? GetMisfireAllowance(job.Definition, open);
+        if (hasNoNode)
+            return context.GetNodeWaitStart(target, from) + (wait ?? context.DefaultNodeWaitTimeout);
+        if (attempt.Id.Number == 1)
+            return from + (wait ?? TimeSpan.Zero);
+        return context.GetNodeWaitStart(target with { AllowedNodes = [attempt.Id.Node] }, from)
+            + (wait ?? context.DefaultNodeWaitTimeout);
+    }
+
+    private static TimeSpan? GetMisfireAllowance(JobDefinition job, OpenExecution open)
+    {
+        if (!job.Target.Independent || !open.IsScheduled)
+            return null;
+        return job.Misfire.Policy == CatchUp.Skip ? MisfirePolicy.MisfireThreshold : job.Misfire.Window;
+    }
+
+    // The wait for one node must not cost the other nodes their next run.
+    private static bool HoldsBackLaterRuns(JobState job, OpenExecution open, DateTimeOffset now) =>
+        job.Definition is not ({ Target.Independent: true } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
+        && open.Attempts.PlacedCount == 0
+        && (Planning.HasRunToPlan(job, now) || job.Open.Any(other => other.Id != open.Id && other.Due <= now));
+
+    // Later due times replace this one if the misfire policy runs only one, or if too many wait for the node.
+    private static bool IsSuperseded(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)
+    {
+        var runsOnlyLatest =
+            open.IsScheduled && job.Definition is { Target.Independent: true, Misfire.Policy: not CatchUp.All };
+        var max = runsOnlyLatest ? 1 : NodeGroups.GetMaxBacklog(open);
+        return job.Open.Length > max && job.Open.Count(IsLaterAndDue) >= max;
+
+        bool IsLaterAndDue(OpenExecution other) =>
+            other.Due > open.Due
+            && (other.IsScheduled || !runsOnlyLatest)
+            && other.FindAttempt(new(other.Id, attempt.Id.Node, 1))?.StartAt <= now;
+    }
+}

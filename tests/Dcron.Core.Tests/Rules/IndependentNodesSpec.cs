@@ -1,0 +1,113 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using static Dcron.Core.Tests.Rules.GroupStory;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class IndependentNodesSpec
+{
+    private static readonly JobDefinition Job = OnAll with { Target = OnAll.Target with { Independent = true } };
+
+    [Theory]
+    [InlineData(OverlapPolicy.Skip, "", "c120")]
+    [InlineData(OverlapPolicy.Queue, "c120", "")]
+    [InlineData(OverlapPolicy.Replace, "c120", "")]
+    public void A_hung_node_delays_only_itself(OverlapPolicy overlap, string armedAfterwards, string skipped)
+    {
+        var story = Start(Job with { Overlap = overlap });
+        story.At(60).End("ab");
+        Assert.Equal("c60 a120 b120", story.At(105).Plan().Armed());
+
+        story.At(120).End("ab");
+        story.At(125).End("c");
+
+        Assert.Equal((armedAfterwards, skipped), (story.Armed(), story.Skipped("overlap")));
+        Assert.Equal(
+            overlap == OverlapPolicy.Replace ? ["c"] : [],
+            story.Events.OfType<JobEvent.ExecutionKilled>().Select(e => e.Node)
+        );
+    }
+
+    [Fact]
+    public void A_node_that_finishes_just_in_time_is_not_skipped()
+    {
+        var story = Start(Job with { Overlap = OverlapPolicy.Skip });
+        story.At(60).End("ab");
+        story.At(119).End("c");
+
+        Assert.Equal("a120 b120 c120", story.Armed());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_backlog_of_a_hung_or_absent_node_is_bounded(bool isAbsent)
+    {
+        var story = Start(Job with { Overlap = OverlapPolicy.Queue, Misfire = new(CatchUp.All, TimeSpan.FromDays(1)) });
+        if (isAbsent)
+            story.RemoveNode("c");
+        for (var t = 1; t <= 110; t++)
+            story.At(60 * t).End("ab");
+
+        Assert.InRange(story.Plan().Job.Open.Length, 100, 101);
+        Assert.Equal(220, story.Job.Counters.Succeeded);
+    }
+
+    [Theory]
+    [InlineData(CatchUp.Skip, "", "c600 c1200")]
+    [InlineData(CatchUp.Latest, "c1200", "c600")]
+    [InlineData(CatchUp.All, "c600 c1200", "")]
+    public void A_returning_node_follows_the_misfire_policy(CatchUp policy, string armed, string skipped)
+    {
+        var story = Start(
+            Job with
+            {
+                Schedule = Story.Definition("@every 10m").Schedule,
+                Misfire = new(policy, TimeSpan.FromHours(1)),
+            }
+        );
+        story.RemoveNode("c");
+        for (var t = 600; t <= 1500; t += 100)
+            story.At(t).End("ab");
+        story.Return("c");
+
+        Assert.Equal((armed, skipped), (story.Armed(), story.Skipped("absent")));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_failing_node_is_paused_alone_until_a_resume_or_a_successful_manual_run(bool resumes)
+    {
+        var story = Start(Job with { PauseAfterFailures = 2, Retry = OneRetry });
+        for (var t = 60; t <= 180; t += 60)
+        {
+            story.At(t).End("ab");
+            story.End("c", Outcome.Failed);
+            story.At(t + 20).End("c", Outcome.Failed);
+        }
+
+        Assert.Equal(("c180", null), (story.Skipped("pauseAfterFailures"), story.Job.Pause));
+        if (resumes)
+            story.Resume();
+        else
+            story.RunOn("c");
+        story.End("c");
+
+        Assert.Equal("a240 b240 c240", story.At(230).Plan().Armed());
+    }
+
+    [Fact]
+    public void A_manual_run_goes_ahead_of_armed_runs_and_skips_only_busy_nodes()
+    {
+        var story = Start(Job with { Overlap = OverlapPolicy.Skip });
+        story.At(60).End("ab");
+        story.At(110).Plan().Run("m1");
+        story.DisarmAll();
+
+        Assert.Equal(("c60 a110 b110", "c110"), (story.Armed(), story.Skipped("overlap")));
+    }
+}

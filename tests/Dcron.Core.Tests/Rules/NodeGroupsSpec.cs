@@ -1,0 +1,197 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using static Dcron.Core.Tests.Rules.GroupStory;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class NodeGroupsSpec
+{
+    private static readonly JobDefinition Waiting = OnAll with
+    {
+        Target = OnAll.Target with { Wait = TimeSpan.FromSeconds(90) },
+    };
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_retry_stays_with_its_node_across_a_restart(bool otherNode)
+    {
+        var story = Start(OnAll with { Retry = OneRetry with { OtherNode = otherNode } });
+        story.At(60).End("ab");
+        story.End("c", Outcome.Failed);
+        Assert.Equal("c60", story.Armed());
+
+        story.At(62).RemoveNode("c");
+        Assert.Equal("", story.At(70).Plan().Armed());
+        story.Return("c");
+
+        Assert.Equal([story.FirstAttempt(60, "c") with { Number = 2 }], story.ArmedAttempts());
+    }
+
+    [Fact]
+    public void A_lost_attempt_stays_lost_if_its_node_does_not_return_for_the_rerun()
+    {
+        var story = Start(OnAll with { OnLost = OnLost.Rerun });
+        story.At(60).End("ab");
+        story.RemoveNode("c");
+
+        Assert.Equal("", story.At(65).Plan().Armed());
+        Assert.Equal(Outcome.Lost, story.At(71).Plan().EndedExecutions.Single().Outcome);
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(50)]
+    public void An_absent_node_is_named_and_does_not_change_the_outcome(int leavesAt)
+    {
+        var story = Start(OnAll);
+        story.At(leavesAt).Plan().RemoveNode("c");
+        Assert.Equal("", story.At(59).Plan().Skipped());
+
+        story.At(60).End("ab");
+
+        Assert.Equal("c60", story.Skipped("absent"));
+        Assert.Equal(Outcome.Succeeded, story.EndedExecutions.Single().Outcome);
+    }
+
+    [Theory]
+    [InlineData(55, "c60 c120", "")]
+    [InlineData(149, "c60 c120", "")]
+    [InlineData(150, "c120", "c60")]
+    public void An_absent_node_catches_up_within_the_wait(int returnsAt, string armed, string skipped)
+    {
+        var story = Start(Waiting);
+        story.RemoveNode("c");
+        for (var t = 1; t < 160; t++)
+        {
+            story.At(t).End("ab");
+            if (t == returnsAt)
+                story.Return("c");
+        }
+
+        Assert.Equal((armed, skipped), (story.Armed(), story.Skipped("absent")));
+    }
+
+    [Theory]
+    [InlineData(OverlapPolicy.Skip, 0)]
+    [InlineData(OverlapPolicy.Queue, 0)]
+    [InlineData(OverlapPolicy.Replace, 0)]
+    [InlineData(OverlapPolicy.Allow, 1)]
+    public void The_wait_for_one_node_does_not_cost_the_others_their_next_run(OverlapPolicy overlap, int failures)
+    {
+        var story = Start(Waiting with { Overlap = overlap, PauseAfterFailures = failures });
+        story.RemoveNode("c");
+        story.At(60).End("ab");
+
+        Assert.Equal("", story.At(119).Plan().Skipped());
+        Assert.Equal(("a120 b120", "c60"), (story.At(120).Plan().Armed(), story.Skipped("absent")));
+    }
+
+    [Fact]
+    public void A_retired_node_is_not_awaited()
+    {
+        var story = Start(Waiting);
+        story.RemoveNode("c");
+        story.At(60).End("ab");
+        story.Expected.RemoveAt(2);
+
+        Assert.Equal("c60", story.At(61).Plan().Skipped("retired"));
+    }
+
+    [Fact]
+    public void Runs_on_a_new_node_that_replaces_the_whole_group()
+    {
+        var story = Start(OnAll, nodeCount: 1);
+        story.At(50).Plan().RemoveNode("a");
+        story.At(65).Plan().Return("b");
+
+        Assert.Equal("b60", story.Armed());
+    }
+
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData(null, true)]
+    [InlineData(40, false)]
+    public void A_limit_rolls_through_all_nodes_however_long_it_takes(int? nodes, bool independent)
+    {
+        var job = Story.Definition("@every 24h") with
+        {
+            Target = Target.AnyOneNode with { Nodes = nodes, Independent = independent },
+            Overlap = OverlapPolicy.Skip,
+        };
+        var story = Start(job, limit: 2, nodeCount: 40);
+        story.Now = story.Job.NextDue!.Value;
+        var ran = new HashSet<string>();
+        for (var left = 40; left > 0; left--)
+        {
+            var armed = story.Plan().GrantSlots().ArmedAttempts();
+            Assert.Equal(Math.Min(left, 2), armed.Count);
+            Assert.True(ran.Add(armed[0].Node));
+            story.Now += TimeSpan.FromMinutes(10);
+            story.Finish(armed[0], Outcome.Succeeded);
+        }
+
+        Assert.Equal(Outcome.Succeeded, story.EndedExecutions.Single().Outcome);
+    }
+
+    [Fact]
+    public void A_node_keeps_its_turn_through_a_restart_and_a_failover()
+    {
+        var story = Start(OnAll, limit: 1);
+        story.At(60).Plan().GrantSlots().RemoveNode("b");
+        story.At(80).Plan().ActiveSince = story.Now;
+        story.Nodes.RemoveAll(node => node.Name == "c");
+        story.At(85).End("a");
+        story.Return("c");
+        story.Return("b");
+
+        Assert.Equal(("b60", ""), (story.GrantSlots().Armed(), story.Skipped()));
+    }
+
+    [Fact]
+    public void A_pause_during_a_rolling_run_names_the_nodes_that_did_not_run()
+    {
+        var story = Start(OnAll, limit: 1);
+        story.At(60).Plan().GrantSlots().End("a");
+        story.Pause();
+
+        Assert.Equal("b60 c60", story.Skipped("the job was paused"));
+    }
+
+    [Fact]
+    public void A_manual_run_uses_only_the_named_nodes()
+    {
+        var story = Start(OnAll);
+        story.RemoveNode("c");
+        story.RunOn("b", "c");
+
+        Assert.Equal(("b0", "c0"), (story.Plan().Armed(), story.Skipped("absent")));
+        Assert.Contains("idempotency key", Assert.IsType<JobReply.Refused>(story.RunOn("a")).Reason);
+    }
+
+    [Theory]
+    [InlineData(null, "a x", "cannot run on x")]
+    [InlineData(null, "c", "no named node is connected")]
+    [InlineData(1, "a b", "target.nodes is 1")]
+    public void Refuses_nodes_that_cannot_run_the_job(int? count, string names, string reason)
+    {
+        var story = Start(OnAll with { Target = OnAll.Target with { Nodes = count } });
+        story.RemoveNode("c");
+
+        Assert.Contains(reason, Assert.IsType<JobReply.Refused>(story.RunOn(names.Split(' '))).Reason);
+    }
+
+    [Fact]
+    public void A_run_on_a_named_node_does_not_overlap_the_run_that_is_armed_elsewhere()
+    {
+        var story = Start(Story.Definition("@every 60s") with { Overlap = OverlapPolicy.Skip });
+        var other = story.At(50).Plan().Armed() == "a60" ? "b" : "a";
+        story.RunOn(other);
+        story.DisarmAll();
+
+        Assert.Equal($"{other}50 {other}60", story.Armed());
+    }
+}
