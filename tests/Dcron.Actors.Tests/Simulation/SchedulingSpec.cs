@@ -110,6 +110,37 @@ public sealed class SchedulingSpec
                         }, Jitter = TimeSpan.FromSeconds(3), JitterPerNode = variant % 7 != 3 })
         );
 
+    /// <summary>In these scenarios, job edits change the wait, the limits and whether the nodes are
+    /// independent.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Keeps_the_guarantees_on_each_node_of_a_group(bool adopts)
+    {
+        var absences = new ConcurrentBag<int>();
+        RunMany(adopts ? AdoptionScenarios : Scenarios, 100, scenario =>
+            absences.Add(
+                Run(scenario, dependents: false, OnAllNodes, adopts ? ReturnGraces : [])
+                    .Groups.CheckEveryNodeHasResult()
+            )
+        );
+        Assert.True(absences.Sum() >= TestDepth.Scale(100), $"Too few cases: {absences.Sum()} absences.");
+
+        static JobDefinition OnAllNodes(string name, int variant) =>
+            Definition(name, variant) with
+            {
+                Target = Target.AnyOneNode with
+                {
+                    Nodes = null,
+                    Independent = variant % 7 > 2,
+                    Wait = variant % 11 > 7 ? TimeSpan.FromSeconds(15) : null,
+                },
+                Labels = Labels(name, variant % 13 == 5 ? 8 : variant),
+                PauseAfterFailures = variant % 13 > 10 ? 2 : 0,
+                JitterPerNode = variant == 10,
+            };
+    }
+
     /// <summary>In these scenarios, job edits add, change and remove cooldowns.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_cooldowns()
@@ -294,7 +325,11 @@ public sealed class SchedulingSpec
                 world.RerunExecution(job, step.Selector);
                 break;
             case 17:
-                world.RunManually(job, force: step.Selector % 6 == 0);
+                world.RunManually(
+                    job,
+                    force: step.Selector % 6 == 0,
+                    step.Deliveries % 3 == 0 ? [$"n{step.Selector / 6 % 3}"] : []
+                );
                 break;
             case 18 or 19 or 20:
                 world.DecideRound();

@@ -149,8 +149,14 @@ internal sealed class World
         );
     }
 
-    public void RunManually(JobId job, bool force) =>
-        SendCommand(new JobCommand.Run(job, $"m{++manualRunCount}") { Force = force });
+    public void RunManually(JobId job, bool force, params string[] nodes) =>
+        SendCommand(
+            new JobCommand.Run(job, $"m{++manualRunCount}")
+            {
+                Force = force,
+                Overrides = RunOverrides.None with { Nodes = [.. nodes] },
+            }
+        );
 
     /// <summary>Reruns one of the job's recently ended executions.</summary>
     public void RerunExecution(JobId job, int selector)
@@ -352,6 +358,7 @@ internal sealed class World
     public void DrainOrUndrain(int selector)
     {
         var name = $"n{selector % 3}";
+        Guarantees.Groups.RecordDrain(name);
         drains = drains.Find(name) is null ? drains.With(new Drain(name, "", "", Now)) : drains.Without(name);
         scheduler.Tell(drains);
     }

@@ -69,10 +69,10 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
             start.ProcessCreatedAt - evidence.StartTimes.GetValueOrDefault((start.Job, start.Due), start.Due)
         ).TotalMilliseconds;
 
-    // Excludes starts that may wait for a slot, a previous run or a resume, and those whose jittered start time is
-    // unknown.
+    // Excludes starts that may wait for a slot, their node, a previous run or a resume, and those whose jittered start
+    // time is unknown.
     private static bool IsMeasurable(Evidence evidence, LedgerLine start) =>
-        evidence.Jobs[start.Job] is { Pool: null, Overlap: not "queue" } job
+        evidence.Jobs[start.Job] is { Pool: null, HasIndependentNodes: false, Overlap: not "queue" } job
         && (job.Jitter == TimeSpan.Zero || evidence.StartTimes.ContainsKey((start.Job, start.Due)))
         && !WasPaused(evidence.Calls.Where(call => call.ChangesJobState && call.AppliesTo(job)), start);
 

@@ -15,7 +15,9 @@ internal static class OverlapRules
     {
         var mayBeForced = MayBeForced(file);
         foreach (
-            var starts in file.Starts.Where(l => file.GetJob(l).ForbidsOverlap && !mayBeForced(l)).GroupBy(l => l.Job)
+            var starts in file
+                .Starts.Where(l => file.GetJob(l).ForbidsOverlap && !mayBeForced(l))
+                .GroupBy(l => (l.Job, file.GetJob(l).HasIndependentNodes ? l.Node : ""))
         )
         {
             var running = starts

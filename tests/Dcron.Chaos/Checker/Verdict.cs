@@ -11,6 +11,8 @@ internal static class Verdict
     [
         LaunchRules.StartedTwice,
         LaunchRules.TooEarly,
+        GroupRules.RepeatedWithoutOwnFailure,
+        GroupRules.NodeNotAccountedFor,
         OverlapRules.Overlapped,
         OverlapRules.SkippedInsteadOfQueued,
         OverlapRules.NotEnded,

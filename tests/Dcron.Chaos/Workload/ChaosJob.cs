@@ -38,6 +38,9 @@ internal sealed record ChaosJob
     /// <summary>The number of nodes to run on, or null for all nodes.</summary>
     public int? Nodes { get; init; } = 1;
 
+    /// <summary>Whether the overlap and misfire policies apply to each node separately.</summary>
+    public bool HasIndependentNodes { get; init; }
+
     public string? Zone { get; init; }
 
     /// <summary>The only node that the job may run on.</summary>
@@ -107,6 +110,7 @@ internal sealed record ChaosJob
                 tags = BuildTags(),
                 nodes = Nodes is { } count ? (object)count : "all",
                 place = Placement,
+                independent = HasIndependentNodes ? true : (bool?)null,
                 wait = WaitForNode is { } wait ? FormatSeconds(wait) : null,
             },
             overlap = Overlap,

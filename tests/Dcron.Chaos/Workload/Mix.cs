@@ -19,6 +19,8 @@ internal static class Mix
         (5, SingleJob(Rerunning)),
         (5, SingleJob(OnTwoNodes)),
         (3, SingleJob(OnAllNodes)),
+        (2, SingleJob(OnIndependentNodes)),
+        (1, SingleJob(Rolling)),
         (4, SingleJob(InOneZone)),
         (3, SingleJob(TimingOut)),
         (6, SingleJob(LongRunning)),
@@ -152,6 +154,24 @@ internal static class Mix
             Nodes = null,
             Attempts = random.Next(1, 3),
             ExitBehavior = random.Next(2) == 0 ? ExitBehavior.FailsFirst : ExitBehavior.Succeeds,
+        };
+
+    private static ChaosJob OnIndependentNodes(Random random) =>
+        OnAllNodes(random) with
+        {
+            Name = "independent",
+            HasIndependentNodes = true,
+            Overlap = random.Next(2) == 0 ? "skip" : "queue",
+            WorkDuration = RandomShortDuration(random),
+        };
+
+    private static ChaosJob Rolling(Random random) =>
+        OnAllNodes(random) with
+        {
+            Name = "rolling",
+            Pool = Pool.Narrow,
+            Priority = 2,
+            Overlap = "skip",
         };
 
     private static ChaosJob InOneZone(Random random) =>

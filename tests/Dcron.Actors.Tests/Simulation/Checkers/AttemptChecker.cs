@@ -46,23 +46,24 @@ internal sealed class AttemptChecker(JournalReader journal)
 
     public void CheckKills()
     {
-        var killed = new HashSet<ExecutionId>();
+        var killed = new HashSet<(ExecutionId, string Node)>();
+        bool IsKilled(ExecutionId id, string node) => killed.Contains((id, "")) || killed.Contains((id, node));
         foreach (var e in journal.Events)
         {
             switch (e)
             {
                 case JobEvent.ExecutionKilled x:
-                    killed.Add(x.Execution);
+                    killed.Add((x.Execution, x.Node));
                     break;
                 case JobEvent.AttemptPlanned x:
                     Require(
-                        !killed.Contains(x.Execution),
+                        !IsKilled(x.Execution, x.Attempt.Node),
                         $"{x.Execution} was killed and is tried again:\n{journal.DescribeEvents(x.Execution)}"
                     );
                     break;
                 case JobEvent.AttemptMoved { Replacement: not null } x:
                     Require(
-                        !killed.Contains(x.OriginalAttempt.Execution),
+                        !IsKilled(x.OriginalAttempt.Execution, x.OriginalAttempt.Node),
                         $"{x.OriginalAttempt} was killed and moves on:\n{journal.DescribeEvents(x.OriginalAttempt.Execution)}"
                     );
                     break;

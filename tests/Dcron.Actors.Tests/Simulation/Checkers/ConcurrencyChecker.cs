@@ -58,7 +58,8 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
             .ToList();
         if (others.Count > 0 && ForbidsOverlap(attempt) && !IsForced(id.Execution))
         {
-            foreach (var other in others)
+            var isPerNode = journal.GetDefinitionsSincePlanning(id.Execution).Any(d => d.Target.Independent);
+            foreach (var other in others.Where(other => !isPerNode || other.Node == id.Node))
                 Require(
                     IsForced(other.Execution) || (!adoption.IsFenced(other) && journal.HasFinished(other)),
                     $"{id} started at {now:O} while {other} ran, and the job forbids overlap:\n{journal.DescribeEvents(id.Execution)}\nand\n{journal.DescribeEvents(other.Execution)}"
@@ -67,8 +68,7 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
     }
 
     // The limit applies only if the job has been in the pool since the execution was planned; earlier executions and
-    // their retries stay unlimited. Multi-node jobs are exempt, because one that needs more slots than exist takes all
-    // of them and still runs.
+    // their retries stay unlimited.
     private bool IsInPool(ArmedAttempt attempt)
     {
         var events = journal.Events.Where(e => e.Job == attempt.Id.Execution.Job).ToList();
@@ -77,9 +77,7 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
         );
         var lastPutBeforePlan = events.FindLastIndex(planned, e => e is JobEvent.Put);
         var definitions = events.Skip(lastPutBeforePlan).OfType<JobEvent.Put>().Select(put => put.Definition);
-        return definitions.All(definition =>
-            SimulatedScheduler.Pool.IsSetOn(definition) && definition.Target.Nodes == 1
-        );
+        return definitions.All(definition => SimulatedScheduler.Pool.IsSetOn(definition));
     }
 
     private bool AreInPool(params JobId[] jobs) =>

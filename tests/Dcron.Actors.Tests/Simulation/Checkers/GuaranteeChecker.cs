@@ -22,6 +22,7 @@ internal sealed class GuaranteeChecker
         Adoption = new AdoptionChecker(Journal);
         Concurrency = new ConcurrencyChecker(Journal, Adoption);
         Shutdowns = new ShutdownChecker(Journal);
+        Groups = new GroupChecker(Journal);
     }
 
     public JournalReader Journal { get; }
@@ -30,6 +31,8 @@ internal sealed class GuaranteeChecker
     public AdoptionChecker Adoption { get; }
     public ConcurrencyChecker Concurrency { get; }
     public ShutdownChecker Shutdowns { get; }
+
+    public GroupChecker Groups { get; }
 
     public bool FoundDroppedStart { get; set; }
 
@@ -49,6 +52,7 @@ internal sealed class GuaranteeChecker
         // The calendar check exempts executions that have started, so it must run before the start is recorded.
         Calendars.CheckStart(attempt);
         attempts.CheckAndRecordStart(attempt.Id, node);
+        Groups.CheckStart(attempt.Id);
         Concurrency.CheckAndRecordStart(attempt, now);
     }
 
