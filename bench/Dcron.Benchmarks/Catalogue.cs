@@ -165,6 +165,27 @@ internal static class Catalogue
             IsExcludedFromAll: true
         ),
         new(
+            "fleet",
+            "1,000 simulated executors with TLS, crontabs, replacements and a failover: bytes, CPU, memory, due times",
+            "--nodes --seconds --settle",
+            s => s.GetNodeCounts(20, 1000).Select(nodes => new Fleet(nodes, s.GetTiming(60, 900))),
+            IsExcludedFromAll: true
+        ),
+        new(
+            "fleet-history",
+            "50 runs on 1,000 simulated executors: job history, run report and job page",
+            "--nodes",
+            s => s.GetNodeCounts(20, 1000).Select(nodes => new FleetHistory(nodes, s.IsShortRun ? 3 : 50)),
+            IsExcludedFromAll: true
+        ),
+        new(
+            "fleet-retries",
+            "5,000 simulated executors that all fail and retry once, beside all succeeding: CPU",
+            "--nodes --seconds --settle",
+            s => s.GetNodeCounts(20, 5000).Select(nodes => new FleetRetries(nodes, s.GetTiming(15, 8))),
+            IsExcludedFromAll: true
+        ),
+        new(
             "pages",
             "the web UI with 100,000 jobs, and 50 pages open at once",
             TimedScenarioOptions,

@@ -84,14 +84,14 @@ internal sealed class NodeUnderTest : IAsyncDisposable
         );
         if (!words.Any(word => Token.TryParse(word, out token, out _)))
             throw new BenchException("dcrond init printed no token");
-        Http.BaseAddress = Endpoint;
-        Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token!.Text);
+        UseToken(token!);
     }
 
-    /// <summary>Joins the node to a cluster as an executor, before its first start.</summary>
-    public async Task JoinAsync(NodeUnderTest first, IReadOnlyList<string> extraSettings)
+    /// <summary>Joins the node to a cluster before its first start, and shares the administrator's token.</summary>
+    public async Task JoinAsync(NodeUnderTest first, IReadOnlyList<string> extraSettings, string roles = "executor")
     {
-        var line = await first.RunProgramAsync("dcron.dll", ["node", "invite", "--roles", "executor"]);
+        UseToken(first.token!);
+        var line = await first.RunProgramAsync("dcron.dll", ["node", "invite", "--roles", roles]);
         await RunProgramAsync(
             "dcrond.dll",
             [.. line.SkipWhile(word => word != "dcrond").Skip(1).Take(3), .. BuildSetArguments(extraSettings)]
@@ -169,6 +169,20 @@ internal sealed class NodeUnderTest : IAsyncDisposable
         throw new BenchException($"after {within.TotalSeconds:0} s still not: {what}");
     }
 
+    /// <summary>Runs the CLI under script(1), because it prints other views to a pipe.</summary>
+    public Task RunOnTerminalAsync(string arguments)
+    {
+        var command = $"dotnet '{Build.FindProgram("dcron.dll")}' {arguments}";
+        var start = new ProcessStartInfo("script", ["--quiet", "--return", "--command", command, "/dev/null"])
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        return RunToEndAsync(start, $"dcron {arguments}");
+    }
+
     /// <summary>Starts a program, with its output redirected.</summary>
     public Process Launch(string program, IEnumerable<string> arguments) =>
         Process.Start(CreateStartInfo(program, arguments))!;
@@ -209,14 +223,23 @@ internal sealed class NodeUnderTest : IAsyncDisposable
         Directory.Delete(directory, recursive: true);
     }
 
+    private void UseToken(Token administrator)
+    {
+        token = administrator;
+        Http.BaseAddress = Endpoint;
+        Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", administrator.Text);
+    }
+
     private bool IsClusterCertificate(X509Certificate? certificate) =>
         certificate is X509Certificate2 own
         && CertificateChains.ValidateByFingerprint(own, token!.Fingerprint!, [], now: null) is null;
 
     // Returns the words that the program prints. The environment isolates it from the user's own contexts and cluster.
-    private async Task<string[]> RunProgramAsync(string program, string[] arguments)
+    private Task<string[]> RunProgramAsync(string program, string[] arguments) =>
+        RunToEndAsync(CreateStartInfo(program, arguments), $"{program} {arguments[0]}");
+
+    private async Task<string[]> RunToEndAsync(ProcessStartInfo start, string name)
     {
-        var start = CreateStartInfo(program, arguments);
         start.Environment["XDG_CONFIG_HOME"] = directory;
         start.Environment["DCRON_ENDPOINT"] = $"{Endpoint}";
         start.Environment["DCRON_TOKEN"] = token?.Text;
@@ -225,7 +248,7 @@ internal sealed class NodeUnderTest : IAsyncDisposable
         await run.WaitForExitAsync();
         return run.ExitCode == 0
             ? output[0].Split(' ', '\n')
-            : throw new BenchException($"{program} {arguments[0]} ended with {run.ExitCode}: {output[1]}");
+            : throw new BenchException($"{name} ended with {run.ExitCode}: {output[output[1].Length > 0 ? 1 : 0]}");
     }
 
     private ProcessStartInfo CreateStartInfo(string program, IEnumerable<string> arguments) =>

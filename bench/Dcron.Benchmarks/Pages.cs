@@ -31,6 +31,15 @@ internal sealed class Pages(int jobCount, int runningJobCount, int openPageCount
     public override string Title =>
         $"pages: the web UI with {jobCount:#,0} jobs and {runningJobCount:#,0} running, and {openPageCount} pages open at once";
 
+    public static Task<IBrowser> LaunchBrowserAsync(IPlaywright playwright) =>
+        playwright.Chromium.LaunchAsync(
+            new BrowserTypeLaunchOptions
+            {
+                ExecutablePath = "/usr/bin/chromium",
+                Args = ["--disable-background-networking", "--disable-component-update", "--disable-sync"],
+            }
+        );
+
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync([$"dcron.executor.max-running={runningJobCount + (10 * JobsPerSecond)}"]);
@@ -44,13 +53,7 @@ internal sealed class Pages(int jobCount, int runningJobCount, int openPageCount
         await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.CreateNoopJobJson("* * * * * *")));
 
         using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(
-            new BrowserTypeLaunchOptions
-            {
-                ExecutablePath = "/usr/bin/chromium",
-                Args = ["--disable-background-networking", "--disable-component-update", "--disable-sync"],
-            }
-        );
+        await using var browser = await LaunchBrowserAsync(playwright);
         await MeasurePageAsync(report, browser, node.Endpoint, "", "now", "main h1");
         var page = await MeasurePageAsync(report, browser, node.Endpoint, "jobs", "jobs", "table.rows tbody tr.job a");
         await MeasureSearchAsync(report, page);

@@ -1,7 +1,7 @@
 using Dcron.Benchmarks;
 
-if (args is [SimulatedExecutors.ChildProcessCommand, var first, var count, .. var set])
-    return SimulatedExecutors.RunChildProcess(int.Parse(first), int.Parse(count), set);
+if (args is [SimulatorProcess.Command, .. var set])
+    return await SimulatorProcess.RunAsync(set);
 
 var options = BenchOptions.Parse(args);
 if (options.ExitCode is { } ended)

@@ -21,7 +21,13 @@ internal abstract class Scenario
             await RunAsync(node, report);
         }
         catch (Exception e)
-            when (e is BenchException or HttpRequestException or OperationCanceledException or IOException)
+            when (e
+                    is BenchException
+                        or HttpRequestException
+                        or OperationCanceledException
+                        or IOException
+                        or TimeoutException
+            )
         {
             report.Failure = e.Message;
         }

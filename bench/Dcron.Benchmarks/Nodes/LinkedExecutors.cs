@@ -30,7 +30,8 @@ internal sealed class LinkedExecutors(int executorCount, int jobCount, Timing ti
             // Start one process at a time, or the executors that have already joined would get no CPU.
             foreach (var some in Enumerable.Range(0, executorCount).Chunk(ExecutorsPerProcess))
             {
-                crowds.Add(new SimulatedExecutors(node, some[0], some.Length));
+                crowds.Add(new SimulatedExecutors(node));
+                await crowds[^1].StartAsync(some[0], some.Length);
                 await crowds[^1].WaitForAllHellosAsync();
             }
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Three nodes with the scheduler and api roles on one PostgreSQL. The scenario's own node is the youngest, so
+/// <summary>Three nodes with the scheduler and api roles on one store. The scenario's own node is the youngest, so
 /// it survives the failover.</summary>
 internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
 {
@@ -19,12 +19,17 @@ internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
 
     public IReadOnlyList<NodeUnderTest> AllNodes => [FirstNode, secondNode, apiNode];
 
-    public async Task StartAsync()
+    public async Task StartAsync(Store kind = Store.PostgreSQL, bool withTls = false)
     {
-        store = await StoreUnderTest.StartAsync(Store.PostgreSQL);
-        await FirstNode.StartAsync(GetSettings("first"));
-        await secondNode.StartAsync(GetSettings("second"));
-        await apiNode.StartAsync(GetSettings("third"));
+        store = await StoreUnderTest.StartAsync(kind);
+        foreach (var (node, name) in AllNodes.Zip(["first", "second", "third"]))
+        {
+            if (withTls && node == FirstNode)
+                await node.InitAsync(GetSettings(name));
+            else if (withTls)
+                await node.JoinAsync(FirstNode, GetSettings(name), "scheduler,api");
+            await node.StartAsync(GetSettings(name));
+        }
 
         string[] GetSettings(string name) =>
             [

@@ -1,26 +1,11 @@
-using System.Collections;
-using System.Collections.Concurrent;
 using System.Diagnostics;
-using Akka.Actor;
-using Akka.Configuration;
-using Dcron.Actors;
-using Dcron.Actors.Executor;
-using Dcron.Actors.Links.Uplinks;
-using Dcron.Actors.Remoting;
-using Dcron.Actors.Settings;
-using Dcron.Core.Links;
-using Dcron.Node.Configuration;
-using Dcron.Runners;
-using Dcron.Runners.Platform;
+using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Simulates many linked executors in one child process. Each has the real actors and its own connections, but
-/// no start ledger file and no port.</summary>
-internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecutorNumber, int executorCount)
-    : IDisposable
+/// <summary>Controls a <see cref="SimulatorProcess"/>, one command at a time.</summary>
+internal sealed class SimulatedExecutors(NodeUnderTest seedNode) : IDisposable
 {
-    public const string ChildProcessCommand = "as-crowd";
     public const int PoolCount = 10;
 
     private readonly Process process = Process.Start(
@@ -28,9 +13,7 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
             "dotnet",
             [
                 typeof(SimulatedExecutors).Assembly.Location,
-                ChildProcessCommand,
-                $"{firstExecutorNumber}",
-                $"{executorCount}",
+                SimulatorProcess.Command,
                 $"akka.cluster.seed-nodes={seedNode.Address}",
                 .. seedNode.Settings,
             ]
@@ -53,17 +36,27 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
 
     public int ProcessId => process.Id;
 
+    /// <summary>Obtains the certificate with which the executor will start.</summary>
+    public Task JoinAsync(int number, string invitation) =>
+        SendAsync("join", $"{number}", seedNode.Endpoint.Authority, invitation);
+
+    /// <summary>Executors that start from now on watch the file <c>crontab</c> in this directory.</summary>
+    public Task WatchCrontabAsync(string folder) => SendAsync("watch", folder);
+
+    public Task ScanCrontabsAsync() => SendAsync("scan");
+
+    public Task StartAsync(int first, int count) => SendAsync("start", $"{first}", $"{count}");
+
+    public Task StopAsync(int number) => SendAsync("stop", $"{number}");
+
     /// <summary>Waits until every executor has received a scheduler's hello message.</summary>
-    public async Task WaitForAllHellosAsync()
-    {
-        using var timeout = new CancellationTokenSource(Schedulers.WaitTimeout, TimeProvider.System);
-        var line = await process.StandardOutput.ReadLineAsync(timeout.Token);
-        if (line is not "")
-            throw new BenchException(line ?? "a crowd has ended");
-    }
+    public Task WaitForAllHellosAsync() => SendAsync("await-hellos");
 
     /// <summary>Discards the hello messages received so far, so that the next wait detects a new scheduler.</summary>
-    public Task ResetHellosAsync() => process.StandardInput.WriteLineAsync();
+    public Task ResetHellosAsync() => SendAsync("reset-hellos");
+
+    public async Task<SimulatedStart[]> ReadStartsAsync() =>
+        JsonSerializer.Deserialize<SimulatedStart[]>(await SendAsync("starts"))!;
 
     public void Dispose()
     {
@@ -72,73 +65,13 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode, int firstExecut
         process.Dispose();
     }
 
-    /// <summary>The child process's entry point. Returns when standard input closes.</summary>
-    public static int RunChildProcess(int first, int count, string[] set)
+    private async Task<string> SendAsync(params string[] words)
     {
-        var config = NodeConfig.Load(["executor.conf"], set, new Hashtable());
-        var system = ActorSystem.Create(
-            "dcron",
-            ConfigurationFactory
-                .ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }")
-                .WithFallback(config.Hocon)
-        );
-        var common = DcronSettings.FromConfig(config.Hocon) with { StartLedgerPath = null };
-        var greeted = new ConcurrentDictionary<int, bool>();
-        var missing = count;
-        var executorClock = new ThreadlessClock();
-        foreach (var number in Enumerable.Range(first, count))
-        {
-            var settings = common with { NodeName = $"worker-{number:00000}" };
-            var peers = new LinkedPeers();
-            var clock = TimeProvider.System;
-            var self = LinkHosting.CreateLinkedNodeIdentity(
-                settings,
-                config.Tags.Add("pool", $"p{number % PoolCount}").Add("rack", $"r{number / 40}")
-            );
-            // Reading /proc once a second for every executor would take a third of a core.
-            var runners = new RunnerSet(new NoopRunner()) { MeasureOpenFiles = _ => null };
-            var executor = system.ActorOf(
-                Props.Create(() =>
-                    new ExecutorActor(
-                        settings,
-                        self.Process,
-                        peers,
-                        runners,
-                        executorClock,
-                        new BootClock(),
-                        null,
-                        null
-                    )
-                )
-            );
-            var uplink = new UplinkDependencies(
-                executor,
-                peers,
-                () => RecordHello(number),
-                _ => Console.WriteLine($"{self.Name} was downed"),
-                _ => { }
-            );
-            system.ActorOf(
-                Props.Create<UplinkActor>(new ClusterContact(config.Seeds), new LinkCall(self, 0, 0), uplink, clock)
-            );
-        }
-
-        while (Console.ReadLine() is not null)
-        {
-            missing = count;
-            greeted.Clear();
-        }
-
-        return 0;
-
-        void RecordHello(int number)
-        {
-            if (greeted.TryAdd(number, true) && Interlocked.Decrement(ref missing) == 0)
-                Console.WriteLine();
-        }
+        using var timeout = new CancellationTokenSource(Schedulers.WaitTimeout, TimeProvider.System);
+        await process.StandardInput.WriteLineAsync(string.Join('\t', words));
+        var line = await process.StandardOutput.ReadLineAsync(timeout.Token) ?? "the process has ended";
+        return line.StartsWith(SimulatorProcess.SuccessPrefix, StringComparison.Ordinal)
+            ? line[SimulatorProcess.SuccessPrefix.Length..]
+            : throw new BenchException($"simulated executors, {words[0]}: {line}");
     }
-
-    /// <summary>With the system clock, each executor would have its own timer thread. Thousands of those starve the
-    /// scheduler nodes of CPU.</summary>
-    private sealed class ThreadlessClock : TimeProvider;
 }

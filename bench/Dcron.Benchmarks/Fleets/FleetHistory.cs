@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using Microsoft.Playwright;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>Times the views of a job that has run many times on every node.</summary>
+internal sealed class FleetHistory(int nodeCount, int runCount) : Scenario
+{
+    private const string Job = Fleet.AllNodesJob;
+    private const int SecondsBetweenRuns = 2;
+
+    public override string Title => $"fleet-history: {runCount} runs on {nodeCount:#,0} simulated executors";
+
+    protected override async Task RunAsync(NodeUnderTest node, Report report)
+    {
+        await using var schedulers = new Schedulers(node);
+        await schedulers.StartAsync(Store.Etcd, withTls: true);
+        using var fleet = new SimulatedFleet(node, watchesCrontab: false);
+        await fleet.StartAsync(nodeCount);
+        await schedulers.WaitForExecutorsUpAsync(nodeCount);
+
+        await Jobs.PutAsync(node, 1, _ =>
+            (Job, Fleet.CreateJobJson($"@every {SecondsBetweenRuns}s", SimulatedShell.FailsOnOnePercent))
+        );
+        await Task.Delay(TimeSpan.FromSeconds((runCount + 1) * SecondsBetweenRuns), TimeProvider.System);
+        (await node.Http.PostAsync($"api/jobs/{Job}/pause", null)).EnsureSuccessStatusCode();
+        await FleetRetries.WaitUntilIdleAsync(node, Job);
+        report.AddFigure("attempts", (await fleet.ReadStartsAsync()).Count, atLeast: runCount * nodeCount);
+
+        await MeasureAsync(report, "dcron job history", () => node.RunOnTerminalAsync($"job history {Job}"));
+        await MeasureAsync(report, "dcron report", () => node.RunOnTerminalAsync("report 1h"));
+        await MeasurePageAsync(node, report);
+    }
+
+    private static async Task MeasurePageAsync(NodeUnderTest node, Report report)
+    {
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await Pages.LaunchBrowserAsync(playwright);
+
+        // The browser does not know the cluster's own CA.
+        var page = await browser.NewPageAsync(new() { IgnoreHTTPSErrors = true });
+        await page.GotoAsync($"{node.Endpoint}sign-in?to=%2Fjobs");
+        await page.GetByLabel("API token").FillAsync(node.Http.DefaultRequestHeaders.Authorization!.Parameter!);
+        await page.Keyboard.PressAsync("Enter");
+        await page.WaitForSelectorAsync("table.rows tbody tr.job a");
+        await MeasureAsync(report, "job page with its runs", async () =>
+        {
+            await page.GotoAsync($"{node.Endpoint}jobs/{Job}");
+            await page.WaitForSelectorAsync(".w7 table a[href^='executions/']");
+        });
+    }
+
+    private static async Task MeasureAsync(Report report, string view, Func<Task> read)
+    {
+        List<double> seconds = [];
+        while (seconds.Count < 3)
+        {
+            var since = Stopwatch.StartNew();
+            await read();
+            seconds.Add(since.Elapsed.TotalSeconds);
+        }
+
+        report.AddFigure($"{view}: first", seconds[0], "s");
+        report.AddFigure($"{view}: median of three", seconds.Order().ElementAt(1), "s", below: 1);
+    }
+}
