@@ -7,6 +7,19 @@ namespace Dcron.Core.Rules;
 /// machine decide.</summary>
 public static class OnceLines
 {
+    /// <summary>The longest time for which a large group's change waits for further ones.</summary>
+    public static readonly TimeSpan MaxElectionDelay = TimeSpan.FromMinutes(5);
+
+    private const int MaxNodesForImmediateElection = 32;
+    private const int NodesPerChange = 8;
+
+    /// <summary>Whether enough nodes have changed since the last election. Waiting for a fixed share keeps the cost per
+    /// change constant, and leaves most of the elected nodes working.</summary>
+    /// <param name="workingNodes">The nodes that could run the line after the last election.</param>
+    public static bool NeedsElection(int changedNodes, int workingNodes) =>
+        changedNodes > 0
+        && (workingNodes <= MaxNodesForImmediateElection || changedNodes * NodesPerChange >= workingNodes);
+
     /// <param name="current">Null if the job does not exist yet.</param>
     /// <param name="holders">Each connected node's version of the line.</param>
     /// <param name="hasDeclared">Whether a node has reported its lines.</param>

@@ -3,21 +3,20 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Synchronizes the jobs of watched crontab lines with their nodes' reports.</summary>
 internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 {
-    // After this time, a missing job no longer proves that its line has not run since cron stopped.
-    private static readonly TimeSpan MaxCronSwapDuration = TimeSpan.FromMinutes(3);
-
     private static readonly TimeSpan DeclarationTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan AbsentNodeRetention = TimeSpan.FromDays(7);
 
     private readonly HashSet<Incarnation> nodesAskedToSync = [];
 
-    // The once lines that differ between nodes. The active variant depends on which nodes are up.
-    private readonly HashSet<JobId> conflictingOnceLines = [];
-
     // For each job, the time since which none of its nodes has been connected.
     private Dictionary<JobId, DateTimeOffset> nodesAbsentSinceByJob = [];
     private DateTimeOffset nextSweepAt;
+
+    /// <summary>Until then, a node that has not declared its lines in this term probably still has them.</summary>
+    public DateTimeOffset DeclarationDeadline => partition.ActiveSince + DeclarationTimeout;
+
+    private OnceLineElections Elections => field ??= new(partition, table, this);
 
     public void BeginRound() => nodesAskedToSync.Clear();
 
@@ -44,7 +43,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             var storable = declaration with { Lines = declaration.Lines.RemoveRange(heldBack) };
             if (!heldBack.IsEmpty && partition.Options.FormatGate!.AllMembersAccept(StoreFormat.V5))
                 return CrontabAnswerBuilder.CreateRejection(report); // Until the store's upgrade has finished.
-            RegisterDeclaredLines(new WatchingNode(node, storable, IsInPartition) { HeldBackLines = heldBack });
+            RegisterDeclaredLines(round, new WatchingNode(node, storable, IsInPartition) { HeldBackLines = heldBack });
         }
 
         if (table.FindNode(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation)
@@ -67,7 +66,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         || (partition.Jobs.Find(line.Name) is { } stored && JobFormats.FindRequirement(stored.Definition) == required)
         || gate.TryEnable(StoreFormat.V5);
 
-    private void RegisterDeclaredLines(WatchingNode node)
+    private void RegisterDeclaredLines(PartitionRound round, WatchingNode node)
     {
         // If exactly one node had this line so far, it may be leaving the line to an imported duplicate job. Make that
         // node synchronize, because the line is no longer on only one machine.
@@ -80,6 +79,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         }
 
         table.AddOrReplaceNode(node);
+        Elections.RecordNodeChange(node, round.Now);
     }
 
     private void Reconcile(PartitionRound round, WatchingNode node, CrontabReport report)
@@ -110,7 +110,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         {
             var line = node.LinesInPartition.GetValueOrDefault(id)?.Job;
             if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false })
-                ElectOnceLineVariant(round, id);
+                Elections.ElectIfDue(round, id);
             // An edit moves the job's cursor, so apply it only after all earlier results have arrived.
             if (!report.IsComplete || !IsPerNodeJobOf(name, id))
                 continue;
@@ -131,7 +131,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 
     // Returns the line's pause only if it was set on the job itself. The node reports drains and pause rules as pauses
     // too, but those are not copied: they apply to a new job anyway, and must end when the drain or rule ends.
-    private Pause? GetOwnPause(PartitionRound round, WatchingNode node, DeclaredLine line) =>
+    public Pause? GetOwnPause(PartitionRound round, WatchingNode node, DeclaredLine line) =>
         line.Pause switch
         {
             { Reason: CrontabAnswerBuilder.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
@@ -195,84 +195,38 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         if (table.GetJobsOfNode(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation))
             return;
         var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true);
-        table.AddOrReplaceNode(empty);
+        RegisterDeclaredLines(round, empty);
         var report = new CrontabReport(0, node.Incarnation, 0, 0, round.Now, LocalResults.None) { IsComplete = true };
         Reconcile(round, empty, report);
         table.RemoveNode(empty);
     }
 
-    public void RemoveDeclarationOfProcess(Incarnation gone)
+    public void RemoveDeclarationOfProcess(PartitionRound round, Incarnation gone)
     {
         if (table.FindNode(gone) is not { } node)
             return;
         table.RemoveNode(node);
-        foreach (var job in table.GetJobsOfNode(node.Node.Name))
+        Elections.RecordNodeChange(node, round.Now);
+
+        // The view of a once line lists all of its nodes, and stays the same while one of them remains.
+        foreach (var job in table.GetJobsOfNode(node.Node.Name).Where(id => table.GetNodesWithLine(id).Count == 0))
             partition.JobFeed.MarkChanged(job);
     }
 
-    private void ElectOnceLineVariant(PartitionRound round, JobId id)
+    public void HandleAvailabilityChanged(PartitionRound round, Incarnation process)
     {
-        var job = partition.Jobs.Find(id);
-        var holders = table.GetVariantsByNode(id);
-        conflictingOnceLines.Remove(id);
-        if (job is { Definition.Crontab: null })
-            return;
-        var current = job is { Deleted: false } ? job.Definition : null;
-        if (table.GetInactiveReason(current) is not null)
-            return;
-        bool IsUp(string node) => Targeting.FindNode(round.Context.Nodes, node) is not null;
-        var isAwaiting = IsAwaitingDeclarations(round.Now);
-        var elected = OnceLines.ChooseDefinitionByMajority(current, holders, table.HasDeclaredLines, IsUp, isAwaiting);
-        if (elected is null)
-        {
-            round.DeleteJob(id);
-            return;
-        }
-
-        if (current is null)
-            CreateOnceJob(round, elected);
-        else
-            round.SaveCrontabLineJob(elected, round.Now);
-        // Each node must report whether its variant is the active one.
-        if (current is not null && current.Crontab!.Digest != elected.Crontab!.Digest)
-            foreach (var node in holders.Keys)
-                RequestCrontabSync(table.FindNode(node));
-        if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest))
-            conflictingOnceLines.Add(id);
-    }
-
-    // Starts the job's schedule at the latest start time that its nodes report. A node whose clock is slightly ahead
-    // may already have run the next due time under the line's earlier name.
-    private void CreateOnceJob(PartitionRound round, JobDefinition onceLine)
-    {
-        var declared = table
-            .GetNodesWithLine(onceLine.Name)
-            .Select(node => (Node: node, Line: node.LinesInPartition[onceLine.Name]))
-            .ToList();
-        var catchesUp = declared.TrueForAll(one =>
-            one.Line.IsSinceCronStopped
-            && one.Line.Since <= round.Now
-            && round.Now - one.Line.Since < MaxCronSwapDuration
-        );
-        var since = declared
-            .Select(one => one.Line.Since)
-            .Where(at => at < round.Now + MisfirePolicy.MisfireThreshold)
-            .Append(catchesUp ? round.Now - MaxCronSwapDuration : round.Now)
-            .Max();
-        var pauses = declared.Select(one => GetOwnPause(round, one.Node, one.Line));
-        round.SaveCrontabLineJob(onceLine, since, pauses.FirstOrDefault(pause => pause is not null));
+        if (table.FindNode(process) is { } node)
+            Elections.RecordNodeChange(node, round.Now);
     }
 
     private bool IsPerNodeJobOf(string node, JobId id) =>
         partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
 
-    /// <summary>Re-elects the active variant of conflicting <c>once</c> lines, and moves the jobs of long-absent nodes
+    /// <summary>Re-elects the active variant of changed <c>once</c> lines, and moves the jobs of long-absent nodes
     /// to the trash. It runs after the <see cref="PartitionRound"/> has handled its messages.</summary>
     public void ReviewConflictsAndAbandonedJobs(PartitionRound round)
     {
-        if (conflictingOnceLines.Count > 0)
-            foreach (var id in conflictingOnceLines.ToList())
-                ElectOnceLineVariant(round, id);
+        Elections.ElectAllDue(round);
         if (!round.Now.HasReachedDeadline(nextSweepAt, SweepInterval))
             return;
         nextSweepAt = round.Now + SweepInterval;
@@ -332,6 +286,6 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             partition.Nodes.QueueOrder(node.Node.Incarnation, new Order.SyncCrontabs());
     }
 
-    private bool IsAwaitingDeclarations(DateTimeOffset now) =>
-        !now.HasReachedDeadline(partition.ActiveSince + DeclarationTimeout, DeclarationTimeout);
+    public bool IsAwaitingDeclarations(DateTimeOffset now) =>
+        !now.HasReachedDeadline(DeclarationDeadline, DeclarationTimeout);
 }

@@ -7,6 +7,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class CrontabTable(JobTable jobs)
 {
     private readonly Dictionary<string, WatchingNode> nodes = [];
+    private readonly Dictionary<Incarnation, WatchingNode> nodesByProcess = [];
     private readonly MultiMap<JobId, WatchingNode> nodesByOnceJob = new();
     private readonly MultiMap<LineKey, WatchingNode> nodesByLine = new();
     private readonly MultiMap<string, JobId> jobsByNode = new();
@@ -18,7 +19,7 @@ internal sealed class CrontabTable(JobTable jobs)
 
     public WatchingNode? FindNode(string node) => nodes.GetValueOrDefault(node);
 
-    public WatchingNode? FindNode(Incarnation on) => nodes.Values.FirstOrDefault(known => known.Node.Incarnation == on);
+    public WatchingNode? FindNode(Incarnation on) => nodesByProcess.GetValueOrDefault(on);
 
     public bool HasDeclaredLines(string node) => nodes.ContainsKey(node);
 
@@ -46,12 +47,14 @@ internal sealed class CrontabTable(JobTable jobs)
         if (FindNode(node.Node.Name) is { } earlier)
             RemoveNode(earlier);
         nodes[node.Node.Name] = node;
+        nodesByProcess[node.Node.Incarnation] = node;
         UpdateIndexEntries(node, isPresent: true);
     }
 
     public void RemoveNode(WatchingNode node)
     {
         nodes.Remove(node.Node.Name);
+        nodesByProcess.Remove(node.Node.Incarnation);
         UpdateIndexEntries(node, isPresent: false);
     }
 

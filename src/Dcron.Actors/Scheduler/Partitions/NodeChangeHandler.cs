@@ -196,7 +196,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
 
     public void HandleNodeGone(NodeGone gone)
     {
-        partition.CrontabReconciler.RemoveDeclarationOfProcess(gone.Process);
+        partition.CrontabReconciler.RemoveDeclarationOfProcess(round, gone.Process);
         // If the node has returned, its new process reports on these attempts.
         if (!partition.Nodes.HasSuccessor(gone.Process))
             ResolveAttemptsOfGoneNode(gone);
@@ -264,6 +264,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
     {
         if (partition.Nodes.GetNodeAvailability(on, round.Now) is { } standing)
             partition.Roster.RecordChange(standing);
+        partition.CrontabReconciler.HandleAvailabilityChanged(round, on);
     }
 
     public void ApplyRuleToJobsOnProcess(Incarnation on, Action<Decision> rule)
