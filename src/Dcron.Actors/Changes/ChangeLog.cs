@@ -1,3 +1,4 @@
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Microsoft.Extensions.Logging;
@@ -16,6 +17,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     public static readonly TimeSpan MaxWriteWait = TimeSpan.FromSeconds(2);
 
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(4);
     public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(10);
 
     private const int MaxUpdatesPerBatch = 1000;
@@ -118,13 +120,18 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
 
     private async Task SendAllAsync()
     {
+        var backoff = new ResendBackoff(RetryDelay, MaxRetryDelay, Random.Shared);
         while (BuildNextBatch() is var (batch, count))
         {
             if (!await TrySendAsync(batch))
             {
-                await Task.Delay(RetryDelay, clock);
+                var now = clock.Now();
+                backoff.RecordSend(now);
+                await Task.Delay(backoff.NextResendAt - now, clock);
                 continue;
             }
+
+            backoff.Clear();
 
             lock (gate)
             {

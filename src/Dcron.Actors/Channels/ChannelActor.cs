@@ -20,9 +20,11 @@ internal sealed class ChannelActor(
 
     // Resend even without a change, so that a key file copied to one node reaches the others.
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FirstResendDelay = TimeSpan.FromMilliseconds(500);
 
     private readonly HashSet<ChannelKey> encryptionKeys = [];
     private readonly Dictionary<long, (ChannelsConfirmed State, long At)> confirmationsByNodeId = [];
+    private readonly Dictionary<long, ResendBackoff> backoffByNodeId = [];
     private readonly List<(IActorRef Asker, ChannelAnswer Answer, long Since)> pendingReplies = [];
     private ImmutableArray<ManagedChannel> channels = [];
     private bool hasPersistedChannels;
@@ -80,7 +82,7 @@ internal sealed class ChannelActor(
                 Sender.Tell(new BackupPage { Channels = channels });
                 break;
             case Wake:
-                SendChannelUpdates();
+                SendChannelUpdates(isRepeat: true);
                 break;
             default:
                 return false;
@@ -138,6 +140,7 @@ internal sealed class ChannelActor(
     private void HandleConfirmation(ChannelsConfirmed state)
     {
         confirmationsByNodeId[state.Recipient] = (state, Clock.GetTimestamp());
+        backoffByNodeId.Remove(state.Recipient);
         var known = encryptionKeys.Count;
         encryptionKeys.UnionWith(state.Keys);
         if (encryptionKeys.Count > known)
@@ -146,13 +149,24 @@ internal sealed class ChannelActor(
             SendConfirmedOrTimedOutReplies(UpdateRecipients);
     }
 
-    private void SendChannelUpdates()
+    private void SendChannelUpdates(bool isRepeat = false)
     {
         var recipients = UpdateRecipients;
         foreach (var gone in confirmationsByNodeId.Keys.Except(recipients.Select(node => node.Id)).ToList())
             confirmationsByNodeId.Remove(gone);
+        foreach (var id in backoffByNodeId.Keys.Where(id => !isRepeat || !recipients.Exists(node => node.Id == id)))
+            backoffByNodeId.Remove(id);
+        var now = Clock.Now();
         foreach (var node in recipients.Where(node => !IsNodeUpToDate(node) || IsResendDue(node)))
+        {
+            if (!backoffByNodeId.TryGetValue(node.Id, out var backoff))
+                backoffByNodeId[node.Id] = backoff = new(FirstResendDelay, ResendInterval, Random.Shared);
+            if (!backoff.IsDue(now))
+                continue;
+            backoff.RecordSend(now);
             node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. encryptionKeys]), Self);
+        }
+
         SendConfirmedOrTimedOutReplies(recipients);
         Timer.WakeAtNextTick();
     }

@@ -1,17 +1,20 @@
+using Dcron.Actors.Primitives;
+
 namespace Dcron.Actors.ClusterState;
 
 /// <summary>Tracks which partitions have yet to record the latest version of a cluster-wide rule, when to resend it,
 /// and which requests wait for all of them.</summary>
 internal sealed class PartitionAckTracker(int partitionCount)
 {
-    private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxResendBackoff = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<int, DateTimeOffset> resendAtByPartition = [];
+    private readonly Dictionary<int, ResendBackoff> backoffByPartition = [];
     private readonly List<Waiter> waiters = [];
     private long latestVersion;
 
     /// <summary>The time of the next resend, or null if all partitions have recorded the latest version.</summary>
-    public DateTimeOffset? NextResendAt => resendAtByPartition.Count == 0 ? null : resendAtByPartition.Values.Min();
+    public DateTimeOffset? NextResendAt =>
+        backoffByPartition.Count == 0 ? null : backoffByPartition.Values.Min(backoff => backoff.NextResendAt);
 
     /// <summary>Requests an acknowledgement from every partition, even one that already recorded this version, because
     /// nodes may not have confirmed its revocations of armed attempts yet.</summary>
@@ -23,20 +26,15 @@ internal sealed class PartitionAckTracker(int partitionCount)
     }
 
     /// <summary>Requests an acknowledgement from a restarted partition, which has lost earlier requests.</summary>
-    public void RequestFromPartition(int partition) => resendAtByPartition[partition] = DateTimeOffset.MinValue;
+    public void RequestFromPartition(int partition) =>
+        backoffByPartition[partition] = new(MaxResendBackoff, Random.Shared);
 
     /// <summary>Returns the partitions to send to now, either for the first time or after a timeout.</summary>
     public IReadOnlyList<int> TakePartitionsDueForSend(DateTimeOffset now)
     {
-        List<int> due =
-        [
-            .. resendAtByPartition
-                .Where(t => now.HasReachedDeadline(t.Value, ResendInterval))
-                .Select(t => t.Key)
-                .Order(),
-        ];
+        List<int> due = [.. backoffByPartition.Where(t => t.Value.IsDue(now)).Select(t => t.Key).Order()];
         foreach (var partition in due)
-            resendAtByPartition[partition] = now + ResendInterval;
+            backoffByPartition[partition].RecordSend(now);
         return due;
     }
 
@@ -44,10 +42,10 @@ internal sealed class PartitionAckTracker(int partitionCount)
     /// immediately.</summary>
     public void WhenAllAcknowledged(Action<ImmutableArray<string>> answer)
     {
-        if (resendAtByPartition.Count == 0)
+        if (backoffByPartition.Count == 0)
             answer([]);
         else
-            waiters.Add(new Waiter(latestVersion, [.. resendAtByPartition.Keys], answer));
+            waiters.Add(new Waiter(latestVersion, [.. backoffByPartition.Keys], answer));
     }
 
     /// <summary>Records a partition's acknowledgement of a version.</summary>
@@ -55,7 +53,7 @@ internal sealed class PartitionAckTracker(int partitionCount)
     public void Acknowledge(int partition, long recorded, IReadOnlyList<string> unreached)
     {
         if (recorded >= latestVersion)
-            resendAtByPartition.Remove(partition);
+            backoffByPartition.Remove(partition);
         var over = waiters.Where(w => w.Acknowledge(partition, recorded, unreached)).ToList();
         waiters.RemoveAll(over.Contains);
         // Run the callbacks last, because one may start the next change.

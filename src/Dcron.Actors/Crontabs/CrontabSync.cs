@@ -1,4 +1,5 @@
 using Dcron.Actors.Executor;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Wire;
 
@@ -9,17 +10,22 @@ namespace Dcron.Actors.Crontabs;
 /// I/O, and is not thread-safe.
 /// </summary>
 /// <param name="initialReportNumber">Higher than any report of an earlier planner in this process.</param>
-internal sealed class CrontabSync(string host, long initialReportNumber)
+internal sealed class CrontabSync(string host, long initialReportNumber, Random random)
 {
-    private static readonly TimeSpan ResendTimeout = (2 * CrontabExchange.Timeout) + TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResendTimeout = (2 * CrontabExchange.HistoryTimeout) + TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxResendTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+
+    // Short, because a rejected node's new once lines do not run.
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(30);
 
+    private readonly ResendBackoff unansweredBackoff = new(ResendTimeout, MaxResendTimeout, random);
+    private readonly ResendBackoff retryBackoff = new(RetryDelay, MaxRetryDelay, random);
     private long lastReportNumber = initialReportNumber;
     private SchedulerSession? session;
     private PendingReport? reportInFlight;
     private DateTimeOffset lastReportSentAt;
-    private TimeSpan nextReportDelay;
     private bool hasChanges;
     private bool mustSendDeclaration;
 
@@ -46,8 +52,11 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
             return false;
         if (!ReferenceEquals(current, session))
             return true;
-        var delay = hasChanges || reportInFlight is not null ? nextReportDelay : HeartbeatInterval;
-        return now.HasReachedDeadline(lastReportSentAt + delay, HeartbeatInterval);
+        if (reportInFlight is not null)
+            return unansweredBackoff.IsDue(now);
+        return hasChanges
+            ? retryBackoff.IsDue(now)
+            : now.HasReachedDeadline(lastReportSentAt + HeartbeatInterval, HeartbeatInterval);
     }
 
     /// <param name="head">The oldest results, read after the planner's last round was saved.</param>
@@ -74,10 +83,12 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
         // The declaration and the results together might not fit in a message.
         if (declares && head.Bytes > MessageSize.TargetBatchBytes)
             head = new OutboxHead(LocalResults.None, LastAcknowledgedOutboxEntry, 0, IncludesAllEntries: false);
+        if (isNewSession)
+            retryBackoff.Clear();
+        unansweredBackoff.ScheduleNext(any: reportInFlight is not null && !isNewSession, now);
         session = current;
         reportInFlight = new PendingReport(++lastReportNumber, head.LastEntryNumber, declares);
         lastReportSentAt = now;
-        nextReportDelay = ResendTimeout;
         hasChanges = !head.IncludesAllEntries;
         mustSendDeclaration = false;
         FailingSince ??= now;
@@ -99,6 +110,10 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
     {
         if (message is CrontabOrders orders)
             return TryAcceptSchedulerReply(orders);
+
+        // A user may be waiting for a pause or an edit, which takes effect even while the history is down.
+        if (message is Order.SyncCrontabs or WatchedCrontabs)
+            retryBackoff.Clear();
         MarkChanged(linesChanged: message is WatchedCrontabs);
         return message is not Order.SyncCrontabs;
     }
@@ -110,9 +125,14 @@ internal sealed class CrontabSync(string host, long initialReportNumber)
         var mustRetry = !orders.IsRecorded || orders.IsProvisional;
         reportInFlight = null;
         SchedulerReportedProblems = orders.Problems;
-        nextReportDelay = mustRetry ? RetryDelay : TimeSpan.Zero;
+        if (orders.IsRecorded)
+            retryBackoff.Clear();
         if (mustRetry)
+        {
+            retryBackoff.RecordSend(lastReportSentAt);
             MarkChanged(linesChanged: orders.IsRejected);
+        }
+
         if (orders.IsRecorded)
         {
             LastAcknowledgedOutboxEntry = Math.Max(LastAcknowledgedOutboxEntry, flight.LastOutboxEntry);

@@ -51,7 +51,7 @@ internal sealed class LocalPlannerActor : UntypedActor
         var saved = store.State;
         var now = clock.Now();
         planner = new LocalPlanner(settings, saved, boot, now, log);
-        schedulerSync = new CrontabSync(Dns.GetHostName(), clock.GetTimestamp());
+        schedulerSync = new CrontabSync(Dns.GetHostName(), clock.GetTimestamp(), Random.Shared);
         timer = new WakeTimer(clock, Self);
         firstSyncDeadline = saved is null ? now + FirstSyncTimeout : now;
     }

@@ -38,9 +38,12 @@ internal sealed class ExecutorCrontabs(
             return;
         // A scheduler whose release does not await a node's restart does not support watched crontabs either, so it
         // gets no session.
-        relayed.Session = hello.AwaitsReturn
-            ? new SchedulerSession(hello.Term, hello.To, hello.Session, executor)
-            : null;
+        var session = hello.AwaitsReturn ? new SchedulerSession(hello.Term, hello.To, hello.Session, executor) : null;
+
+        // A busy scheduler repeats its hello, which must not make every node declare its lines again.
+        if (session == relayed.Session)
+            return;
+        relayed.Session = session;
         SendToPlanner(new Order.SyncCrontabs());
     }
 

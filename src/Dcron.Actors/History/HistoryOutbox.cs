@@ -1,4 +1,5 @@
 using Dcron.Actors.History.Packs;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.History;
@@ -31,6 +32,8 @@ public sealed class HistoryOutbox(
 
     private const string HistoryUnavailableNote = "output dropped: the history was away";
     private const string TooLargeNote = "output dropped: it was too large to send";
+
+    private static readonly TimeSpan MaxResendBackoff = TimeSpan.FromSeconds(30);
 
     private readonly Queue<Entry> unsentEntries = new();
     private readonly Queue<Entry> unsentEntriesWithOutput = new();
@@ -82,13 +85,14 @@ public sealed class HistoryOutbox(
         return flight.Batch;
     }
 
-    /// <summary>Returns the new batches, and those unacknowledged for <see cref="AcknowledgementTimeout"/>. Call it at
-    /// least once a second.</summary>
+    /// <summary>Returns the new batches, and those whose wait for an acknowledgement is over. A batch's wait starts at
+    /// <see cref="AcknowledgementTimeout"/> and doubles. Call it at least that often.</summary>
     public IReadOnlyList<OutboxSend> TakeBatchesToSend(DateTimeOffset now)
     {
-        // A clock that was set back must not stop the resends.
-        var unanswered = inFlightBatches.FindAll(f => now - f.SentAt >= AcknowledgementTimeout || now < f.SentAt);
-        if (unanswered.Count > 0)
+        var unanswered = inFlightBatches.FindAll(f => f.Backoff.IsDue(now));
+
+        // A batch that went to an earlier node says nothing about the current one.
+        if (unanswered.Exists(f => f.TargetNodeIndex == targetNodeIndex))
             targetNodeIndex++;
         while (inFlightBatches.Count < MaxInFlightBatches && unsentEntries.Count > 0)
         {
@@ -99,7 +103,11 @@ public sealed class HistoryOutbox(
 
         IsBacklogged = unsentEntries.Count > 0;
         foreach (var flight in unanswered)
-            flight.SentAt = now;
+        {
+            flight.TargetNodeIndex = targetNodeIndex;
+            flight.Backoff.RecordSend(now);
+        }
+
         return unanswered.ConvertAll(f => new OutboxSend(targetNodeIndex, f.Batch));
     }
 
@@ -197,7 +205,9 @@ public sealed class HistoryOutbox(
     {
         public List<Entry> Entries { get; } = entries;
         public OutboxBatch Batch { get; } = batch;
-        public DateTimeOffset SentAt { get; set; }
+        public ResendBackoff Backoff { get; } = new(AcknowledgementTimeout, MaxResendBackoff, Random.Shared);
+
+        public int TargetNodeIndex { get; set; }
     }
 }
 

@@ -1,3 +1,4 @@
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Notices;
@@ -12,9 +13,11 @@ internal sealed class PendingNotifications
 
     // Results are resent because a restarted notifier has lost its queue.
     private static readonly TimeSpan ResendInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxResendInterval = TimeSpan.FromMinutes(4);
 
     private readonly OrderedDictionary<ExecutionId, PendingNotification> pendingResults = [];
     private readonly List<PendingNotification> unsentResults = [];
+    private readonly ResendBackoff backoff = new(ResendInterval, MaxResendInterval, Random.Shared);
 
     /// <summary>Oldest first.</summary>
     public ImmutableArray<PendingNotification> AllPendingResults => [.. pendingResults.Values];
@@ -45,12 +48,16 @@ internal sealed class PendingNotifications
     {
         if (pendingResults.Count == 0)
             return [];
-        ImmutableArray<PendingNotification> due =
-            NextResendAt is { } at && now.HasReachedDeadline(at, ResendInterval)
-                ? AllPendingResults
-                : [.. unsentResults.Where(end => pendingResults.ContainsKey(end.Id))];
+        var isResend = NextResendAt is not null && backoff.IsDue(now);
+        ImmutableArray<PendingNotification> due = isResend
+            ? AllPendingResults
+            : [.. unsentResults.Where(end => pendingResults.ContainsKey(end.Id))];
         if (!due.IsEmpty)
-            NextResendAt = now + ResendInterval;
+        {
+            backoff.ScheduleNext(isResend, now);
+            NextResendAt = backoff.NextResendAt;
+        }
+
         unsentResults.Clear();
         return due;
     }

@@ -2,26 +2,41 @@ using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Sends one <see cref="CrontabReport"/> to all partitions and the history, and merges the answers.</summary>
-internal static class CrontabExchange
+/// <summary>Sends the <see cref="CrontabReport"/>s of one session to all partitions and the history, and merges the
+/// answers. Run one exchange at a time.</summary>
+internal sealed class CrontabExchange(
+    NodeInfo node,
+    IReadOnlyList<IActorRef> partitions,
+    ICanTell history,
+    TimeProvider clock
+) : IDisposable
 {
-    /// <summary>Applies separately to the partitions and to the history.</summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    /// <summary>How long an answer waits for the history.</summary>
+    public static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(5);
 
-    public static async Task<CrontabOrders> RunAsync(
-        NodeInfo node,
-        CrontabReport report,
-        IReadOnlyList<IActorRef> partitions,
-        ICanTell history
-    )
+    /// <summary>A history that is full or restarts drops records without an answer.</summary>
+    private static readonly TimeSpan LostWriteTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly CancellationTokenSource sessionEnd = new();
+    private (Task Write, HashSet<(AttemptId, AttemptResult)> Records)? slowWrite;
+
+    public void Dispose()
+    {
+        sessionEnd.Cancel();
+        sessionEnd.Dispose();
+    }
+
+    // The partitions have no timeout, because a second copy would only queue behind the first. A partition that loses
+    // the report has restarted, which ends the session.
+    public async Task<CrontabOrders> RunAsync(CrontabReport report)
     {
         var admitted = SanitizeReport(report, node.Name);
         var answers = await Task.WhenAll(
             partitions.Select(partition =>
                 partition.Ask<CrontabsAnswered>(
                     reply => new CrontabsReported(node, admitted, partitions.Count, reply),
-                    Timeout,
-                    CancellationToken.None
+                    Timeout.InfiniteTimeSpan,
+                    sessionEnd.Token
                 )
             )
         );
@@ -31,10 +46,10 @@ internal static class CrontabExchange
         if (BuildHistoryRecords(admitted, answers) is not { IsEmpty: false } records)
             return orders with { IsRecorded = true };
 
-        // Do not throw if the history is down, because the orders may contain a pause that must still reach the node.
-        Task recorded = history.Ask<SchedulerRecorded>(new RecordFromScheduler(report.Number, records, []), Timeout);
-        await recorded.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return orders with { IsRecorded = recorded.IsCompletedSuccessfully };
+        return orders with
+        {
+            IsRecorded = await TryRecordAsync(report.Number, records),
+        };
     }
 
     /// <summary>Removes the parts of the report that the node is not authorized to send.</summary>
@@ -50,6 +65,33 @@ internal static class CrontabExchange
         };
         return report with { Declaration = declaration, Results = results };
     }
+
+    // The node repeats its records until they are recorded, so a repeat waits for the write that is already queued.
+    private async Task<bool> TryRecordAsync(long number, ImmutableArray<AttemptRecord> records)
+    {
+        var missing = records;
+        if (slowWrite is { } earlier)
+        {
+            await WaitForHistoryAsync(earlier.Write);
+            if (!earlier.Write.IsCompleted)
+                return false;
+            if (earlier.Write.IsCompletedSuccessfully)
+                missing = records.RemoveAll(record => earlier.Records.Contains((record.Id, record.Result)));
+        }
+
+        var write = missing.IsEmpty
+            ? Task.CompletedTask
+            : history.Ask<SchedulerRecorded>(new RecordFromScheduler(number, missing, []), LostWriteTimeout);
+        await WaitForHistoryAsync(write);
+        slowWrite = write.IsCompletedSuccessfully
+            ? null
+            : (write, records.Select(one => (one.Id, one.Result)).ToHashSet());
+        return slowWrite is null;
+    }
+
+    // Does not throw if the history is down, because the orders may contain a pause that must still reach the node.
+    private async Task WaitForHistoryAsync(Task write) =>
+        await write.WaitAsync(HistoryTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static CrontabDeclaration SanitizeDeclaration(CrontabDeclaration declared, string node)
     {

@@ -18,7 +18,8 @@ internal sealed class ExecutorLink : UntypedActor
 
     private const int MaxOrdersPerBatch = 500;
     private const int MaxInFlightBatches = 8;
-    private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PromptResendDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPromptResendDelay = TimeSpan.FromSeconds(4);
 
     /// <summary>Below the default <c>arm-ahead</c>, so that a lost arm order is still resent in time.</summary>
     private static readonly TimeSpan MaxResendBackoff = TimeSpan.FromSeconds(8);
@@ -34,6 +35,7 @@ internal sealed class ExecutorLink : UntypedActor
     private readonly Queue<(OrderBatch Batch, int Bytes)> inFlightBatches = new();
     private readonly List<LedgerReport> ledgerParts = [];
     private readonly ResendBackoff backoff = new(MaxResendBackoff, Random.Shared);
+    private readonly ResendBackoff promptBackoff = new(PromptResendDelay, MaxPromptResendDelay, Random.Shared);
     private readonly WakeTimer resendTimer;
     private readonly StoreGuard? storeGuard;
     private readonly Dictionary<string, StreamPosition> unsentPositions = [];
@@ -52,6 +54,11 @@ internal sealed class ExecutorLink : UntypedActor
     private long lastBatchNumber;
     private long sessionNumber;
     private long lastCrontabReportNumber;
+    private CrontabExchange? crontabExchange;
+    private bool isExchangingCrontabs;
+
+    /// <summary>The latest report that arrived during an exchange. It includes everything from earlier ones.</summary>
+    private CrontabReport? waitingCrontabReport;
 
     public ExecutorLink(
         long term,
@@ -72,7 +79,11 @@ internal sealed class ExecutorLink : UntypedActor
 
     protected override void PreStart() => StartHandshake();
 
-    protected override void PostStop() => resendTimer.Dispose();
+    protected override void PostStop()
+    {
+        resendTimer.Dispose();
+        EndCrontabSession();
+    }
 
     protected override void OnReceive(object message)
     {
@@ -86,7 +97,7 @@ internal sealed class ExecutorLink : UntypedActor
             case SendOrders:
                 break; // from an earlier session
             case CrontabsExchanged m:
-                executor.Tell(m.Orders, Self);
+                OnCrontabsExchanged(m);
                 break;
             case FlushOrders:
                 isFlushRequested = false;
@@ -155,6 +166,7 @@ internal sealed class ExecutorLink : UntypedActor
         lastBatchNumber = 0;
         queuedOrders.Clear();
         inFlightBatches.Clear();
+        EndCrontabSession();
         ledgerParts.Clear();
         // Based on the clock, so that the session number increases even if this actor restarts.
         sessionNumber = Math.Max(sessionNumber + 1, clock.Now().UtcTicks);
@@ -165,13 +177,13 @@ internal sealed class ExecutorLink : UntypedActor
     private void SendHello() =>
         executor.Tell(new Hello(term, node.Incarnation, sessionNumber) { AwaitsReturn = true }, Self);
 
-    // Linked executors back off, because thousands of them would otherwise turn a delay into an overload. They rarely
+    // Linked executors wait longer, because thousands of them would turn a delay into an overload. They rarely
     // need a resend, since a broken connection normally leads to a new handshake.
     private void ScheduleResend(bool isRepeat)
     {
-        var now = clock.Now();
-        backoff.ScheduleNext(isRepeat, now);
-        resendTimer.WakeAt(isLinkedExecutor && !hasUrgentOrder ? backoff.NextResendAt : now + ResendInterval);
+        var wait = isLinkedExecutor && !hasUrgentOrder ? backoff : promptBackoff;
+        wait.ScheduleNext(isRepeat, clock.Now());
+        resendTimer.WakeAt(wait.NextResendAt);
     }
 
     // A ledger's parts come in order. A repeated hello is answered by the whole ledger again, from its first part.
@@ -230,8 +242,7 @@ internal sealed class ExecutorLink : UntypedActor
         if (!hasUrgentOrder && orders.Any(order => order is not (Order.Arm or Order.Acknowledge)))
         {
             hasUrgentOrder = true;
-            if (isLinkedExecutor)
-                ScheduleResend(isRepeat: false);
+            ScheduleResend(isRepeat: false);
         }
 
         // A linked executor's batch often has a single order, so acknowledgements wait for the next batch.
@@ -348,10 +359,41 @@ internal sealed class ExecutorLink : UntypedActor
         if (report.Number <= lastCrontabReportNumber)
             return;
         lastCrontabReportNumber = report.Number;
-        var rejected = new CrontabsExchanged(new CrontabOrders(term, report.From, report.Number) { IsRejected = true });
-        _ = CrontabExchange
-            .RunAsync(node, report, partitions, Context.ActorSelection($"/user/{ClusterPeers.HistoryName}"))
-            .PipeTo(Self, success: orders => new CrontabsExchanged(orders), failure: _ => rejected);
+        waitingCrontabReport = report;
+        StartNextCrontabExchange();
+    }
+
+    private void StartNextCrontabExchange()
+    {
+        if (isExchangingCrontabs || waitingCrontabReport is not { } report)
+            return;
+        waitingCrontabReport = null;
+        isExchangingCrontabs = true;
+        crontabExchange ??= new(node, partitions, Context.ActorSelection($"/user/{ClusterPeers.HistoryName}"), clock);
+        var rejected = new CrontabsExchanged(
+            report.Session,
+            new(term, report.From, report.Number) { IsRejected = true }
+        );
+        _ = crontabExchange
+            .RunAsync(report)
+            .PipeTo(Self, success: orders => rejected with { Orders = orders }, failure: _ => rejected);
+    }
+
+    private void OnCrontabsExchanged(CrontabsExchanged exchanged)
+    {
+        if (exchanged.Session != sessionNumber)
+            return;
+        executor.Tell(exchanged.Orders, Self);
+        isExchangingCrontabs = false;
+        StartNextCrontabExchange();
+    }
+
+    private void EndCrontabSession()
+    {
+        crontabExchange?.Dispose();
+        crontabExchange = null;
+        waitingCrontabReport = null;
+        isExchangingCrontabs = false;
     }
 
     // A batch from this process for an earlier term needs no warning: it is resent after the handshake.
@@ -421,7 +463,7 @@ internal sealed class ExecutorLink : UntypedActor
             partition.Tell(message);
     }
 
-    private sealed record CrontabsExchanged(CrontabOrders Orders) : IDeadLetterSuppression;
+    private sealed record CrontabsExchanged(long Session, CrontabOrders Orders) : IDeadLetterSuppression;
 
     private sealed class FlushOrders
     {

@@ -18,7 +18,8 @@ public sealed class PartitionAckTrackerSpec
         Assert.Empty(acks.TakePartitionsDueForSend(Noon.AddSeconds(1)));
         Assert.Equal(Noon.AddSeconds(2), acks.NextResendAt);
         Assert.Equal([0, 2], acks.TakePartitionsDueForSend(Noon.AddSeconds(2)));
-        Assert.Equal([0, 2], acks.TakePartitionsDueForSend(Noon.AddSeconds(4)));
+        Assert.Empty(acks.TakePartitionsDueForSend(Noon.AddSeconds(4)));
+        Assert.Equal([0, 2], acks.TakePartitionsDueForSend(Noon.AddSeconds(6)));
     }
 
     [Fact]

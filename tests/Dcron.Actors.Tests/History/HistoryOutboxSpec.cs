@@ -37,16 +37,30 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
-    public void Resends_to_the_next_history_node_after_a_timeout()
+    public void Resends_to_the_next_history_node_after_a_growing_timeout()
     {
         outbox.Add(Attempt(0));
         outbox.TakeBatchesToSend(Noon);
         Assert.Equal((1, 1L), SingleSendAt(Noon.AddSeconds(5)));
-        Assert.Empty(outbox.TakeBatchesToSend(Noon.AddSeconds(9)));
-        Assert.Equal((2, 1L), SingleSendAt(Noon.AddSeconds(10)));
+        Assert.Empty(outbox.TakeBatchesToSend(Noon.AddSeconds(12)));
+        Assert.Equal((2, 1L), SingleSendAt(Noon.AddSeconds(15)));
         outbox.Acknowledge(1);
         outbox.Add(Attempt(1));
-        Assert.Equal((2, 2L), SingleSendAt(Noon.AddSeconds(11)));
+        Assert.Equal((2, 2L), SingleSendAt(Noon.AddSeconds(16)));
+        Assert.Equal((3, 2L), SingleSendAt(Noon.AddSeconds(21)));
+    }
+
+    [Fact]
+    public void A_batch_that_went_to_an_earlier_node_follows_the_others()
+    {
+        foreach (var second in new[] { 0, 1 })
+        {
+            outbox.Add(Attempt(second));
+            outbox.TakeBatchesToSend(Noon.AddSeconds(second));
+        }
+
+        Assert.Equal((1, 1L), SingleSendAt(Noon.AddSeconds(5)));
+        Assert.Equal((1, 2L), SingleSendAt(Noon.AddSeconds(6)));
     }
 
     [Fact]

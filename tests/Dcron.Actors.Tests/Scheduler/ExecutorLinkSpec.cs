@@ -7,6 +7,8 @@ using Dcron.Actors.Scheduler;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -199,7 +201,7 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
-    public async Task A_revocation_is_sent_at_once_and_suspends_the_backoff()
+    public async Task A_revocation_is_sent_at_once_and_shortens_the_backoff()
     {
         await ConnectAsLinkedExecutorAsync();
         link.Tell(new SendOrders(session, [Arm(1, 0)]));
@@ -208,9 +210,11 @@ public sealed class ExecutorLinkSpec : TestKit
 
         SendDisarmOrders(1);
         Assert.Equal([(2, 1)], await ExpectBatchesAsync(1));
-        for (var i = 0; i < 3; i++)
+        foreach (var seconds in new[] { 1, 2, 4, 4 })
         {
-            await AdvanceAsync(1);
+            await AdvanceAsync(seconds * 0.7);
+            await AssertNoMessageAsync(executor);
+            await AdvanceAsync(seconds * 0.3);
             Assert.Equal([(1, 1), (2, 1)], await ExpectBatchesAsync(2));
         }
 
@@ -414,6 +418,81 @@ public sealed class ExecutorLinkSpec : TestKit
                 Entry(p).Id,
                 Assert.Single((await partitions[p].ExpectMsgAsync<NodeReports>()).Reports).Attempt
             );
+    }
+
+    [Fact]
+    public async Task Slow_partitions_get_one_crontab_report_at_a_time_and_then_only_the_latest()
+    {
+        await ConnectAsync();
+        for (var number = 1; number <= 5; number++)
+            link.Tell(CreateCrontabReport(number));
+        await AdvanceAsync(60);
+
+        foreach (var number in new[] { 1, 5 })
+        {
+            await AnswerCrontabReportAsync(number);
+            var orders = await executor.ExpectMsgAsync<CrontabOrders>();
+            Assert.Equal((number, true), (orders.Number, orders.IsRecorded));
+        }
+    }
+
+    [Fact]
+    public async Task A_crontab_report_that_a_restarted_partition_lost_does_not_block_the_next()
+    {
+        await ConnectAsync();
+        link.Tell(CreateCrontabReport(1));
+        foreach (var partition in partitions)
+            await partition.ExpectMsgAsync<CrontabsReported>();
+
+        link.Tell(new PartitionUp(0));
+        await ConnectAsync();
+        link.Tell(CreateCrontabReport(2));
+
+        await AnswerCrontabReportAsync(2);
+        Assert.Equal(2, (await executor.ExpectMsgAsync<CrontabOrders>()).Number);
+    }
+
+    [Fact]
+    public async Task A_slow_history_gets_each_crontab_result_once()
+    {
+        var history = CreateTestProbe();
+        using var exchange = new CrontabExchange(Node, [.. partitions.Select(one => one.Ref)], history.Ref, clock);
+        var first = History.HistoryRecords.Attempt(0) with { Id = Entry(0).Id };
+        var second = first with { Id = Entry(1).Id };
+        for (var number = 1; number <= 2; number++)
+        {
+            var slow = exchange.RunAsync(CreateCrontabReport(number, first));
+            await AnswerCrontabReportAsync(number);
+            await Until.TrueAsync("the wait for the history is over", () =>
+            {
+                clock.Advance(CrontabExchange.HistoryTimeout);
+                return slow.IsCompleted;
+            });
+            Assert.False((await slow).IsRecorded);
+        }
+
+        Assert.Equal([first], (await history.ExpectMsgAsync<RecordFromScheduler>()).Attempts);
+        history.Reply(new SchedulerRecorded(1));
+        var last = exchange.RunAsync(CreateCrontabReport(3, first, second));
+        await AnswerCrontabReportAsync(3);
+
+        Assert.Equal([second], (await history.ExpectMsgAsync<RecordFromScheduler>()).Attempts);
+        history.Reply(new SchedulerRecorded(3));
+        Assert.True((await last).IsRecorded);
+    }
+
+    private CrontabReport CreateCrontabReport(long number, params ImmutableArray<AttemptRecord> records) =>
+        new(Term, Node.Incarnation, session, number, clock.GetUtcNow(), new LocalResults([], [], records));
+
+    private async Task AnswerCrontabReportAsync(long number)
+    {
+        foreach (var partition in partitions)
+        {
+            var reported = await partition.ExpectMsgAsync<CrontabsReported>();
+            Assert.Equal(number, reported.Report.Number);
+            await AssertNoMessageAsync(partition);
+            reported.ReplyTo.Tell(new CrontabsAnswered(new CrontabOrders(Term, Node.Incarnation, number)));
+        }
     }
 
     private async Task<Hello> ExpectHelloAsync()

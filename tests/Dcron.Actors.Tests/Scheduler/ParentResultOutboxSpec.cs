@@ -27,7 +27,7 @@ public sealed class ParentResultOutboxSpec
     public void Resends_to_an_unresponsive_dependent_while_others_receive_new_results()
     {
         var told = new List<int>();
-        for (var second = 0; second < 6; second++)
+        for (var second = 0; second < 12; second++)
         {
             AddParentResult(second, second == 0 ? [UnresponsiveJob, ResponsiveJob] : [ResponsiveJob]);
             var due = ends.TakeMessagesToSend(jobs, Noon.AddSeconds(second));
@@ -36,7 +36,7 @@ public sealed class ParentResultOutboxSpec
             ends.Acknowledge(new ParentResultsAcknowledged(Parent, ResponsiveJob, 1, second));
         }
 
-        Assert.Equal([0, 2, 4], told);
+        Assert.Equal([0, 2, 6], told);
     }
 
     // An upstream result stands for one due time of the dependent job. If the result is evicted from the outbox, no

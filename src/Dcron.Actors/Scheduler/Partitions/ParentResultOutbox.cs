@@ -1,13 +1,18 @@
+using Dcron.Actors.Primitives;
+
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Tracks the parent results that dependent jobs have not acknowledged, and which are in flight. Can be
 /// rebuilt from the job states.</summary>
 internal sealed class ParentResultOutbox
 {
-    private static readonly TimeSpan AckTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxResendBackoff = TimeSpan.FromSeconds(8);
 
     private readonly HashSet<JobId> parentsWithPendingResults = [];
-    private readonly HashSet<(JobId Parent, JobId Dependent)> inFlightDeliveries = [];
+    private readonly Dictionary<(JobId Parent, JobId Dependent), ResendBackoff> inFlightDeliveries = [];
+
+    // Seeded, so that simulations are repeatable.
+    private readonly Random jitter = new(0);
 
     /// <summary>When unacknowledged results are resent. Null if all are acknowledged.</summary>
     public DateTimeOffset? NextResendAt { get; private set; }
@@ -17,7 +22,8 @@ internal sealed class ParentResultOutbox
         if (job is { ParentOutbox.Undelivered.IsEmpty: false })
             parentsWithPendingResults.Add(id);
         else if (parentsWithPendingResults.Remove(id))
-            inFlightDeliveries.RemoveWhere(way => way.Parent == id);
+            foreach (var way in inFlightDeliveries.Keys.Where(way => way.Parent == id))
+                inFlightDeliveries.Remove(way);
     }
 
     public void Acknowledge(ParentResultsAcknowledged answer) =>
@@ -27,30 +33,26 @@ internal sealed class ParentResultOutbox
     /// lost message leaves no gap.</summary>
     public List<ParentResults> TakeMessagesToSend(JobTable jobs, DateTimeOffset now)
     {
-        if (NextResendAt is { } at && now.HasReachedDeadline(at, AckTimeout))
-        {
-            inFlightDeliveries.Clear();
-            NextResendAt = null;
-        }
-
+        NextResendAt = null;
         var due = new List<ParentResults>();
         foreach (var parent in parentsWithPendingResults)
         {
             var outbox = jobs.Find(parent)!.ParentOutbox;
             foreach (var dependent in outbox.Undelivered.SelectMany(u => u.Dependents).Distinct())
             {
-                if (!inFlightDeliveries.Add((parent, dependent)))
-                    continue;
-                var results = outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent));
-                due.Add(new ParentResults(dependent, parent, outbox.Epoch, results));
+                if (!inFlightDeliveries.TryGetValue((parent, dependent), out var backoff))
+                    inFlightDeliveries[(parent, dependent)] = backoff = new(MaxResendBackoff, jitter);
+                if (backoff.IsDue(now))
+                {
+                    backoff.RecordSend(now);
+                    var results = outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent));
+                    due.Add(new ParentResults(dependent, parent, outbox.Epoch, results));
+                }
+
+                NextResendAt = Instants.Earliest(NextResendAt, backoff.NextResendAt);
             }
         }
 
-        // New messages must not postpone the resend, or a lost message would never be repeated under constant traffic.
-        if (due.Count > 0)
-            NextResendAt ??= now + AckTimeout;
-        else if (inFlightDeliveries.Count == 0)
-            NextResendAt = null;
         return due;
     }
 }

@@ -125,7 +125,7 @@ internal sealed class Machine(string name, CrontabWorld world)
             Clock,
             new FailOnErrorLogger()
         );
-        process = (planner, new CrontabSync(name, world.NextNumber() << 20));
+        process = (planner, new CrontabSync(name, world.NextNumber() << 20, new Random(boot)));
         ScanCrontab(isBoot: local is null, cronHasRun);
         local = new LineExecutor(this, world.NextNumber(), local);
         member = new LineExecutor(this, world.NextNumber(), member);
