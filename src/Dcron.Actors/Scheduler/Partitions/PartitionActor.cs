@@ -24,7 +24,7 @@ internal sealed class PartitionActor : JournaledActor
     /// <summary>Keeps a message well below the remoting frame size.</summary>
     private const int MaxUpdatesPerMessage = 2000;
 
-    private static readonly TimeSpan RevocationResendInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxRevocationBackoff = TimeSpan.FromSeconds(30);
 
     private readonly int index;
     private readonly long term;
@@ -35,6 +35,7 @@ internal sealed class PartitionActor : JournaledActor
     private readonly Partition partition;
     private readonly SnapshotTrigger snapshotTrigger;
     private readonly WakeTimer timer;
+    private readonly ResendBackoff revocationBackoff = new(MaxRevocationBackoff, Random.Shared);
     private readonly List<object> inbox = [];
     private readonly List<ExecutionId> completedNotifications = [];
     private readonly ICanTell notifier = Context.ActorSelection($"/user/{ClusterPeers.NotifierName}");
@@ -45,7 +46,7 @@ internal sealed class PartitionActor : JournaledActor
     private bool hasReceivedDependents;
     private bool isAwaitingPauseRules;
     private bool isRoundRequested;
-    private DateTimeOffset? resendRevocationsAt;
+    private bool mayHaveUnconfirmedRevocations;
     private bool hasRequestedNodeLoads;
     private bool hasReportedAffectedJobs;
     private DateTimeOffset lastRecoveredEventAt;
@@ -304,9 +305,10 @@ internal sealed class PartitionActor : JournaledActor
 
     private void ResendRevocationsIfDue(PartitionRound round, DateTimeOffset now)
     {
-        if (resendRevocationsAt is not { } at || !now.HasReachedDeadline(at, RevocationResendInterval))
+        if (!mayHaveUnconfirmedRevocations || !revocationBackoff.IsDue(now))
             return;
-        resendRevocationsAt = round.ResendRevocations() ? now + RevocationResendInterval : null;
+        mayHaveUnconfirmedRevocations = round.ResendRevocations();
+        revocationBackoff.RecordSend(now);
     }
 
     private void CompleteRound(PartitionRound round)
@@ -334,8 +336,13 @@ internal sealed class PartitionActor : JournaledActor
         var reportsFailures = partition.Options.ShouldReportFailures?.Invoke() == true;
         if (reportsFailures && JobsToEvaluate.FromEvents(round.Events, partition.Alerts) is { } news)
             scheduler.Tell(news);
-        if (round.HasSentRevocation)
-            resendRevocationsAt ??= now + RevocationResendInterval;
+        // A new revocation ends the backoff, but must not postpone a resend.
+        var isResendNear =
+            mayHaveUnconfirmedRevocations && revocationBackoff.NextResendAt <= now + ResendBackoff.InitialBackoff;
+        if (round.HasSentRevocation && !isResendNear)
+            revocationBackoff.ResetBackoff(now);
+        mayHaveUnconfirmedRevocations |= round.HasSentRevocation;
+
         var hasMoreUpdates = partition.JobFeed.SendUpdates(partition, term, now, Self);
         timer.WakeAt(
             Instants.Earliest(
@@ -344,7 +351,7 @@ internal sealed class PartitionActor : JournaledActor
                 partition.HeldReplies.NextDeadline,
                 partition.Adoption.NextDeadline,
                 partition.HistoryOutbox.Count > 0 ? now + HistoryOutbox.AcknowledgementTimeout : null,
-                resendRevocationsAt,
+                mayHaveUnconfirmedRevocations ? revocationBackoff.NextResendAt : null,
                 partition.UndeliveredParentResults.NextResendAt,
                 partition.UpstreamProbes.NextCheckAt,
                 partition.PendingNotifications.NextResendAt,
