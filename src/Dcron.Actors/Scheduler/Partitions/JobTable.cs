@@ -8,6 +8,9 @@ internal sealed class JobTable
     // The current state of the jobs on the fast path. Their entries in the jobs dictionary above are stale and have no
     // executions.
     private readonly Dictionary<JobId, SteadyJob> fastPathJobs = [];
+
+    // Spares each node's arrival and departure a scan of the idle crontab lines of all other nodes.
+    private readonly Dictionary<JobId, JobState> openSlowPathJobs = [];
     private JobId[]? sortedJobIds;
 
     public int Count => jobs.Count;
@@ -27,15 +30,15 @@ internal sealed class JobTable
 
     /// <summary>Jobs with an unfinished attempt on the given process.</summary>
     public IEnumerable<JobState> GetJobsOnProcess(Incarnation on) =>
-        jobs
-            .Values.Where(job => FindFastPathJob(job.Name)?.HasAttemptsOn(on) ?? HasUnfinishedAttemptOn(job, on))
-            .Select(GetCurrentState);
+        openSlowPathJobs
+            .Values.Where(job => HasUnfinishedAttemptOn(job, on))
+            .Concat(fastPathJobs.Values.Where(job => job.HasAttemptsOn(on)).Select(job => job.State));
 
     /// <summary>Omits fast-path jobs with nothing due by the instant: building their state is expensive.</summary>
     public IEnumerable<JobState> GetJobsWithOpenExecutions(DateTimeOffset instant) =>
-        jobs
-            .Values.Where(job => !job.Open.IsEmpty)
-            .Concat(fastPathJobs.Values.Where(job => job.HasOpenExecutionDueBy(instant)).Select(job => job.State));
+        openSlowPathJobs.Values.Concat(
+            fastPathJobs.Values.Where(job => job.HasOpenExecutionDueBy(instant)).Select(job => job.State)
+        );
 
     /// <summary>Returns all jobs, except fast-path jobs whose armed executions are all due within the given period and
     /// that do not come from a crontab. Those are omitted because building their state is expensive.</summary>
@@ -50,9 +53,11 @@ internal sealed class JobTable
         );
 
     public IEnumerable<(JobId Job, Incarnation On)> OpenAttemptPlacements =>
-        jobs
-            .Values.Where(job => !job.Open.IsEmpty)
-            .SelectMany(job => job.Open.SelectMany(open => open.Attempts), (job, attempt) => (job.Name, attempt.On))
+        openSlowPathJobs
+            .Values.SelectMany(
+                job => job.Open.SelectMany(open => open.Attempts),
+                (job, attempt) => (job.Name, attempt.On)
+            )
             .Concat(fastPathJobs.SelectMany(job => job.Value.ArmedExecutorProcesses, (job, on) => (job.Key, on)));
 
     public JobState? Find(JobId id) => FindFastPathJob(id)?.State ?? jobs.GetValueOrDefault(id);
@@ -70,7 +75,7 @@ internal sealed class JobTable
             return known;
         if (!jobs.TryGetValue(id, out var job) || SteadyJob.TryCreate(job, context) is not { } made)
             return null;
-        jobs[id] = made.InitialState;
+        Store(id, made.InitialState);
         return fastPathJobs[id] = made;
     }
 
@@ -78,7 +83,7 @@ internal sealed class JobTable
     public void LeaveFastPath(JobId id)
     {
         if (fastPathJobs.Remove(id, out var job))
-            jobs[id] = job.State;
+            Store(id, job.State);
     }
 
     public void SetJobState(JobId id, JobState? state)
@@ -89,6 +94,7 @@ internal sealed class JobTable
         fastPathJobs.Remove(id);
         if (state is null)
         {
+            openSlowPathJobs.Remove(id);
             if (jobs.Remove(id))
                 sortedJobIds = null;
             return;
@@ -96,14 +102,14 @@ internal sealed class JobTable
 
         if (!jobs.ContainsKey(id))
             sortedJobIds = null;
-        jobs[id] = state;
+        Store(id, state);
     }
 
     /// <summary>For recovery only: runs no rules and produces no events.</summary>
     public void BindAllToCalendars()
     {
         foreach (var job in jobs.Values.ToList())
-            jobs[job.Name] = job.BindCalendars(Calendars);
+            Store(job.Name, job.BindCalendars(Calendars));
     }
 
     /// <summary>For recovery, where events are applied one by one.</summary>
@@ -127,6 +133,15 @@ internal sealed class JobTable
 
     public int CountOpenExecutions() =>
         jobs.Values.Sum(job => job.Open.Length) + fastPathJobs.Values.Sum(job => job.ArmedCount);
+
+    private void Store(JobId id, JobState job)
+    {
+        jobs[id] = job;
+        if (job.Open.IsEmpty)
+            openSlowPathJobs.Remove(id);
+        else
+            openSlowPathJobs[id] = job;
+    }
 
     private JobState GetCurrentState(JobState job) => FindFastPathJob(job.Name)?.State ?? job;
 
