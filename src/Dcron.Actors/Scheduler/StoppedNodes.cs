@@ -9,6 +9,7 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
     private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
 
     private readonly Dictionary<string, Stop> stopsByNodeName = new();
+    private readonly Dictionary<Incarnation, string> namesOfStoppingProcesses = [];
 
     /// <summary>The last computed list of stopped nodes, and the period in which it is valid. It is cached because the
     /// partition needs it for every batch of scheduling decisions.</summary>
@@ -18,15 +19,17 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
     {
         if (stopsByNodeName.TryGetValue(node.Name, out var known) && known.Node.Incarnation == node.Incarnation)
             return;
+        Forget(node.Name);
+        namesOfStoppingProcesses[node.Incarnation] = node.Name;
         stopsByNodeName[node.Name] = new Stop(node, now + maxShutdownDuration);
         cachedStoppedNodes = null;
     }
 
     public void MarkStopped(Incarnation on, DateTimeOffset now)
     {
-        foreach (var (name, stop) in stopsByNodeName)
-            if (stop.Node.Incarnation == on && now < stop.ShutdownEndsAt)
-                stopsByNodeName[name] = stop with { ShutdownEndsAt = now };
+        if (!namesOfStoppingProcesses.Remove(on, out var name) || now >= stopsByNodeName[name].ShutdownEndsAt)
+            return;
+        stopsByNodeName[name] = stopsByNodeName[name] with { ShutdownEndsAt = now };
         cachedStoppedNodes = null;
     }
 
@@ -35,7 +38,14 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
     {
         if (!stopsByNodeName.TryGetValue(node.Name, out var known) || known.Node.Incarnation == node.Incarnation)
             return;
-        stopsByNodeName.Remove(node.Name);
+        Forget(node.Name);
+    }
+
+    public void Forget(string name)
+    {
+        if (!stopsByNodeName.Remove(name, out var stop))
+            return;
+        namesOfStoppingProcesses.Remove(stop.Node.Incarnation);
         cachedStoppedNodes = null;
     }
 
@@ -47,7 +57,7 @@ internal sealed class StoppedNodes(TimeSpan maxShutdownDuration)
             return last.Nodes;
         foreach (var (name, stop) in stopsByNodeName)
             if (now - stop.ShutdownEndsAt > Retention)
-                stopsByNodeName.Remove(name);
+                Forget(name);
         var through = stopsByNodeName
             .Values.Select(s => s.ShutdownEndsAt > now ? now : s.ShutdownEndsAt + Retention)
             .DefaultIfEmpty(now)

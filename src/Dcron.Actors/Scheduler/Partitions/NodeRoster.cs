@@ -50,7 +50,13 @@ internal sealed class NodeRoster
             return [];
         ImmutableArray<RosterChange> taken = [.. unsavedChanges];
         unsavedChanges.Clear();
+        var knownSince = SavedRoster.KnownSince;
         SavedRoster = SavedRoster.Add(taken);
+
+        // Forget departed nodes when the roster is compacted, because a replaced machine never returns.
+        if (SavedRoster.KnownSince != knownSince)
+            foreach (var gone in lastChangeByNode.Values.Where(change => change.Standing == NodeStanding.Gone))
+                lastChangeByNode.Remove(gone.Node);
         return taken;
     }
 }
