@@ -61,5 +61,6 @@ public sealed class ChannelClient(
     }
 
     internal static string DescribeBlockedFormatUpgrade(string channel, IReadOnlyList<string> holders) =>
-        $"The {FormatGate.ExplainSaveRefusal("channel", channel, new(StoreFormat.V3, "the cluster's store"), holders)}. Channels in configuration files work with any format.";
+        $"The {FormatGate.ExplainSaveRefusal("channel", channel, new(StoreFormat.V3, "the cluster's store"), holders)}. "
+        + "Channels in configuration files work with any format.";
 }

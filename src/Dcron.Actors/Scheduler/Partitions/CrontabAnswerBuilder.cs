@@ -67,7 +67,8 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
 
     private static string? DescribeHeldBackLine(JobDefinition line) =>
         JobFormats.FindRequirement(line) is { } required
-            ? $"{FormatLocation(line)}: the line {(line.IsLocal ? "runs without history" : "does not run")}, because it uses {required.Feature}, and storage format 5 is held back. "
+            ? $"{FormatLocation(line)}: the line {(line.IsLocal ? "runs without history" : "does not run")}, "
+                + $"because it uses {required.Feature}, and storage format 5 is held back. "
                 + $"Either {required.Alternative ?? "change the line"}, or finish the upgrade"
             : null;
 
