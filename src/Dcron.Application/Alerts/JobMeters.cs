@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Dcron.Application.Access;
+using Dcron.Core.Crontabs;
 
 namespace Dcron.Application.Alerts;
 
@@ -79,6 +80,12 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
             "s",
             "Duration of the last attempt that succeeded, failed or timed out, by job_name."
         );
+        meter.CreateObservableGauge(
+            "dcron.job.crontab.info",
+            () => GetSample().CrontabLines,
+            unit: null,
+            "1 for each per-node crontab line, by job_name, line and node. Join it with the other job metrics on job_name."
+        );
     }
 
     private Sample GetSample()
@@ -88,18 +95,22 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
 
         // Without a scheduler the state is unknown, and a stale value would look healthy.
         if (jobs.Current is not { IsFullyLoaded: true, StaleSince: null } readModel)
-            return new Sample(0, [], [], []);
+            return new Sample(0, [], [], [], []);
         var blockers = warningProvider.Value.GetBlockersFromCache();
+
+        // The lines of a large group must not displace the other jobs.
+        var measured = readModel.Jobs.OrderBy(job => job.Definition.IsLocal).Take(MaxJobs).ToList();
         return latestSample = new Sample(
             clock.GetTimestamp(),
             Measure(job => GetHealthValue(job, blockers)),
             Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()),
-            Measure(job => job.Counters.Durations.Last?.TotalSeconds)
+            Measure(job => job.Counters.Durations.Last?.TotalSeconds),
+            [.. measured.Where(job => job.Definition.IsLocal).Select(DescribeLine)]
         );
 
         Measurement<double>[] Measure(Func<JobView, double?> read) =>
             [
-                .. from job in readModel.Jobs.Take(MaxJobs)
+                .. from job in measured
                 let value = read(job)
                 where value is not null
                 select new Measurement<double>(
@@ -107,6 +118,18 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
                     new KeyValuePair<string, object?>("job_name", job.Definition.Name.Value)
                 ),
             ];
+    }
+
+    private static Measurement<double> DescribeLine(JobView job)
+    {
+        var name = job.Definition.Name.Value;
+        KeyValuePair<string, object?>[] labels =
+        [
+            new("job_name", name),
+            new("line", WatchedNames.GetShortName(name)),
+            new("node", job.Definition.Crontab!.Nodes[0]),
+        ];
+        return new(1, labels);
     }
 
     private static double? GetHealthValue(JobView job, JobBlockers blockers)
@@ -122,6 +145,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
         long TakenTimestamp,
         Measurement<double>[] Health,
         Measurement<double>[] LastSuccessTimes,
-        Measurement<double>[] LastDurations
+        Measurement<double>[] LastDurations,
+        Measurement<double>[] CrontabLines
     );
 }

@@ -34,10 +34,32 @@ internal static class JobName
                 $"'{name}' is not a valid job name. A name must be {JobId.WhyInvalid(name)}."
             );
 
-    /// <summary>Expands a watched job's short name (without the hash), unless a job has exactly that name.</summary>
+    /// <summary>Like <see cref="Validate"/>, but also accepts LINE@NODE.</summary>
+    public static string ValidateReference(string name) => SplitLineAndNode(name) is null ? Validate(name) : name;
+
+    /// <summary>Null unless the text has the form LINE@NODE.</summary>
+    public static (string Line, string Node)? SplitLineAndNode(string? text) =>
+        text?.Split(WatchedNames.NodeSeparator) is [var line, { Length: > 0 } node] && JobId.TryParse(line, out _)
+            ? (line, node)
+            : null;
+
+    /// <summary>Expands LINE@NODE, or a watched job's short name (without the hash) unless a job has exactly that
+    /// name.</summary>
+    /// <param name="onNode">Selects among the lines with this short name.</param>
     /// <exception cref="Failure">The name is invalid or matches several watched jobs.</exception>
-    public static async Task<string> ResolveAsync(string name, Session session, CancellationToken cancel)
+    public static async Task<string> ResolveAsync(
+        string name,
+        Session session,
+        CancellationToken cancel,
+        string? onNode = null
+    )
     {
+        if (SplitLineAndNode(name) is var (line, node))
+            return await FindLineAsync(line, node, session, cancel)
+                ?? throw Failure.CreateRefused(
+                    $"Node '{node}' has no crontab line named '{line}'.",
+                    [$"Run 'dcron job list --crontab-node {node}' to see its lines."]
+                );
         try
         {
             await session.Api.GetJobAsync(Validate(name), cancel);
@@ -50,17 +72,7 @@ internal static class JobName
                 return name;
         }
 
-        var found = await session
-            .Api.ListJobsAsync(new JobFilter(Search: name), cancel: cancel)
-            .Select(job => new JobOutline(job.Json))
-            .Where(job => HasShortName(job, name))
-            .ToListAsync(cancel);
-        if (found.Count <= 1)
-            return found.FirstOrDefault()?.Name ?? name;
-        var matches = found
-            .Take(MaxListedMatches)
-            .Select(job => $"{job.Name} ({job.Crontab!.Location} on {NameList.Summarize([.. job.Crontab.Nodes])})");
-        throw Failure.CreateRefused($"Several crontab lines are named '{name}'. Use the full name:", [.. matches]);
+        return await FindLineAsync(name, onNode, session, cancel) ?? name;
     }
 
     /// <summary>Resolves names and removes duplicates. No request is sent unless every name is valid.</summary>
@@ -71,14 +83,16 @@ internal static class JobName
     )
     {
         var resolved = new List<string>();
-        foreach (var name in names.Select(Validate).ToList())
+        foreach (var name in names.Select(ValidateReference).ToList())
             resolved.Add(await ResolveAsync(name, session, cancel));
         return [.. resolved.Distinct()];
     }
 
     /// <summary>Resolves an optional job filter. An invalid name is passed on for the server to check.</summary>
     public static async Task<string?> ResolveFilterAsync(string? name, Session session, CancellationToken cancel) =>
-        JobId.TryParse(name, out _) ? await ResolveAsync(name, session, cancel) : name;
+        JobId.TryParse(name, out _) || SplitLineAndNode(name) is not null
+            ? await ResolveAsync(name!, session, cancel)
+            : name;
 
     /// <summary>For a "job not found" failure, points to the trash or a similar name. Otherwise null.</summary>
     public static async Task<string?> FindNotFoundHintAsync(
@@ -148,6 +162,29 @@ internal static class JobName
         {
             return null;
         }
+    }
+
+    private static async Task<string?> FindLineAsync(
+        string name,
+        string? node,
+        Session session,
+        CancellationToken cancel
+    )
+    {
+        var found = await session
+            .Api.ListJobsAsync(new JobFilter(Search: $"{name} {node}".TrimEnd()), cancel: cancel)
+            .Select(job => new JobOutline(job.Json))
+            .Where(job => HasShortName(job, name) && (node is null || job.Crontab!.Nodes.Contains(node)))
+            .Take(MaxListedMatches)
+            .ToListAsync(cancel);
+        if (found.Count <= 1)
+            return found.FirstOrDefault()?.Name;
+        var matches = found.Select(job =>
+            $"{job.Name} ({job.Crontab!.Location} on {NameList.Summarize(job.Crontab.Nodes)})"
+        );
+        var differsByNode = node is null && found.DistinctBy(job => job.Crontab!.Nodes[0]).Count() > 1;
+        var choice = differsByNode ? $"{name}@NODE or the full name" : "the full name";
+        throw Failure.CreateRefused($"Several crontab lines are named '{name}'. Use {choice}:", [.. matches]);
     }
 
     private static async Task<bool> IsInTrashAsync(string name, Session session, CancellationToken cancel)

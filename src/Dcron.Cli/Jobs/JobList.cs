@@ -13,6 +13,7 @@ internal static class JobList
         var state = Text("--state", "STATE", "Filter by state, such as paused or running.");
         var outcome = Text("--outcome", "OUTCOME", "Filter by the outcome of the last execution, such as Failed.");
         var node = Text("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
+        var crontabNode = Text("--crontab-node", "NAME", "Only the lines of this node's watched crontabs.");
         var blocked = new Option<bool>("--blocked")
         {
             Description = "Only enabled jobs that cannot run, or whose node does not report their runs.",
@@ -34,8 +35,9 @@ internal static class JobList
             options,
             (parsed, session, cancel) =>
             {
+                var holder = parsed.GetValue(crontabNode);
                 var filter = new JobFilter(
-                    parsed.GetValue(search),
+                    holder is null ? parsed.GetValue(search) : $"{parsed.GetValue(search)} {holder}".TrimStart(),
                     parsed.GetValue(label),
                     parsed.GetValue(state),
                     parsed.GetValue(outcome),
@@ -54,7 +56,12 @@ internal static class JobList
 
                 // Print the "no jobs match" note only without --watch, which would repeat it on every refresh.
                 var notesNoMatch = !parsed.GetValue(watching.Option) && filter with { Sort = null } != new JobFilter();
-                return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, notesNoMatch, cancel), cancel);
+                return watching.RunAsync(
+                    parsed,
+                    session,
+                    on => PrintAsync(on, filter, holder, notesNoMatch, cancel),
+                    cancel
+                );
             }
         )
         {
@@ -63,6 +70,7 @@ internal static class JobList
             state,
             outcome,
             node,
+            crontabNode,
             blocked,
             sort,
             deleted,
@@ -76,26 +84,32 @@ internal static class JobList
     private static async Task<bool> PrintAsync(
         Session session,
         JobFilter filter,
+        string? crontabNode,
         bool notesNoMatch,
         CancellationToken cancel
     )
     {
-        var jobs = session.Api.ListJobsAsync(filter, cancel: cancel);
+        var jobs = session.Api.ListJobsAsync(filter, cancel: cancel).Where(job => IsLineOf(crontabNode, job));
         if (notesNoMatch)
             jobs = session.PrintNoteIfEmpty(jobs, "No jobs match the filters.");
         await session.PrintListAsync(
             jobs,
             job => job.Json,
             job => new JobOutline(job.Json).Name,
-            () => PrintTableAsync(session, filter, jobs, cancel)
+            () => PrintTableAsync(session, filter, crontabNode, jobs, cancel)
         );
         return false;
     }
+
+    // The server's search also matches longer node names and other fields.
+    private static bool IsLineOf(string? node, Response<JobResponse> job) =>
+        node is null || new JobOutline(job.Json).Crontab?.Nodes.Contains(node) == true;
 
     // Only a terminal gets a partial list, because a script would act on it. The command still fails with the cause.
     private static async Task PrintTableAsync(
         Session session,
         JobFilter filter,
+        string? crontabNode,
         IAsyncEnumerable<Response<JobResponse>> jobs,
         CancellationToken cancel
     )
@@ -107,7 +121,10 @@ internal static class JobList
         catch (Failure e) when (e.HttpStatus == 503 && session.Terminal.OutIsTerminal)
         {
             if (await ReadPartialListAsync(session, filter, cancel) is { Count: > 0 } available)
-                await PrintAsync(session.Terminal, available.ToAsyncEnumerable());
+                await PrintAsync(
+                    session.Terminal,
+                    available.Where(job => IsLineOf(crontabNode, job)).ToAsyncEnumerable()
+                );
             throw;
         }
     }
@@ -131,14 +148,15 @@ internal static class JobList
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<JobResponse>> jobs)
     {
-        var rows = new List<string[]>();
+        var listed = new List<Row>();
         var isStale = false;
         await foreach (var job in jobs)
         {
-            rows.Add(ToRow(job.Value, new JobOutline(job.Json), terminal.OutIsTerminal));
+            listed.Add(ToRow(job.Value, new JobOutline(job.Json), terminal.OutIsTerminal));
             isStale |= job.IsStale;
         }
 
+        var rows = (terminal.OutIsTerminal ? MergeEqualLines(listed) : listed).Select(row => row.ToCells()).ToList();
         string[] headings = ["Name", "Schedule", "Zone", "State", "Next due", "Last outcome", "Warning", "Source"];
         // Optional columns are dropped only from the end, so that each keeps its position.
         var columns = headings.Length;
@@ -148,6 +166,10 @@ internal static class JobList
         foreach (var row in rows)
             grid.AddRow(row[..columns]);
         grid.Print(terminal);
+        if (rows.Count < listed.Count)
+            terminal.PrintNote(
+                "Equal crontab lines share a row. Use NAME@NODE in commands, and --crontab-node to list one node's lines."
+            );
         if (isStale)
             terminal.PrintNote(
                 "This list is outdated, and jobs may not be running: the scheduler or its journal is unavailable. Run 'dcron doctor'."
@@ -155,7 +177,7 @@ internal static class JobList
     }
 
     // Warnings are truncated on a terminal, or every row would wrap. 'dcron job show' has the full text.
-    private static string[] ToRow(JobResponse job, JobOutline outline, bool isShort)
+    private static Row ToRow(JobResponse job, JobOutline outline, bool isShort)
     {
         var nextDue = job.Next is [var next, ..] ? next.ToDisplayText() : "";
         var lastOutcome = job.Last switch
@@ -167,7 +189,46 @@ internal static class JobList
         var warnings = Excerpt.TakeAndAppendEllipsis(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue);
         var schedule = FormatSchedule(outline);
         var source = FormatCrontabSource(outline);
-        return [outline.Name, schedule, outline.Timezone, FormatState(job), nextDue, lastOutcome, warnings, source];
+        return new(outline.Name, schedule, outline.Timezone, FormatState(job), nextDue, lastOutcome, warnings, source)
+        {
+            Crontab = outline.Crontab,
+        };
+    }
+
+    // Each group appears at the position of its first job.
+    private static IEnumerable<Row> MergeEqualLines(List<Row> rows) =>
+        rows.GroupBy(row =>
+                row.Crontab?.PerNodeLineKey is { } key ? $"{key}/{WatchedNames.GetShortName(row.Name)}" : row.Name
+            )
+            .SelectMany(same => MergeAcrossNodes([.. same]));
+
+    private static List<Row> MergeAcrossNodes(List<Row> rows)
+    {
+        var nodes = rows.SelectMany(row => row.Crontab?.Nodes ?? []).Distinct().Order(StringComparer.Ordinal).ToList();
+        if (rows.Count == 1 || nodes.Count == 1)
+            return rows;
+        var merged = rows[0] with
+        {
+            Name = WatchedNames.GetShortName(rows[0].Name),
+            State = CountValues(rows.Select(row => row.State)),
+            NextDue = rows.Select(row => row.NextDue).Where(due => due.Length > 0).Min(StringComparer.Ordinal) ?? "",
+            LastOutcome = CountValues(rows.Select(row => row.LastOutcome)),
+            Warning = rows.Find(row => row.Warning.Length > 0)?.Warning ?? "",
+            Source = $"{rows[0].Crontab!.Location} on {NameList.Summarize(nodes)}",
+        };
+        return [merged];
+    }
+
+    // The rarest value comes first, because it usually needs attention.
+    private static string CountValues(IEnumerable<string> values)
+    {
+        var counts = values.CountBy(value => value).OrderBy(count => count.Value).ToList();
+        return counts is [var only]
+            ? only.Key
+            : string.Join(
+                ", ",
+                counts.Where(count => count.Key.Length > 0).Select(count => $"{count.Value} {count.Key}")
+            );
     }
 
     /// <summary>The watched crontab that defines the job, or empty if there is none.</summary>
@@ -192,5 +253,21 @@ internal static class JobList
             return job.Schedule;
         var words = string.Join(", ", new[] { after.On, after.Join }.Where(word => word.Length > 0));
         return $"after {string.Join(", ", after.Jobs)}" + (words.Length > 0 ? $" ({words})" : "");
+    }
+
+    private sealed record Row(
+        string Name,
+        string Schedule,
+        string Zone,
+        string State,
+        string NextDue,
+        string LastOutcome,
+        string Warning,
+        string Source
+    )
+    {
+        public JobCrontab? Crontab { get; init; }
+
+        public string[] ToCells() => [Name, Schedule, Zone, State, NextDue, LastOutcome, Warning, Source];
     }
 }

@@ -26,6 +26,12 @@ public sealed class JobOutline(JsonElement document)
     public JobCrontab? Crontab =>
         document.FindMember("crontab") is { } crontab
             ? new($"{crontab.GetText("file")}:{crontab.GetText("line")}", GetTexts(crontab, "nodes"))
+            {
+                PerNodeLineKey =
+                    crontab.FindMember("once")?.ValueKind != JsonValueKind.True
+                        ? $"{crontab.GetText("digest")}/{Path.GetFileName(crontab.GetText("file"))}"
+                        : null,
+            }
             : null;
 
     public IReadOnlyDictionary<string, string> TargetTags =>
@@ -46,4 +52,8 @@ public sealed record JobDependencies(IReadOnlyList<string> Jobs, string On, stri
 /// <summary>The <c>crontab</c> field of a job's document.</summary>
 /// <param name="Location">File and line, such as <c>/etc/cron.d/php:3</c>.</param>
 /// <param name="Nodes">The nodes that have the line.</param>
-public sealed record JobCrontab(string Location, IReadOnlyList<string> Nodes);
+public sealed record JobCrontab(string Location, IReadOnlyList<string> Nodes)
+{
+    /// <summary>The same for equal per-node lines in files of the same name. Null for a <c>once</c> line.</summary>
+    public string? PerNodeLineKey { get; init; }
+}

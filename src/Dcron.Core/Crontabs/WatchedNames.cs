@@ -9,6 +9,7 @@ namespace Dcron.Core.Crontabs;
 public static class WatchedNames
 {
     public const int MaxSlugLength = JobId.MaxLength - SuffixLength - 1;
+    public const char NodeSeparator = '@';
 
     private const string SuffixAlphabet = "0123456789abcdefghjkmnpqrstvwxyz";
     private const int SuffixLength = 12;
@@ -19,6 +20,10 @@ public static class WatchedNames
 
     /// <summary>The name of a watched job without its hash. Users may type it instead.</summary>
     public static string GetShortName(string name) => name[..Math.Max(0, name.Length - SuffixLength - 1)];
+
+    /// <summary>Names a watched job by its line and node, such as <c>rotate@web1</c>.</summary>
+    public static string GetNameOnNode(string name, string node) =>
+        $"{(GetShortName(name) is { Length: > 0 } line ? line : name)}{NodeSeparator}{node}";
 
     /// <summary>Whether the job's name suffix matches its source and account.</summary>
     public static bool HasValidNameSuffix(JobDefinition job) =>

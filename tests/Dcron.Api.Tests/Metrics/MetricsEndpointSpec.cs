@@ -48,7 +48,7 @@ public sealed class MetricsEndpointSpec
     }
 
     [Fact]
-    public async Task The_first_scrape_reports_a_job_without_an_eligible_node_as_unhealthy()
+    public async Task The_first_scrape_reports_a_job_without_an_eligible_node_as_unhealthy_and_names_each_line()
     {
         var client = new FakeClient();
         var name = JobId.Parse("stranded");
@@ -59,6 +59,20 @@ public sealed class MetricsEndpointSpec
             Work = new NoopWork(),
         };
         client.SetJob(new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+        var line = job with
+        {
+            Name = JobId.Parse("rotate-fz57zas674ka"),
+            Crontab = new()
+            {
+                File = "/etc/crontab",
+                Line = 1,
+                Key = "k",
+                Digest = "d",
+                Nodes = ["web1"],
+                IsLocal = true,
+            },
+        };
+        client.SetJob(new JobView(line, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
         client.Nodes = [new("a", "", ["api"], job.Target.Tags, NodeStatus.Up, 0, 0, 0, TimeSpan.Zero)];
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -73,9 +87,12 @@ public sealed class MetricsEndpointSpec
         await app.StartAsync();
         using var http = new HttpClient();
 
+        var metrics = await http.GetStringAsync(new Uri(app.Urls.Single() + "/metrics"));
+
+        Assert.Matches(@"dcron_job_healthy\{[^}]*stranded[^}]*\} 0", metrics);
         Assert.Matches(
-            @"dcron_job_healthy\{[^}]*stranded[^}]*\} 0",
-            await http.GetStringAsync(new Uri(app.Urls.Single() + "/metrics"))
+            """dcron_job_crontab_info\{[^}]*job_name="rotate-fz57zas674ka",line="rotate",node="web1"\} 1""",
+            metrics
         );
     }
 }
