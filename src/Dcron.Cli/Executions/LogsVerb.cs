@@ -45,7 +45,7 @@ internal static class LogsVerb
                 var lines = parsed.GetValue(tail);
                 if (lines < 0)
                     throw Failure.CreateUsageError("--tail requires a number of lines, 0 or more.");
-                if (wanted.Contains('.', StringComparison.Ordinal))
+                if (wanted.Contains('.', StringComparison.Ordinal) && JobName.SplitLineAndNode(wanted) is null)
                 {
                     if (from is not null)
                         throw Failure.CreateUsageError("--since requires a job name, not an execution ID.");

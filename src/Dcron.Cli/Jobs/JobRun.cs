@@ -32,7 +32,7 @@ internal static class JobRun
             async (parsed, session, cancel) =>
             {
                 UsageErrors.RequireDoubleDashBeforeValues(parsed, shared.ExtraArguments, ArgumentsHint);
-                var typed = JobName.Validate(parsed.GetRequiredValue(name));
+                var typed = JobName.ValidateReference(parsed.GetRequiredValue(name));
                 var run = shared.Read(parsed, session.Terminal);
                 var job = await JobName.ResolveAsync(typed, session, cancel);
                 var follow = parsed.GetValue(shared.FollowOutputOption);
