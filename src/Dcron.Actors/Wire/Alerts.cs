@@ -170,6 +170,7 @@ internal static partial class WireMapper
             Reason = MissReasons.FromCode(alert.Reason),
             IsOngoing = alert.IsOngoing,
             ShortName = alert.ShortName,
+            LineNode = alert.LineNode,
             Output = alert.Output,
             Downstream = [.. alert.Downstream],
             Description = alert.Description,

@@ -18,7 +18,7 @@ internal static class JobChecks
         Func<JobId, bool> exists
     )
     {
-        var failing = JobsHealth.Evaluate(jobs, blockers).FailingJobs.Select(job => job.Finding);
+        var failing = JobsHealth.Evaluate(jobs, blockers).FailingJobs.Select(NameNodeOfLine);
         // Report a missing upstream job as advice if it does not block the job. That is the case if the job is paused,
         // or if it runs after any one of several upstream jobs.
         var lost =
@@ -81,4 +81,13 @@ internal static class JobChecks
         JobWarnings
             .ForSchedule(job.Definition.Schedule)
             .Concat(OneOffs.GetPastTimeWarnings(job.Definition.Schedule, job, job.UpdatedAt));
+
+    // A per-node line's name has its node only as a hash. The causes of missed runs already name it.
+    private static Finding NameNodeOfLine(FailingJob failing) =>
+        failing is { FailedAfterStarting: true, Job.Definition.Crontab: { IsLocal: true, Nodes: [var node] } }
+            ? failing.Finding with
+            {
+                Cause = $"{failing.Finding.Cause} (on {node})",
+            }
+            : failing.Finding;
 }

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Findings;
 
@@ -14,6 +15,12 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>The name of a watched crontab job without its hash suffix. Filters match this name as well as the full
     /// one. Empty if another job has this name.</summary>
     public string ShortName { get; init; } = "";
+
+    /// <summary>The node of a per-node crontab line. Empty for other subjects.</summary>
+    public string LineNode { get; init; } = "";
+
+    /// <summary>The subject as people read it: a per-node line's hash is replaced by its node.</summary>
+    public string DisplayName => LineNode.Length == 0 ? Subject : WatchedNames.GetNameOnNode(Subject, LineNode);
 
     /// <summary>For a recovery, the kinds of alert that were resolved.</summary>
     public ImmutableArray<AlertKind> Was { get; init; } = [];

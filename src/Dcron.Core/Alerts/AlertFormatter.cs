@@ -14,7 +14,7 @@ public static class AlertFormatter
     {
         var others = alert.Troubles[0] == AlertKind.Degraded ? "problems" : "jobs";
         var noun = alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : others;
-        return FormatHeadline(alert, count == 1 ? alert.Subject : $"{count} {noun}", count > 1);
+        return FormatHeadline(alert, count == 1 ? alert.DisplayName : $"{count} {noun}", count > 1);
     }
 
     /// <param name="subject">The text that names the jobs or nodes.</param>

@@ -217,6 +217,7 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
             Labels = subject.Labels,
             Owner = subject.Owner,
             ShortName = subject.ShortName,
+            LineNode = over[0].LineNode,
             Node = over[0].IsAboutJob ? "" : over[0].Node,
         };
     }

@@ -82,6 +82,7 @@ public static class JobAlerts
             Labels = definition.Labels,
             Owner = definition.Owner,
             ShortName = job.ShortName,
+            LineNode = definition.IsLocal ? definition.Crontab!.Nodes[0] : "",
             Description = Excerpt.TakeAndAppendEllipsis(description.ReplaceLineEndings(" "), MaxDescriptionLength),
             Runbook = definition.Runbook,
             CommandHash = definition is { Crontab: not null, Work: ShellWork { Command: { } line } }

@@ -68,7 +68,7 @@ public sealed class KeepAliveLinesSpec
             Counters = Counters.None with { Durations = new(null, default, successes) },
         };
 
-        Assert.Equal(isProblem ? ["1 ops: j was lost"] : [], story.Play("..").Sent);
+        Assert.Equal(isProblem ? ["1 ops: j@a was lost"] : [], story.Play("..").Sent);
         Assert.Equal(isProblem, JobFindings.Evaluate(view, null) is not null);
     }
 

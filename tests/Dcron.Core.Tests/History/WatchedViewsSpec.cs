@@ -194,6 +194,7 @@ public sealed class WatchedViewsSpec
             "2 jobs failed",
             AlertFormatter.FormatTitle(Assert.Single(AlertFormatter.GroupByReason(alerts)), 0)
         );
+        Assert.EndsWith("@a failed", AlertFormatter.FormatHeadline(alerts.First()));
     }
 
     private static List<DueFate> GetFates(JobView job) =>

@@ -101,7 +101,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
         var many = same.Count > 1;
 
         // A long list of affected jobs goes after the other fields, so that it does not push the cause off the screen.
-        var affected = many ? FormatNames(same.Select(alert => alert.Subject)) : "";
+        var affected = many ? FormatNames(same.Select(alert => alert.DisplayName)) : "";
         var isLong = Math.Min(same.Count, MaxNamesPerField) > ShortListMaxNames;
         var nodes = same.Select(alert => alert.Node).Where(node => node.Length > 0);
         (string Name, string Value)[] facts =
@@ -115,7 +115,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
             // Omit a runbook link that is too long, because a truncated link would be broken.
             (RunbookFieldName, first.Runbook.Length <= MaxFieldLength ? ValueIfShared(alert => alert.Runbook) : ""),
             ("Affected", isLong ? affected : ""),
-            ("Output from", many && GetOutputTail(first).Length > 0 ? first.Subject : ""),
+            ("Output from", many && GetOutputTail(first).Length > 0 ? first.DisplayName : ""),
         ];
         var headline = AlertFormatter.FormatHeadline(first, same.Count);
         var fields = facts.Where(fact => fact.Value.Length > 0);
@@ -139,7 +139,7 @@ public sealed record Notification(AlertMessage Message, string ClusterName, Uri?
             .Intersect(rest);
         var facts = latest.GroupBy(
             alert => alert.Kind,
-            (kind, same) => (kind.ToName(), FormatNames(same.Select(alert => alert.Subject)))
+            (kind, same) => (kind.ToName(), FormatNames(same.Select(alert => alert.DisplayName)))
         );
         yield return new Section($"And {count} more", IsProblem: true, [.. facts], "", GetPageUrl("alerts"));
     }
