@@ -39,6 +39,8 @@ public sealed class EqualitySpec
         new NodeIdentity("c1", "n1", []),
         new JobSlots(JobId.Parse("j"), [], 0, 0, []),
         new Candidates([], 0, [], 0),
+        new ExecutionSummary(0, []),
+        new NodeResultGroup(null, "", "", []),
         new CrontabSource
         {
             File = "",
@@ -85,6 +87,8 @@ public sealed class EqualitySpec
         [typeof(ImmutableSortedSet<YearlyDate>)] = () => ImmutableSortedSet.Create(new YearlyDate(3, 2)),
         [typeof(ImmutableSortedSet<DayOfWeek>)] = () => ImmutableSortedSet.Create(DayOfWeek.Monday),
         [typeof(ImmutableArray<string>)] = () => ImmutableArray.Create("other"),
+        [typeof(ImmutableArray<NodeResultGroup>)] = () =>
+            ImmutableArray.Create(new NodeResultGroup(null, "", "", ["n1"])),
         [typeof(ImmutableArray<int>)] = () => ImmutableArray.Create(7),
         [typeof(ImmutableArray<CalendarId>)] = () => ImmutableArray.Create(CalendarId.Parse("other")),
         [typeof(ImmutableArray<CalendarWindow>)] = () =>

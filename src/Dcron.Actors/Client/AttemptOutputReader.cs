@@ -8,10 +8,10 @@ namespace Dcron.Actors.Client;
 /// Streams an attempt's output: from its node while it runs, and from the history afterwards. Parts are pulled on
 /// demand, so a slow reader fills no buffer. The scheduler is queried only while neither has the attempt.
 /// </summary>
-/// <param name="findExecution">Returns the current state of an execution, including its output.</param>
+/// <param name="findExecution">Returns the current state of an attempt's execution, with the attempt's output.</param>
 internal sealed class AttemptOutputReader(
     IPeers peers,
-    Func<ExecutionId, CancellationToken, Task<ExecutionView?>> findExecution,
+    Func<AttemptId, CancellationToken, Task<ExecutionView?>> findExecution,
     TimeProvider clock
 )
 {
@@ -50,7 +50,7 @@ internal sealed class AttemptOutputReader(
             if (read.Here)
                 continue;
 
-            var known = (await findExecution(attempt.Execution, cancel))?.Attempts.FirstOrDefault(a => a.Id == attempt);
+            var known = (await findExecution(attempt, cancel))?.Attempts.FirstOrDefault(a => a.Id == attempt);
             if (known?.Output is { } recorded)
                 foreach (var kept in RecordedOutput.Read(recorded, known.TruncatedOutputBytes, offset))
                     yield return kept;

@@ -41,7 +41,8 @@ public sealed class DcronClient(
 
     private readonly ClusterRequests requests = new(scheduler, peers, timeout);
 
-    private AttemptOutputReader OutputReader => new(peers, FindExecutionAsync, clock);
+    private AttemptOutputReader OutputReader =>
+        new(peers, (attempt, cancel) => FindExecutionAsync(attempt.Execution, cancel, new(attempt.Node)), clock);
 
     private bool HasSchedulerBeforeRelease4 => peers.GetMemberRoles().Any(NodeRoles.IsSchedulerBeforeRelease4);
 
@@ -170,11 +171,16 @@ public sealed class DcronClient(
 
     // Executions. Queries read the history first, then the scheduler, and merge the two with ExecutionMerger.
 
-    public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
+    public async Task<ExecutionView?> FindExecutionAsync(
+        ExecutionId id,
+        CancellationToken cancel,
+        OutputScope? scope = null
+    )
     {
+        var query = new FindExecution(id) { Summarized = scope is not null, Node = scope?.Node ?? "" };
         for (var since = clock.GetTimestamp(); ; )
         {
-            var recorded = (await requests.AskHistoryAsync<ExecutionFound>(new FindExecution(id), cancel)).Execution;
+            var recorded = (await requests.AskHistoryAsync<ExecutionFound>(query, cancel)).Execution;
             var known = await requests.AskSchedulerAsync<OpenFound>(new AskOpen(id), cancel);
             if (known.Execution is { } open)
                 return ExecutionMerger.Merge(recorded, (await AddWaitReasonsAsync([open], cancel))[0], closed: null);
@@ -192,11 +198,15 @@ public sealed class DcronClient(
         JobId job,
         string? cursor,
         int limit,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool summarized = false
     )
     {
         var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
-        var query = new ListExecutions(job, cursor, limit);
+        var after = behind is { } last ? new ExecutionId(job, last.Due, last.Suffix).ToString() : null;
+        object query = summarized
+            ? new SearchExecutions(new ExecutionQuery { Job = job, Summarized = true }, after, limit)
+            : new ListExecutions(job, cursor, limit);
         var recorded = (await requests.AskHistoryAsync<ExecutionsListed>(query, cancel)).Page;
         var found = await FindJobWithRunsAsync(job, cancel);
         return ExecutionMerger.BuildPage(
@@ -449,7 +459,10 @@ public sealed class DcronClient(
         CancellationToken cancel
     )
     {
-        var range = await requests.AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel);
+        var range = await requests.AskHistoryAsync<RangeRead>(
+            new ReadRange(job.Definition.Name, from, to) { Summarized = true },
+            cancel
+        );
         // Read the job again after the history. Otherwise an execution that started or ended since the job was first
         // read could be missing from both the job and the history.
         var found = await FindJobWithRunsAsync(job.Definition.Name, cancel);
@@ -481,7 +494,10 @@ public sealed class DcronClient(
     {
         if (await FindJobAsync(job, cancel) is not { } view)
             return null;
-        var read = await requests.AskHistoryAsync<RangeRead>(new ReadRange(job, from.AddTicks(-1), to), cancel);
+        var read = await requests.AskHistoryAsync<RangeRead>(
+            new ReadRange(job, from.AddTicks(-1), to) { Summarized = true },
+            cancel
+        );
         return BackfillPlan.Create(view, read.Range, from, to, clock.Now());
     }
 

@@ -35,7 +35,14 @@ public interface IDcronClient
     Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel);
 
     /// <summary>Executions of a job, newest due time first, open ones included, without output.</summary>
-    Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel);
+    /// <param name="summarized">As in <see cref="ExecutionQuery.Summarized"/>.</param>
+    Task<Page<ExecutionView>> ListExecutionsAsync(
+        JobId job,
+        string? cursor,
+        int limit,
+        CancellationToken cancel,
+        bool summarized = false
+    );
 
     /// <summary>Searches the recorded executions of all jobs, newest due time first, without output. A page may be
     /// shorter than the limit. Only the last page has no next cursor.</summary>
@@ -58,7 +65,8 @@ public interface IDcronClient
     );
 
     /// <summary>Returns an execution with its recorded output, or null if it is unknown.</summary>
-    Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel);
+    /// <param name="scope">Null for all attempts, with as much output as fits into one message.</param>
+    Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel, OutputScope? scope = null);
 
     /// <summary>Deletes a job's history and resets its success and failure counters. False if the job does not
     /// exist.</summary>

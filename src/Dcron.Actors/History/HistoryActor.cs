@@ -100,7 +100,14 @@ public sealed class HistoryActor : UntypedActor
             case SearchExecutions m:
                 RunQueryAndReply(async () =>
                     HistoryReplies.ForPage(
-                        await store.SearchAsync(m.Query, m.Cursor, Math.Clamp(m.Limit, 1, MaxPageSize), shutdownToken),
+                        await SummarizedReads.SearchAsync(
+                            store,
+                            m with
+                            {
+                                Limit = Math.Clamp(m.Limit, 1, MaxPageSize),
+                            },
+                            shutdownToken
+                        ),
                         id => id.ToString()
                     )
                 );
@@ -109,11 +116,13 @@ public sealed class HistoryActor : UntypedActor
                 RunQueryAndReply(async () => new ChartRead(await store.ReadChartAsync(m, shutdownToken)));
                 break;
             case FindExecution m:
-                RunQueryAndReply(async () => HistoryReplies.ForExecution(await store.FindAsync(m.Id, shutdownToken)));
+                RunQueryAndReply(async () =>
+                    HistoryReplies.ForExecution(await SummarizedReads.FindAsync(store, m, shutdownToken), m.Node)
+                );
                 break;
             case ReadRange m:
                 RunQueryAndReply(async () =>
-                    HistoryReplies.ForRange(m, await store.ReadRangeAsync(m.Job, m.After, m.Through, shutdownToken))
+                    HistoryReplies.ForRange(m, await SummarizedReads.ReadRangeAsync(store, m, shutdownToken))
                 );
                 break;
             case ReadSummary m when ForwardingRef.IsRemote(Sender) is var isRemote:

@@ -12,15 +12,19 @@ internal static class HistoryReplies
     /// <param name="cursorAfter">Creates the cursor that continues after an execution.</param>
     public static ExecutionsListed ForPage(Page<RecordedExecution> page, Func<ExecutionId, string> cursorAfter)
     {
-        var fit = MessageBudget.TakeWhileFits(page.Items.Select(ShrinkToFit), MessageSize.Of, MessageSize.MaxBytes);
+        var fit = MessageBudget.TakeWhileFits(
+            page.Items.Select(one => ShrinkToFit(one, "")),
+            MessageSize.Of,
+            MessageSize.MaxBytes
+        );
         var next = fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Id);
         return new ExecutionsListed(new Page<RecordedExecution>(fit, next));
     }
 
-    /// <summary>Builds the response for one execution. If its output does not all fit, the latest attempts keep theirs,
-    /// and the rest counts as truncated.</summary>
-    public static ExecutionFound ForExecution(RecordedExecution? execution) =>
-        new(execution is null ? null : ShrinkToFit(execution));
+    /// <summary>Builds the response for one execution. If its output does not all fit, the given node keeps its
+    /// output first, then failed attempts, then the latest. The rest counts as truncated.</summary>
+    public static ExecutionFound ForExecution(RecordedExecution? execution, string node = "") =>
+        new(execution is null ? null : ShrinkToFit(execution, node));
 
     public static object ForRange(ReadRange asked, RecordedRange range)
     {
@@ -50,10 +54,15 @@ internal static class HistoryReplies
         static (JobSummary Summary, int Bytes) WithSize(JobSummary summary) => (summary, MessageSize.Of(summary));
     }
 
-    private static RecordedExecution ShrinkToFit(RecordedExecution execution)
+    private static RecordedExecution ShrinkToFit(RecordedExecution execution, string node)
     {
         if (FitsInMessage(execution))
             return execution;
+
+        // The causes must be found before the output is dropped. Thousands of distinct ones may not fit either.
+        var summarized = execution with { Summary = ExecutionSummaries.Summarize(execution) };
+        if (GetSummarySize(summarized) <= MessageSize.MaxBytes / 16)
+            execution = summarized;
 
         // Every attempt repeats the run request, but views read it only from the first attempt, so drop the other
         // copies.
@@ -65,8 +74,17 @@ internal static class HistoryReplies
             attempts = attempts.ConvertAll(a => a with { Result = WithShortReason(a.Result) });
 
         var shown = attempts.ConvertAll(WithoutOutput);
-        var room = MessageSize.MaxBytes - shown.Sum(MessageSize.Of);
-        foreach (var (i, attempt) in attempts.Index().OrderByDescending(x => x.Item.Result.FinishedAt))
+        var room = MessageSize.MaxBytes - GetSummarySize(execution) - shown.Sum(MessageSize.Of);
+        var byPriority = attempts
+            .Index()
+            .OrderByDescending(x =>
+                (
+                    x.Item.Id.Node == node,
+                    x.Item.Result.Outcome != Outcome.Succeeded && execution.Summary is not null,
+                    x.Item.Result.FinishedAt
+                )
+            );
+        foreach (var (i, attempt) in byPriority)
         {
             var output = MessageSize.Of(attempt) - MessageSize.Of(shown[i]);
             if (output <= room)
@@ -85,7 +103,10 @@ internal static class HistoryReplies
     }
 
     private static bool FitsInMessage(RecordedExecution execution) =>
-        execution.Attempts.Sum(a => (long)MessageSize.Of(a)) <= MessageSize.MaxBytes;
+        GetSummarySize(execution) + execution.Attempts.Sum(a => (long)MessageSize.Of(a)) <= MessageSize.MaxBytes;
+
+    private static int GetSummarySize(RecordedExecution execution) =>
+        execution.Summary is null ? 0 : MessageSize.Of(execution with { Attempts = [] });
 
     private static AttemptRecord WithoutOutput(AttemptRecord attempt) =>
         attempt with

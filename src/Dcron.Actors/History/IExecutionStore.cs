@@ -49,18 +49,21 @@ public interface IExecutionStore
     Task<HistoryChart> ReadChartAsync(ReadChart request, CancellationToken cancel);
 
     /// <summary>Returns an execution with its output, or null if it is not recorded.</summary>
-    Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel);
+    /// <param name="node">If given, the attempts of other nodes may be left out.</param>
+    Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel, string? node = null);
 
     /// <summary>
     /// Reads a job's executions, without output, and overlapping skips, for due times after <paramref name="after"/>
     /// and through <paramref name="through"/>. Returns at most the oldest <see cref="Accounting.MaxEntries"/> plus one
     /// of each. The extra one signals that the range is too wide.
     /// </summary>
+    /// <param name="summarized">As in <see cref="ExecutionQuery.Summarized"/>.</param>
     Task<RecordedRange> ReadRangeAsync(
         JobId job,
         DateTimeOffset after,
         DateTimeOffset through,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool summarized = false
     );
 
     /// <summary>Summarizes a range for all jobs with records in it, in no particular order. Successes are reduced to

@@ -29,14 +29,26 @@ public sealed record ChartRead(HistoryChart Chart);
 
 /// <summary>Client to a history actor: one execution with its output; answered by <see cref="ExecutionFound"/> or
 /// <see cref="HistoryFailed"/>.</summary>
-public sealed record FindExecution(ExecutionId Id);
+public sealed record FindExecution(ExecutionId Id)
+{
+    /// <summary>Condenses a large execution, except for the attempts of <see cref="Node"/>. Releases up to 0.4.0 ignore
+    /// it and return all attempts.</summary>
+    public bool Summarized { get; init; }
+
+    /// <summary>The node whose output is wanted. Empty for <see cref="ExecutionSummary.PrimaryNode"/>.</summary>
+    public string Node { get; init; } = "";
+}
 
 /// <param name="Execution">Null if the history has no record of it.</param>
 public sealed record ExecutionFound(RecordedExecution? Execution);
 
 /// <summary>Client to a history actor: the records of a job's due times in (After, Through]. Answered by
 /// <see cref="RangeRead"/> or <see cref="HistoryFailed"/>.</summary>
-public sealed record ReadRange(JobId Job, DateTimeOffset After, DateTimeOffset Through);
+public sealed record ReadRange(JobId Job, DateTimeOffset After, DateTimeOffset Through)
+{
+    /// <summary>As in <see cref="ExecutionQuery.Summarized"/>.</summary>
+    public bool Summarized { get; init; }
+}
 
 public sealed record RangeRead(RecordedRange Range);
 

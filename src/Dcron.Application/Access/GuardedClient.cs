@@ -430,10 +430,14 @@ public sealed class GuardedClient(
 
     // Reads of executions. The history has no labels, so the job's current definition decides what is visible.
 
-    public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
+    public async Task<ExecutionView?> FindExecutionAsync(
+        ExecutionId id,
+        CancellationToken cancel,
+        OutputScope? scope = null
+    )
     {
         var caller = CallerWithReadPermission;
-        var execution = await unguardedClient.FindExecutionAsync(id, cancel);
+        var execution = await unguardedClient.FindExecutionAsync(id, cancel, scope);
         return caller.FilterVisible(execution, caller.IsLimitedToLabels ? await FindJobAsync(id.Job, cancel) : null);
     }
 
@@ -441,11 +445,12 @@ public sealed class GuardedClient(
         JobId job,
         string? cursor,
         int limit,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool summarized = false
     )
     {
         var caller = CallerWithReadPermission;
-        var page = await unguardedClient.ListExecutionsAsync(job, cursor, limit, cancel);
+        var page = await unguardedClient.ListExecutionsAsync(job, cursor, limit, cancel, summarized);
         var view = caller.IsLimitedToLabels ? await FindJobAsync(job, cancel) : null;
         if (caller.IsLimitedToLabels && view is null)
             return new Page<ExecutionView>([], null);
@@ -559,7 +564,7 @@ public sealed class GuardedClient(
         var job = CallerWithReadPermission.IsLimitedToLabels ? await FindJobAsync(attempt.Execution.Job, cancel) : null;
         if (
             CallerWithReadPermission.IsLimitedToLabels
-            && (job is null || await FindExecutionAsync(attempt.Execution, cancel) is null)
+            && (job is null || await FindExecutionAsync(attempt.Execution, cancel, new(attempt.Node)) is null)
         )
             yield break;
         await foreach (var part in read().WithCancellation(cancel))

@@ -23,6 +23,23 @@ internal static partial class CauseGrouping
     public static string ToRecurrenceKey(string line) =>
         VaryingWordRegex().Replace(line[..Math.Min(line.Length, MaxLineLength)], word => word.Groups["kept"].Value);
 
+    /// <summary>Removes a name wherever it is a whole word.</summary>
+    public static string WithoutWord(string line, string word)
+    {
+        var at = word.Length == 0 ? -1 : line.IndexOf(word, StringComparison.Ordinal);
+        while (at >= 0)
+        {
+            if (IsInWord(at - 1) || IsInWord(at + word.Length))
+                at++;
+            else
+                line = line.Remove(at, word.Length);
+            at = line.IndexOf(word, at, StringComparison.Ordinal);
+        }
+        return line;
+
+        bool IsInWord(int index) => index >= 0 && index < line.Length && char.IsLetterOrDigit(line[index]);
+    }
+
     // It keeps codes such as ORA-01017 and hosts such as db1. Kubernetes generates names without vowels.
     [GeneratedRegex(
         @"(?<kept>\b((code|signal|status|error|http)\W{1,3}\d{1,3}|(?-i:[A-Z]{3,5})-\d{4,5}|[a-z]{2,}\d\d?)(?![\w-]))"

@@ -14,6 +14,10 @@ public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revisio
     /// <summary>Why the execution ended or is being stopped. May be empty.</summary>
     public string Reason { get; init; } = "";
 
+    /// <summary>Null for an execution on one node, and in the scheduler's own views. If a query asked for summaries,
+    /// <see cref="Attempts"/> may be only samples.</summary>
+    public ExecutionSummary? Summary { get; init; }
+
     /// <summary>The options of a manual run.</summary>
     public RunRequest Request { get; init; } = RunRequest.None;
 

@@ -14,6 +14,7 @@ public static class ExecutionViews
         {
             Outcome = decisive.Result.Outcome,
             Reason = decisive.Result.Reason,
+            Summary = ExecutionSummaries.Summarize(recorded),
             Request = recorded.Attempts.Select(a => a.ManualRunRequest).FirstOrDefault(r => r is not null)
                 ?? RunRequest.None,
         };
@@ -25,7 +26,11 @@ public static class ExecutionViews
         var ended = (recorded?.Attempts ?? []).Where(a => !IsSkipWithoutNode(a)).ToDictionary(a => a.Id);
         var attempts = open.Attempts.Select(Merge).ToList();
         attempts.AddRange(ended.Values.Select(a => ToAttemptView(a, withOutput)));
-        return open with { Attempts = SortByNodeAndNumber(attempts) };
+        return open with
+        {
+            Attempts = SortByNodeAndNumber(attempts),
+            Summary = ExecutionSummaries.Summarize(attempts, recorded?.Summary),
+        };
 
         AttemptView Merge(AttemptView attempt)
         {
@@ -45,6 +50,7 @@ public static class ExecutionViews
         IReadOnlyDictionary<string, string>? waitReasons = null
     )
     {
+        var nodesByName = nodes.ToLookup(node => node.Name);
         var attempts = open.Attempts.Select(a => IsOverdueToStart(a, now) ? WithWaitReason(a) : a);
         return open with { Attempts = [.. attempts] };
 
@@ -52,7 +58,7 @@ public static class ExecutionViews
         {
             if (waitReasons?.GetValueOrDefault(attempt.Id.Node) is { } reason)
                 return attempt with { State = AttemptState.Queued, Reason = reason };
-            var node = nodes.FirstOrDefault(n => n.Name == attempt.Id.Node);
+            var node = nodesByName[attempt.Id.Node].FirstOrDefault();
             return node is null ? attempt : WithReasonFromNode(attempt, node);
         }
     }
@@ -76,6 +82,8 @@ public static class ExecutionViews
 
     internal static AttemptRecord GetDecidingAttempt(RecordedExecution recorded)
     {
+        if (recorded.IsCondensed)
+            return recorded.Attempts[0];
         var (node, number, _) = Outcomes.GetDecidingAttempt(GetOutcomes(recorded));
         return recorded.Attempts.First(a => a.Id.Node == node && a.Id.Number == number);
     }
@@ -92,7 +100,7 @@ public static class ExecutionViews
     private static IEnumerable<(string, int, Outcome)> GetOutcomes(RecordedExecution recorded) =>
         recorded.Attempts.Select(a => (a.Id.Node, a.Id.Number, a.Result.Outcome));
 
-    private static AttemptView ToAttemptView(AttemptRecord a, bool withOutput) =>
+    internal static AttemptView ToAttemptView(AttemptRecord a, bool withOutput) =>
         new(a.Id, AttemptState.Ended, a.ExpectedStartAt, a.Result.StartedAt, a.Result)
         {
             PlannedAt = a.PlannedAt,

@@ -54,6 +54,9 @@ public sealed record RunOverrides(
             Nodes = [],
         };
 
+    /// <summary>Whether the job's arguments and its variables other than inputs stay as they are defined.</summary>
+    public bool SetsOnlyInputs => Arguments.IsEmpty && Environment.Keys.All(JobInput.IsInputVariableName);
+
     /// <summary>Sets <see cref="SecretInputs"/> from the inputs that the job declares.</summary>
     public RunOverrides WithSecretInputsFromJob(JobDefinition job)
     {

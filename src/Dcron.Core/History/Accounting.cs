@@ -105,8 +105,11 @@ public static class Accounting
     {
         var decisive = ExecutionViews.GetDecidingAttempt(execution);
         var outcome = decisive.Result.Outcome;
-        var succeeded = execution.Attempts.Where(a => a.Result.Outcome == Outcome.Succeeded);
-        var nodes = outcome == Outcome.Succeeded ? JoinNodeNames(succeeded.Select(a => a.Id.Node)) : decisive.Id.Node;
+        var summary = ExecutionSummaries.Summarize(execution);
+        var succeeded = execution.IsCondensed
+            ? summary!.Groups.Where(group => group.Outcome == Outcome.Succeeded).SelectMany(group => group.Nodes)
+            : execution.Attempts.Where(a => a.Result.Outcome == Outcome.Succeeded).Select(a => a.Id.Node);
+        var nodes = outcome == Outcome.Succeeded ? JoinNodeNames(succeeded) : decisive.Id.Node;
         var reason = decisive.Result.Reason;
         return new(execution.Id.Due, (DueTimeOutcome)outcome, reason, nodes is "" ? null : nodes, execution.Id)
         {
@@ -116,6 +119,7 @@ public static class Accounting
             ToStartAt = Lateness.GetExpectedStart(execution),
             DecidedAt = execution.Attempts.Min(a => a.PlannedAt),
             Candidates = candidateHistory.GetCandidatesFor(execution),
+            Summary = summary,
         };
     }
 

@@ -1,3 +1,4 @@
+using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Core.History;
@@ -32,6 +33,9 @@ public sealed record AccountingEntry(
     /// <summary>The expected start time of the first started attempt. Null if none has started or the time is
     /// unknown.</summary>
     public DateTimeOffset? ToStartAt { get; init; }
+
+    /// <summary>Null unless the execution has finished and had several nodes.</summary>
+    public ExecutionSummary? Summary { get; init; }
 
     public TimeSpan? Lateness => Dcron.Core.History.Lateness.Compute(Due, ToStartAt, StartedAt);
 

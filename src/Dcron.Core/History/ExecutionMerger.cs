@@ -34,13 +34,14 @@ public static class ExecutionMerger
         if (!withOutput || IsRecorded(recorded, closed))
             return view;
         // Output arrives with the attempt's record. Until then it is unknown (null), not empty.
-        AttemptView ClearUnrecordedOutput(AttemptView a) => HasAttempt(recorded, a.Id) ? a : a with { Output = null };
+        var recordedIds = GetAttemptIds(recorded);
+        AttemptView ClearUnrecordedOutput(AttemptView a) => recordedIds.Contains(a.Id) ? a : a with { Output = null };
         return view with { Attempts = [.. view.Attempts.Select(ClearUnrecordedOutput)] };
     }
 
     /// <summary>Whether the history has every attempt of the closed execution.</summary>
     public static bool IsRecorded(RecordedExecution? recorded, ExecutionView closed) =>
-        closed.Attempts.All(a => HasAttempt(recorded, a.Id));
+        recorded?.HasAttempts(closed.Attempts.Select(a => a.Id)) ?? closed.Attempts.IsEmpty;
 
     /// <summary>Adds the closed executions and attempts that the history has not recorded yet.</summary>
     public static RecordedRange MergeClosedExecutions(
@@ -102,8 +103,11 @@ public static class ExecutionMerger
 
     private static RecordedExecution MergeClosedAttempts(RecordedExecution? recorded, ExecutionView closed)
     {
+        if (recorded is { Summary: not null } && IsRecorded(recorded, closed))
+            return recorded;
+        var recordedIds = GetAttemptIds(recorded);
         var unrecorded = closed
-            .Attempts.Where(a => a.Result is not null && !HasAttempt(recorded, a.Id))
+            .Attempts.Where(a => a.Result is not null && !recordedIds.Contains(a.Id))
             .Select(a => new AttemptRecord(
                 a.Id,
                 closed.Trigger,
@@ -119,9 +123,13 @@ public static class ExecutionMerger
                 ManualRunRequest = closed.Request,
             });
         var all = (recorded?.Attempts ?? []).Concat(unrecorded);
-        return new(closed.Id, [.. all.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]);
+        var merged = new RecordedExecution(
+            closed.Id,
+            [.. all.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]
+        );
+        return merged with { Summary = ExecutionSummaries.Summarize(merged, recorded?.Summary) };
     }
 
-    private static bool HasAttempt(RecordedExecution? recorded, AttemptId attempt) =>
-        recorded?.Attempts.Any(a => a.Id == attempt) == true;
+    private static HashSet<AttemptId> GetAttemptIds(RecordedExecution? recorded) =>
+        [.. (recorded?.Attempts ?? []).Select(a => a.Id)];
 }

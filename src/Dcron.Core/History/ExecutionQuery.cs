@@ -26,6 +26,9 @@ public sealed record ExecutionQuery
     /// <summary>Text that the output of an attempt must contain, ignoring case.</summary>
     public string? Output { get; init; }
 
+    /// <summary>Returns large executions condensed, which costs one row each. It does not change what matches.</summary>
+    public bool Summarized { get; init; }
+
     /// <summary>Applies the output filter. It is separate from <see cref="Matches"/>, because executions are listed
     /// without their output.</summary>
     public bool MatchesOutput(RecordedExecution execution) =>
@@ -35,7 +38,11 @@ public sealed record ExecutionQuery
     {
         if (Job is { } job && execution.Id.Job != job)
             return false;
-        if (Node is not null && !execution.Attempts.Any(a => a.Id.Node == Node))
+        if (
+            Node is not null
+            && !execution.Attempts.Any(a => a.Id.Node == Node)
+            && execution.Summary?.FindGroup(Node) is null
+        )
             return false;
         if (Trigger is { } trigger && execution.Attempts[0].Trigger != trigger)
             return false;

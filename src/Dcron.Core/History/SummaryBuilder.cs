@@ -32,12 +32,18 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
         ];
 
     /// <summary>Records a successful attempt of an execution without a suffix.</summary>
-    public void RecordSuccess(ReadOnlySpan<char> job, long due) => GetOrAddJob(job).AddSuccess(due);
+    public void RecordSuccess(ReadOnlySpan<char> job, long due)
+    {
+        var found = GetOrAddJob(job);
+        found.CountAttempt(due);
+        found.AddSuccess(due);
+    }
 
     /// <summary>Records any attempt that <see cref="RecordSuccess"/> does not cover.</summary>
     public void RecordOtherAttempt(ReadOnlySpan<char> job, long due)
     {
         var found = GetOrAddJob(job);
+        found.CountAttempt(due);
         if (found.NonSuccessDueTimes?.Contains(due) == true || !TryReserveEntry(found))
             return;
         (found.NonSuccessDueTimes ??= []).Add(due);
@@ -111,16 +117,32 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
 
     private sealed class JobAccumulator(JobId id)
     {
+        private const int MaxAttemptsPerDueTime = 100;
+
+        private (long Due, int Attempts) current;
+        private bool hasLargeExecution;
         private DueSeries currentSeries;
         private List<DueSeries>? completedSeries;
 
         public JobId Id => id;
         public JobAccumulator? PredictedNextJob { get; set; }
-        public bool IsOmitted { get; set; }
+
+        // A separate read gets one row for each large execution, instead of all its attempts.
+        public bool IsOmitted
+        {
+            get => field || (hasLargeExecution && NonSuccessDueTimes is not null);
+            set;
+        }
         public HashSet<long>? NonSuccessDueTimes { get; set; }
         public List<RecordedExecution>? Executions { get; set; }
         public List<SkipRecord>? Skips { get; set; }
         public DateTimeOffset? TrimmedThrough { get; set; }
+
+        public void CountAttempt(long due)
+        {
+            current = (due, current.Due == due ? current.Attempts + 1 : 1);
+            hasLargeExecution |= current.Attempts > MaxAttemptsPerDueTime;
+        }
 
         public void AddSuccess(long due)
         {

@@ -39,7 +39,8 @@ public static class Outcomes
             .First();
     }
 
-    private static List<(string Node, int Number, Outcome Outcome)> GetLastAttempts(
+    /// <summary>The last attempt of each placement, in linear time apart from sorting.</summary>
+    internal static List<(string Node, int Number, Outcome Outcome)> GetLastAttempts(
         List<(string Node, int Number, Outcome Outcome)> all
     )
     {
@@ -48,40 +49,38 @@ public static class Outcomes
             return all;
 
         var last = new List<(string Node, int Number, Outcome Outcome)>();
+        var indexByNode = new Dictionary<string, int>();
         foreach (var round in counted.GroupBy(a => a.Number).OrderBy(g => g.Key))
         {
             var nodes = round.Select(a => a.Node).ToHashSet();
+            var replaceable = new Queue<int>(
+                from one in last.Index()
+                where one.Item.Number == round.Key - 1 && one.Item.Outcome != Outcome.Succeeded
+                where !nodes.Contains(one.Item.Node)
+                orderby one.Item.Outcome != Outcome.Lost
+                select one.Index
+            );
             foreach (var attempt in round.OrderBy(a => a.Node, StringComparer.Ordinal))
             {
-                var replaced = FindReplacedAttemptIndex(last, attempt, nodes);
-                if (replaced < 0)
-                    last.Add(attempt);
+                var isRetry = indexByNode.TryGetValue(attempt.Node, out var index) && last[index].Number < round.Key;
+                if (isRetry || replaceable.TryDequeue(out index))
+                {
+                    indexByNode.Remove(last[index].Node);
+                    last[index] = attempt;
+                }
                 else
-                    last[replaced] = attempt;
+                {
+                    index = last.Count;
+                    last.Add(attempt);
+                }
+                indexByNode[attempt.Node] = index;
             }
         }
 
         return last;
     }
 
-    private static int FindReplacedAttemptIndex(
-        List<(string Node, int Number, Outcome Outcome)> last,
-        (string Node, int Number, Outcome Outcome) attempt,
-        HashSet<string> round
-    )
-    {
-        var own = last.FindIndex(a => a.Node == attempt.Node && a.Number < attempt.Number);
-        if (own >= 0 || attempt.Number == 1)
-            return own;
-
-        var free = last.FindIndex(a => IsReplaceable(a) && a.Outcome == Outcome.Lost);
-        return free >= 0 ? free : last.FindIndex(IsReplaceable);
-
-        bool IsReplaceable((string Node, int Number, Outcome Outcome) a) =>
-            a.Number == attempt.Number - 1 && !round.Contains(a.Node) && a.Outcome != Outcome.Succeeded;
-    }
-
-    private static int GetSeverityRank(Outcome outcome)
+    internal static int GetSeverityRank(Outcome outcome)
     {
         var rank = Array.IndexOf(WorstFirst, outcome);
         return rank >= 0

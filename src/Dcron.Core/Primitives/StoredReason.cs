@@ -20,6 +20,8 @@ public static class StoredReason
     private const string InactiveLinePrefix = "the line is inactive on node ";
     private const string MarkedSucceededPrefix = "marked as succeeded";
     private const string NotStartedPrefix = "not started: ";
+    private const string SkippedNodesPrefix = "nodes were skipped: ";
+    private const string BusyNodesPrefix = "nodes were still busy: ";
     private const string UnrecordedSuffix = " has no record of this due time; it may have run";
 
     // Real reasons nest about four deep. The limit bounds the work on text that a job or a user supplied.
@@ -131,6 +133,18 @@ public static class StoredReason
         var hasAuthor = head.Length > MarkedSucceededPrefix.Length;
         return hasAuthor ? $"{why} ({head[(MarkedSucceededPrefix.Length + 1)..]})" : why;
     }
+
+    /// <summary>The execution succeeded, but did not run on all of its nodes.</summary>
+    public static bool HasSkippedNodes(string reason) => HasMissedNodes(reason) || HasPrefix(reason, BusyNodesPrefix);
+
+    /// <summary>As <see cref="HasSkippedNodes"/>, and not only because of the overlap policy.</summary>
+    public static bool HasMissedNodes(string reason) => HasPrefix(reason, SkippedNodesPrefix);
+
+    internal static string FormatSkippedNodes(string summary, bool isOverlapOnly) =>
+        (isOverlapOnly ? BusyNodesPrefix : SkippedNodesPrefix) + summary;
+
+    internal static bool IsProcessExit(string reason) =>
+        HasPrefix(reason, "exit code ") || HasPrefix(reason, "killed by ");
 
     internal static string FormatUnrecorded(string node) => $"node {node}{UnrecordedSuffix}";
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Dcron.Core.Nodes;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Formats;
@@ -135,7 +134,7 @@ internal sealed class HistoryCopy(StorageOptions targetOptions) : ICopyPart
     {
         var record = ToRecord(row);
         var wanted = AttemptRow.From(record);
-        var found = (await target.FindAsync(record.Id.Execution, cancel))
+        var found = (await target.FindAsync(record.Id.Execution, cancel, record.Id.Node))
             ?.Attempts.Where(a => a.Id == record.Id)
             .Select(AttemptRow.From)
             .FirstOrDefault();

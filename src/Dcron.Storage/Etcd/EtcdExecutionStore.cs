@@ -202,15 +202,16 @@ public sealed class EtcdExecutionStore : IRowStore
             .ToDictionary(job => JobId.Parse(job.Key), job => (job.Count(), job.Min()));
     }
 
-    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
-        WrapErrorsAsync(() => reader.FindAsync(id, cancel));
+    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel, string? node = null) =>
+        WrapErrorsAsync(() => reader.FindAsync(id, cancel, node));
 
     public Task<RecordedRange> ReadRangeAsync(
         JobId job,
         DateTimeOffset after,
         DateTimeOffset through,
-        CancellationToken cancel
-    ) => WrapErrorsAsync(() => reader.ReadRangeAsync(job, after, through, cancel));
+        CancellationToken cancel,
+        bool summarized = false
+    ) => WrapErrorsAsync(() => reader.ReadRangeAsync(job, after, through, cancel, summarized));
 
     public Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs,
@@ -231,6 +232,9 @@ public sealed class EtcdExecutionStore : IRowStore
         int maxRows,
         CancellationToken cancel
     ) => WrapErrorsAsync(() => trimming.TrimThroughAsync(newest, maxRows, cancel));
+
+    public Task RunMaintenanceAsync(CancellationToken cancel) =>
+        WrapErrorsAsync(() => reader.Summaries.DeleteOrphansAsync(cancel));
 
     public ValueTask DisposeAsync()
     {

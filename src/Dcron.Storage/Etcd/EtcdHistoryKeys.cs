@@ -66,6 +66,12 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString GetOutputPrefix(string path) => BuildKey($"o/{path}");
 
+    /// <summary>Summaries are at <c>x/job/due.suffix/</c>, so they sort like attempts.</summary>
+    public ByteString GetSummaryKey(string executionPath) => BuildKey("x/" + executionPath);
+
+    public static string GetExecutionPathPrefix(ExecutionId id) =>
+        GetExecutionPathPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix ?? "");
+
     public ByteString GetSkipKey(string path) => BuildKey("s/" + path);
 
     public ByteString AllSkipsPrefix => BuildKey("s/");

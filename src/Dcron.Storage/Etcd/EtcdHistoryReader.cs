@@ -15,6 +15,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     /// page.</summary>
     public const int LargePageSize = 10_000;
 
+    public EtcdSummaries Summaries => field ??= new(connection, keys, this);
+
     public async Task<Page<RecordedExecution>> ListAsync(
         JobId job,
         ExecutionCursor? cursor,
@@ -28,16 +30,15 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
                 EtcdHistoryKeys.GetExecutionPathPrefix(job.Value, behind.Due.ToUnixTimeSeconds(), behind.Suffix)
             )
             : EtcdHistoryKeys.GetPrefixRangeEnd(start);
-        var executions = await ReadExecutionsAsync(start, end, limit + 1, newestFirst: true, cancel);
+        var executions = await Summaries.ReadAsync(start, end, limit + 1, descending: true, summarized: false, cancel);
         var shown = executions.Take(limit).ToImmutableArray();
         var next = executions.Count > limit ? ExecutionCursor.AfterExecution(shown[^1].Id).ToString() : null;
         return new Page<RecordedExecution>(shown, next);
     }
 
-    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
+    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel, string? node = null)
     {
-        var due = id.Due.ToUnixTimeSeconds();
-        var execution = EtcdHistoryKeys.GetExecutionPathPrefix(id.Job.Value, due, id.Suffix ?? "");
+        var execution = EtcdHistoryKeys.GetExecutionPathPrefix(id) + (node is null ? "" : node + "/");
         var attempts = BuildPrefixRange(keys.GetAttemptKey(execution));
         var ranges = await ReadRangesAsync([attempts, BuildPrefixRange(keys.GetOutputPrefix(execution))], cancel);
         var outputs = ranges[1].ToLookup(kv => keys.GetPathFromOutputKey(kv.Key), kv => kv.Value);
@@ -52,13 +53,14 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         JobId job,
         DateTimeOffset after,
         DateTimeOffset through,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool summarized = false
     )
     {
         const int most = Accounting.MaxEntries + 1;
         var from = keys.GetAttemptRangeStart(job.Value, after.ToUnixTimeSeconds() + 1);
         var end = keys.GetAttemptRangeStart(job.Value, through.ToUnixTimeSeconds() + 1);
-        var executions = await ReadExecutionsAsync(from, end, most, newestFirst: false, cancel);
+        var executions = await Summaries.ReadAsync(from, end, most, descending: false, summarized, cancel);
         var afterMillis = after.ToUnixTimeMilliseconds();
         var skips = await ReadSkipsAsync(job, afterMillis, through.ToUnixTimeMilliseconds(), most, cancel);
         var trimPoint = (await ReadTrimPointsAsync([job.Value], cancel))[0];
@@ -101,30 +103,6 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         {
             Output = "",
         };
-
-    private async Task<List<RecordedExecution>> ReadExecutionsAsync(
-        ByteString start,
-        ByteString end,
-        int most,
-        bool newestFirst,
-        CancellationToken cancel
-    )
-    {
-        var rows = new List<AttemptRow>();
-        var executions = new HashSet<(long, string)>();
-        await foreach (var kv in ScanAsync(start, end, newestFirst, cancel))
-        {
-            var row = ParseWithoutOutput(kv);
-            if (executions.Add((row.Due, row.Suffix)) && executions.Count > most)
-                break;
-            rows.Add(row);
-        }
-
-        var grouped = GroupIntoExecutions(rows);
-        return newestFirst
-            ? [.. grouped.OrderByDescending(e => e.Id.Due).ThenByDescending(e => e.Id.Suffix, StringComparer.Ordinal)]
-            : [.. grouped];
-    }
 
     private async Task<List<SkipRecord>> ReadSkipsAsync(
         JobId job,
@@ -178,6 +156,9 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
                 yield return kv;
             if (!found.More)
                 yield break;
+
+            // etcd walks the whole remaining range for each page, so a long scan needs larger ones.
+            request.Limit = Math.Min(Math.Min(2 * request.Limit, 16L * page), LargePageSize);
             if (descending)
                 request.RangeEnd = found.Kvs[^1].Key;
             else

@@ -33,13 +33,25 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
     )
     {
         var page = await ScanMatchesAsync().FillPageAsync(limit, execution => execution.Id.ToString());
-        return page with { Items = [.. await LoadAttemptsAsync(page.Items, cancel)] };
+        if (query.Job is not null)
+            return page;
+        var isCondensed = page.Items.ToLookup(execution => execution.Summary is not null);
+        var loaded = isCondensed[true]
+            .Concat(await LoadAttemptsAsync(isCondensed[false], cancel))
+            .ToDictionary(e => e.Id);
+        return page with
+        {
+            Items = [.. page.Items.Select(e => loaded.GetValueOrDefault(e.Id)).OfType<RecordedExecution>()],
+        };
 
         // Applies the other filters first, so that only an execution that passes them costs a request for its output.
         async IAsyncEnumerable<Page<RecordedExecution>> ScanMatchesAsync()
         {
             var scannedEntries = 0;
-            await foreach (var execution in ScanNewestFirstAsync(query.Job, startAfter, query.From, query.To, cancel))
+            var executions = query.Job is { } job
+                ? ScanJobAsync(job.Value, startAfter, query.From, query.To, query.Summarized, cancel)
+                : ScanAllJobsAsync(query, startAfter, cancel);
+            await foreach (var execution in executions)
             {
                 var isMatch = matches(execution);
                 if (isMatch && query.Output is not null)
@@ -61,45 +73,58 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
 
     public async Task<ChartBuilder> AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel)
     {
-        if (request.Job is null)
+        if (request.Job is not { } job)
         {
             await scanner.CountExecutionsAsync(chart, request, cancel);
             return chart;
         }
 
         var except = request.Except.ToHashSet();
-        await foreach (var execution in ScanNewestFirstAsync(request.Job, null, request.From, chart.End, cancel))
+        await foreach (
+            var execution in ScanJobAsync(job.Value, null, request.From, chart.End, summarized: true, cancel)
+        )
             if (!except.Contains(execution.Id))
                 chart.Add(execution);
         return chart;
     }
 
     // An execution's attempts are adjacent in key order.
-    private async IAsyncEnumerable<RecordedExecution> ScanNewestFirstAsync(
-        JobId? job,
+    private async IAsyncEnumerable<RecordedExecution> ScanAllJobsAsync(
+        ExecutionQuery query,
         ExecutionId? startAfter,
-        DateTimeOffset? from,
-        DateTimeOffset? to,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
         var attempts = new List<AttemptRow>();
-        var rows = job is { } one
-            ? ScanJobAsync(one.Value, startAfter, from, to, cancel)
-            : ScanIndexAsync(startAfter, from, to, cancel);
-        await foreach (var row in rows)
+        for (var hasMore = true; hasMore; )
         {
-            if (attempts is [var first, ..] && (first.Job, first.Due, first.Suffix) != (row.Job, row.Due, row.Suffix))
+            hasMore = false;
+            await foreach (var row in ScanIndexAsync(startAfter, query.From, query.To, cancel))
             {
-                yield return EtcdHistoryReader.GroupIntoExecutions(attempts)[0];
-                attempts.Clear();
-            }
+                if (attempts is [var first, ..] && !first.IsSameExecution(row) && await TakeAsync() is { } execution)
+                    yield return execution;
+                attempts.Add(row);
 
-            attempts.Add(row);
+                // Seek past the rest of a very large execution, instead of reading its index entries.
+                if (query.Summarized && attempts.Count == EtcdHistoryReader.PageSize)
+                {
+                    (startAfter, hasMore) = (row.ToExecutionId(), true);
+                    break;
+                }
+            }
+            if (attempts.Count > 0 && await TakeAsync() is { } last)
+                yield return last;
         }
 
-        if (attempts.Count > 0)
-            yield return EtcdHistoryReader.GroupIntoExecutions(attempts)[0];
+        async ValueTask<RecordedExecution?> TakeAsync()
+        {
+            var taken =
+                query.Summarized && attempts.Count > ExecutionSummaries.MaxListedAttempts
+                    ? await reader.Summaries.FindAsync(attempts[0].ToExecutionId(), cancel)
+                    : EtcdHistoryReader.GroupIntoExecutions(attempts)[0];
+            attempts.Clear();
+            return taken;
+        }
     }
 
     private async IAsyncEnumerable<AttemptRow> ScanIndexAsync(
@@ -111,7 +136,9 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
     {
         var start =
             startAfter is { } execution
-                ? EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetIndexKey(isSkip: false, GetKeyPath(execution)))
+                ? EtcdHistoryKeys.GetPrefixRangeEnd(
+                    keys.GetIndexKey(isSkip: false, EtcdHistoryKeys.GetExecutionPathPrefix(execution))
+                )
             : to is { } latest ? keys.GetIndexRangeStart(latest.ToUnixTimeSeconds())
             : keys.IndexPrefix;
         var end = from is { } earliest
@@ -125,23 +152,23 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         }
     }
 
-    private async IAsyncEnumerable<AttemptRow> ScanJobAsync(
+    private IAsyncEnumerable<RecordedExecution> ScanJobAsync(
         string job,
         ExecutionId? startAfter,
         DateTimeOffset? from,
         DateTimeOffset? to,
-        [EnumeratorCancellation] CancellationToken cancel
+        bool summarized,
+        CancellationToken cancel
     )
     {
         var start = from is { } earliest
             ? keys.GetAttemptRangeStart(job, earliest.ToUnixTimeSeconds())
             : keys.GetJobAttemptsPrefix(job);
         var end =
-            startAfter is { } execution ? keys.GetAttemptKey(GetKeyPath(execution))
+            startAfter is { } execution ? keys.GetAttemptKey(EtcdHistoryKeys.GetExecutionPathPrefix(execution))
             : to is { } latest ? keys.GetAttemptRangeStart(job, latest.ToUnixTimeSeconds() + 1)
             : EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetJobAttemptsPrefix(job));
-        await foreach (var kv in reader.ScanAsync(start, end, descending: true, cancel))
-            yield return EtcdHistoryValues.ParseAttempt(kv.Value);
+        return reader.Summaries.ScanAsync(start, end, descending: true, summarized, cancel);
     }
 
     private async Task<List<RecordedExecution>> LoadAttemptsAsync(
@@ -152,7 +179,9 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         var loaded = new List<RecordedExecution>();
         foreach (var chunk in executions.Chunk(ExecutionsPerTransaction))
         {
-            var ranges = chunk.Select(e => EtcdHistoryReader.BuildPrefixRange(keys.GetAttemptKey(GetKeyPath(e.Id))));
+            var ranges = chunk.Select(e =>
+                EtcdHistoryReader.BuildPrefixRange(keys.GetAttemptKey(EtcdHistoryKeys.GetExecutionPathPrefix(e.Id)))
+            );
 
             // A range is empty if its execution was trimmed concurrently.
             foreach (var kvs in await reader.ReadRangesAsync(ranges, cancel))
@@ -163,7 +192,4 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
 
         return loaded;
     }
-
-    private static string GetKeyPath(ExecutionId id) =>
-        EtcdHistoryKeys.GetExecutionPathPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix);
 }

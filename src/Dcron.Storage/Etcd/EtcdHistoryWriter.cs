@@ -10,8 +10,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     // etcd allows 128 operations per transaction.
     private const int MaxOperationsPerTransaction = 126;
 
-    // Replacing a record takes up to four operations.
-    private const int ReplacementsPerTransaction = MaxOperationsPerTransaction / 4;
+    // Replacing a record takes up to five operations.
+    private const int ReplacementsPerTransaction = MaxOperationsPerTransaction / 5;
     private const int SkipsPerTransaction = MaxOperationsPerTransaction / 2;
     private const int BytesPerTransaction = 1_000_000;
     private const int MaxParallelRequests = 4;
@@ -97,11 +97,13 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         );
         if (pending.OutputChunks.Count > 0)
             request.AddPut(keys.GetOutputChunkKey(path, 0), pending.OutputChunks[0]);
-        if (pending.StoredRow is not null)
-            request.AddDelete(
-                keys.GetOutputChunkKey(path, pending.OutputChunks.Count),
-                EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetOutputPrefix(path + "/"))
-            );
+        if (pending.StoredRow is null)
+            return;
+        request.AddDelete(keys.GetSummaryKey(EtcdHistoryKeys.GetExecutionPathPrefix(row.Job, row.Due, row.Suffix)));
+        request.AddDelete(
+            keys.GetOutputChunkKey(path, pending.OutputChunks.Count),
+            EtcdHistoryKeys.GetPrefixRangeEnd(keys.GetOutputPrefix(path + "/"))
+        );
     }
 
     // For skips, the last write wins.

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Dcron.Storage.Formats;
 
 /// <summary>The JSON form of a manual run request in the history. Properties may only be added.</summary>
@@ -6,14 +8,22 @@ internal sealed record StoredRequest(
     IReadOnlyDictionary<string, string>? Environment,
     IReadOnlyList<string>? Arguments,
     string? By = null,
-    string? InPlaceOf = null
+    string? InPlaceOf = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] IReadOnlyList<string>? Nodes = null
 )
 {
     public static string Serialize(RunRequest request)
     {
         var environment = request.Overrides.Environment;
         var arguments = request.Overrides.Arguments;
-        var stored = new StoredRequest(request.Forced, environment, arguments, request.By, request.InPlaceOf);
+        var stored = new StoredRequest(
+            request.Forced,
+            environment,
+            arguments,
+            request.By,
+            request.InPlaceOf,
+            request.Overrides.Nodes.IsEmpty ? null : request.Overrides.Nodes
+        );
         return JsonSerializer.Serialize(stored);
     }
 
@@ -29,7 +39,10 @@ internal sealed record StoredRequest(
             ?? throw new JsonException("A run request in the history is null.");
         var variables = stored.Environment ?? ImmutableSortedDictionary<string, string>.Empty;
         var environment = variables.ToImmutableSortedDictionary(StringComparer.Ordinal);
-        return new RunRequest(stored.Forced, new RunOverrides(environment, [.. stored.Arguments ?? []]))
+        return new RunRequest(
+            stored.Forced,
+            new RunOverrides(environment, [.. stored.Arguments ?? []]) { Nodes = [.. stored.Nodes ?? []] }
+        )
         {
             By = stored.By ?? "",
             InPlaceOf = stored.InPlaceOf,

@@ -94,6 +94,13 @@ internal static class HistorySchema
                     ? RebuildWithUsageColumnsSql
                     : ["ALTER TABLE dcron_attempts ADD COLUMN cpu bigint, ADD COLUMN peak_memory bigint"],
             ],
+            [
+                """
+                    CREATE TABLE IF NOT EXISTS dcron_summaries (
+                      job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, fingerprint text NOT NULL, summary text NOT NULL,
+                      PRIMARY KEY (job, due, suffix))
+                    """,
+            ],
         ];
 
     private static readonly string[] RebuildWithUsageColumnsSql =

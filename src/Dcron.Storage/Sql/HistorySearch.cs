@@ -83,11 +83,19 @@ internal static class HistorySearch
     )
     {
         var (filter, parameters) = BuildFilter(database, query, startAfter);
+        var keys = $"""
+            SELECT DISTINCT due, job, suffix FROM dcron_attempts AS a WHERE {filter}
+            ORDER BY due DESC, job DESC, suffix DESC LIMIT @limit
+            """;
+        if (query is { Summarized: true, Output: null })
+        {
+            var found = await SqlSummaries.ReadAsync(database, keys, [.. parameters, ("limit", limit)], cancel);
+            return [.. found.OrderBy(e => e.Id, NewestFirst)];
+        }
+
         var sql = $"""
             SELECT {AttemptRow.ColumnsBeforeOutput}, {(query.Output is null ? "''" : "output")}
-            FROM (SELECT DISTINCT due, job, suffix FROM dcron_attempts AS a WHERE {filter}
-                  ORDER BY due DESC, job DESC, suffix DESC LIMIT @limit) AS keys
-            JOIN dcron_attempts USING (job, due, suffix)
+            FROM ({keys}) AS keys JOIN dcron_attempts USING (job, due, suffix)
             """;
         var rows = await database.QueryAsync(sql, AttemptRow.Read, cancel, [.. parameters, ("limit", limit)]);
         return [.. AttemptRow.SortAndGroupByExecution(rows).OrderBy(e => e.Id, NewestFirst)];

@@ -135,9 +135,9 @@ internal sealed record AttemptRow : IHistoryRow<AttemptRow>
             milliseconds is { } value ? DateTimeOffset.FromUnixTimeMilliseconds(value) : null;
     }
 
-    private ExecutionId ToExecutionId() => new(JobId.Parse(Job), DateTimeOffset.FromUnixTimeSeconds(Due), Suffix);
+    public ExecutionId ToExecutionId() => new(JobId.Parse(Job), DateTimeOffset.FromUnixTimeSeconds(Due), Suffix);
 
-    private bool IsSameExecution(AttemptRow other) => Due == other.Due && Job == other.Job && Suffix == other.Suffix;
+    public bool IsSameExecution(AttemptRow other) => Due == other.Due && Job == other.Job && Suffix == other.Suffix;
 
     public static List<RecordedExecution> SortAndGroupByExecution(List<AttemptRow> rows)
     {

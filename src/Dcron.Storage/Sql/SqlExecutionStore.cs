@@ -87,6 +87,7 @@ public sealed class SqlExecutionStore : IRowStore
                     await database.UpsertAsync(transaction, attemptRows, cancel);
                 if (skipRows.Count > 0)
                     await database.UpsertAsync(transaction, skipRows, cancel);
+                await SqlSummaries.DeleteWithOutputAsync(transaction, attemptRows, cancel);
                 return true;
             },
             cancel
@@ -176,12 +177,19 @@ public sealed class SqlExecutionStore : IRowStore
         return counts.ToDictionary();
     }
 
-    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
+    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel, string? node = null)
     {
         var sql = $"{AttemptRow.SelectSql} WHERE job = @job AND due = @due AND suffix = @suffix";
         var due = id.Due.ToUnixTimeSeconds();
         (string, object)[] key = [("job", id.Job.Value), ("due", due), ("suffix", id.Suffix ?? "")];
-        var rows = await database.QueryAsync(sql, AttemptRow.Read, cancel, key);
+        var rows = node is null
+            ? await database.QueryAsync(sql, AttemptRow.Read, cancel, key)
+            : await database.QueryAsync(
+                $"{sql} AND node = @node",
+                AttemptRow.Read,
+                cancel,
+                [.. key, ("node", StoredText.Sanitize(node))]
+            );
         return AttemptRow.SortAndGroupByExecution(rows).SingleOrDefault();
     }
 
@@ -189,7 +197,8 @@ public sealed class SqlExecutionStore : IRowStore
         JobId job,
         DateTimeOffset after,
         DateTimeOffset through,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool summarized = false
     )
     {
         var ofJob = database.JobConditionSql("@job");
@@ -201,20 +210,27 @@ public sealed class SqlExecutionStore : IRowStore
               SELECT DISTINCT due, suffix FROM dcron_attempts WHERE {ofJob} AND due > @after AND due <= @through
               ORDER BY due, suffix LIMIT 1 OFFSET {Accounting.MaxEntries}) AS beyond), @through)
             """;
+        var keysSql = $"""
+            SELECT DISTINCT job, due, suffix FROM dcron_attempts WHERE {ofJob} AND due > @after AND due <= @through
+            ORDER BY due, suffix LIMIT {Accounting.MaxEntries + 1}
+            """;
         var skipsSql = $"""
             {SkipRow.SelectSql} WHERE job = @job AND through > @after AND after < @through
             ORDER BY through, after, suffix LIMIT {Accounting.MaxEntries + 1}
             """;
         var trimPointSql = $"{TrimPointRow.SelectSql} WHERE job = @job";
         (string, object) name = ("job", job.Value);
-        var rows = await database.QueryAsync(
-            attemptsSql,
-            AttemptRow.Read,
-            cancel,
+        (string, object)[] range =
+        [
             name,
             ("after", after.ToUnixTimeSeconds()),
-            ("through", through.ToUnixTimeSeconds())
-        );
+            ("through", through.ToUnixTimeSeconds()),
+        ];
+        var executions = summarized
+            ? await SqlSummaries.ReadAsync(database, keysSql, range, cancel)
+            : AttemptRow.SortAndGroupByExecution(
+                await database.QueryAsync(attemptsSql, AttemptRow.Read, cancel, range)
+            );
         var skips = await database.QueryAsync(
             skipsSql,
             SkipRow.Read,
@@ -225,7 +241,7 @@ public sealed class SqlExecutionStore : IRowStore
         );
         var trimmed = await database.QueryAsync(trimPointSql, TrimPointRow.Read, cancel, name);
         return new RecordedRange(
-            [.. AttemptRow.SortAndGroupByExecution(rows).Take(Accounting.MaxEntries + 1)],
+            [.. executions.OrderByDescending(e => e.Id, HistorySearch.NewestFirst).Take(Accounting.MaxEntries + 1)],
             [.. skips.Select(s => s.ToRecord(job))],
             trimmed is [var point] ? DateTimeOffset.FromUnixTimeMilliseconds(point.Through) : null
         );
@@ -289,6 +305,7 @@ public sealed class SqlExecutionStore : IRowStore
         {
             if (eviction is not null)
                 await eviction.EnforceLimitAsync(cancel);
+            await SqlSummaries.DeleteOrphansAsync(database, cancel);
         }
         finally
         {

@@ -125,8 +125,10 @@ public sealed class AttemptOutputReaderSpec : TestKit, IPeers
             .ReadAsync(Attempt, offset, follow, CancellationToken.None)
             .GetAsyncEnumerator();
 
-    private Task<ExecutionView?> FindAsync(ExecutionId id, CancellationToken cancel) =>
-        Task.FromResult(storedAttempt is null ? null : new ExecutionView(id, Trigger.Schedule, 1, [storedAttempt]));
+    private Task<ExecutionView?> FindAsync(AttemptId id, CancellationToken cancel) =>
+        Task.FromResult(
+            storedAttempt is null ? null : new ExecutionView(id.Execution, Trigger.Schedule, 1, [storedAttempt])
+        );
 
     private static AttemptView View(AttemptState state, Outcome? outcome, string? output) =>
         new(Attempt, state, Noon, null, outcome is { } end ? new AttemptResult(end, null, "", null, Noon) : null)

@@ -105,14 +105,15 @@ internal sealed class FakeStore : IExecutionStore
         return Task.FromResult(summary.Build());
     }
 
-    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) =>
+    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel, string? node = null) =>
         Task.FromResult(ReadResult());
 
     public Task<RecordedRange> ReadRangeAsync(
         JobId job,
         DateTimeOffset after,
         DateTimeOffset through,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool summarized = false
     ) => Task.FromResult(new RecordedRange(ReadResult() is { } found ? [found] : [], []));
 
     public Task<IReadOnlyCollection<JobId>> TrimAsync(

@@ -109,4 +109,21 @@ public sealed class HistoryRepliesSpec
         Assert.True(failed.TooMuch);
         Assert.Contains("request a shorter time range", failed.Reason, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Keeps_the_output_of_a_node_that_failed_before_the_others_finished()
+    {
+        var failed = Attempt(0, outcome: Outcome.Failed, reason: "exit code 1") with
+        {
+            Output = new string('x', 1_000_000),
+        };
+        var success = new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon.AddHours(1));
+        var others = Enumerable
+            .Range(0, 5)
+            .Select(i => failed with { Id = failed.Id with { Node = $"web{i}" }, Result = success });
+
+        var found = HistoryReplies.ForExecution(new(failed.Id.Execution, [failed, .. others])).Execution!;
+
+        Assert.Equal((failed, "5 succeeded, 1 failed"), (found.Attempts[0], found.Summary!.FormatCounts()));
+    }
 }

@@ -85,4 +85,23 @@ internal static class ExecutionSamples
         SkipRecord[]? skips = null,
         DateTimeOffset? trimmed = null
     ) => new(executions?.ToImmutableArray() ?? [], skips?.ToImmutableArray() ?? [], trimmed);
+
+    /// <param name="results">For web0, web1 and so on: an error, "absent", "busy", or empty for a success.</param>
+    public static RecordedExecution OnNodes(params string[] results)
+    {
+        return new(Id(0), [.. results.Select(ToRecord)]);
+
+        static AttemptRecord ToRecord(string result, int index)
+        {
+            var (outcome, reason) = result switch
+            {
+                "" => (Outcome.Succeeded, ""),
+                "absent" => (Outcome.Skipped, StoredReason.FormatAbsent($"web{index}")),
+                "busy" => (Outcome.Skipped, StoredReason.FormatOverlap(Id(-1))),
+                _ => (Outcome.Failed, "exit code 1"),
+            };
+            var record = Attempt(Id(0), $"web{index}/1 {outcome}");
+            return record with { Result = record.Result with { Reason = reason }, Output = result };
+        }
+    }
 }

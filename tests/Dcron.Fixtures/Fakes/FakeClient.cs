@@ -182,7 +182,8 @@ internal sealed class FakeClient : IDcronClient
         JobId job,
         string? cursor,
         int limit,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool summarized = false
     ) =>
         RespondAsync(() =>
         {
@@ -201,7 +202,11 @@ internal sealed class FakeClient : IDcronClient
     /// <summary>Whether execution lookups hang until they are cancelled.</summary>
     public bool HangsOnExecutionLookup { get; set; }
 
-    public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
+    public async Task<ExecutionView?> FindExecutionAsync(
+        ExecutionId id,
+        CancellationToken cancel,
+        OutputScope? scope = null
+    )
     {
         if (HangsOnExecutionLookup)
             await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancel);

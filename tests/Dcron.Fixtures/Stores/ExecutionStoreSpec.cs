@@ -58,6 +58,88 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_summary_follows_late_results_and_deleted_output_and_trimming()
+    {
+        var failed = Attempt(
+            Noon,
+            node: "a",
+            outcome: Outcome.Failed,
+            reason: "exit code 1",
+            output: new string('.', 999) + "\nerror: hunter2"
+        );
+        await WriteAsync([
+            failed,
+            Attempt(Noon, node: "b", outcome: Outcome.Lost, reason: "gone"),
+            .. OnNodes(Noon, 20),
+        ]);
+        await ExpectAsync("20 succeeded, 1 failed: hunter2 (a), 1 lost: gone (b)");
+
+        await WriteAsync(Attempt(Noon, node: "b"));
+        await ExpectAsync("21 succeeded, 1 failed: hunter2 (a)");
+
+        await WriteAsync(Attempt(Noon, node: "c", output: "from c"));
+        await ExpectAsync("22 succeeded, 1 failed: hunter2 (a)");
+        var one = await SummarizedReads.FindAsync(
+            store,
+            new(failed.Id.Execution) { Summarized = true, Node = "c" },
+            Cancel
+        );
+        Assert.Equal("from c", string.Concat(one!.Attempts.Select(a => a.Output)));
+
+        await OutputDeletion.DeleteNextPageAsync(store, new(Backup, null, null), Cancel);
+        await ExpectAsync("22 succeeded, 1 failed: exit code 1 (a)");
+
+        await store.TrimOlderAsync(Noon.AddDays(1), [], 100, Cancel);
+        await ExpectAsync(null);
+
+        // The first read stores the summary, and the second uses it.
+        async Task ExpectAsync(string? text)
+        {
+            for (var read = 0; read < 2; read++)
+            {
+                var range = await store.ReadRangeAsync(Backup, Noon.AddHours(-1), Noon, Cancel, summarized: true);
+                Assert.Equal(text, range.Executions.SingleOrDefault()?.Summary!.Describe());
+                await store.RunMaintenanceAsync(Cancel);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Summarized_pages_have_the_same_executions_as_full_ones()
+    {
+        int[] sizes = [1, 600, 12, 1, 3, .. Enumerable.Repeat(11, 27), 1];
+        await WriteAsync([
+            Attempt(Noon.AddMinutes(1), OtherJob),
+            .. sizes.SelectMany((size, i) => OnNodes(Noon.AddMinutes(i), size)),
+        ]);
+        ExecutionQuery[] queries = [new() { Job = Backup }, ExecutionQuery.All, new() { Node = "web11" }];
+
+        foreach (var query in queries)
+        foreach (var limit in (int[])[7, 100])
+        {
+            var whole = await ReadAsync(query, limit);
+            var condensed = await ReadAsync(query with { Summarized = true }, limit);
+
+            Assert.Equal(
+                whole.Select(e => (e.Id, ExecutionSummaries.Summarize(e))),
+                condensed.Select(e => (e.Id, ExecutionSummaries.Summarize(e)))
+            );
+            Assert.Equal(
+                (600, true),
+                (whole.Max(e => e.Attempts.Length), condensed.TrueForAll(e => e.Attempts.Length <= 3))
+            );
+        }
+
+        async Task<List<RecordedExecution>> ReadAsync(ExecutionQuery query, int limit)
+        {
+            List<RecordedExecution> all = [];
+            await foreach (var page in Paging.ReadPagesAsync(cursor => store.SearchAsync(query, cursor, limit, Cancel)))
+                all.AddRange(page.Items);
+            return all;
+        }
+    }
+
+    [Fact]
     public async Task Deleted_output_stays_deleted_when_its_record_arrives_again()
     {
         var other = Attempt(Noon, JobId.Parse("other"));

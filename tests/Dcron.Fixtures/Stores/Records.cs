@@ -55,4 +55,7 @@ internal static class Records
             output: words.Contains("output", StringComparison.Ordinal) ? "some" : "",
             reason: words
         );
+
+    public static IEnumerable<AttemptRecord> OnNodes(DateTimeOffset due, int count) =>
+        Enumerable.Range(0, count).Select(index => Attempt(due, node: $"web{index}"));
 }

@@ -85,14 +85,14 @@ public sealed class PackedHistory(IRowStore rowStore, TimeProvider clock) : IExe
         await maintenance.Log.AppendAsync(forPacks, cancel);
     }
 
-    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
+    public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel, string? node = null)
     {
         var due = id.Due.ToUnixTimeSeconds();
         var packed =
             id.Suffix is "" or null && due <= await packs.ReadDueTimeUpperBoundAsync(cancel)
                 ? await new PackScan(packs, [id.Job], due, due).ReadAsync(cancel).FirstOrDefaultAsync(cancel)
                 : null;
-        var inRows = await rowStore.FindAsync(id, cancel);
+        var inRows = await rowStore.FindAsync(id, cancel, node);
         return packed?.MergeWith(inRows) ?? inRows;
     }
 
@@ -116,16 +116,17 @@ public sealed class PackedHistory(IRowStore rowStore, TimeProvider clock) : IExe
         JobId job,
         DateTimeOffset after,
         DateTimeOffset through,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool summarized = false
     )
     {
         const int maxEntries = Accounting.MaxEntries + 1;
         if (await packs.ReadDueTimeUpperBoundAsync(cancel) is not { } horizon)
-            return await rowStore.ReadRangeAsync(job, after, through, cancel);
+            return await rowStore.ReadRangeAsync(job, after, through, cancel, summarized);
 
         var scan = CreateScan([job], after, through, horizon);
         var packed = await scan.ReadAsync(cancel).TakeLast(maxEntries).ToListAsync(cancel);
-        var range = await rowStore.ReadRangeAsync(job, after, through, cancel);
+        var range = await rowStore.ReadRangeAsync(job, after, through, cancel, summarized);
         var merged = await PackedResult.MergeAllAsync(rowStore, packed, range.Executions, cancel);
         return range with
         {

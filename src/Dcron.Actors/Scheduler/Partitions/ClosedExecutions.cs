@@ -125,7 +125,7 @@ internal sealed class ClosedExecutions
         if (!historyCheckTimes.ContainsKey(id) || !executions.TryGetValue(id, out var closed))
             return false;
         var found = recorded.Executions.FirstOrDefault(e => e.Id == id);
-        var isComplete = found is not null && closed.Execution.Attempts.All(a => found.Attempts.Any(r => r.Id == a.Id));
+        var isComplete = found is not null && found.HasAttempts(closed.Execution.Attempts.Select(a => a.Id));
         return (isComplete || recorded.TrimmedThrough >= id.Due || now - closed.EndedAt > MaxHistoryWait)
             && historyCheckTimes.Remove(id);
     }

@@ -1,0 +1,109 @@
+namespace Dcron.Core.Executions;
+
+/// <summary>The result of an execution on each of its nodes, grouped by outcome and cause.</summary>
+/// <param name="AttemptCount">How many attempts it summarizes, including those that a retry replaced.</param>
+/// <param name="Groups">The worst outcome first, and within it the largest group.</param>
+public sealed record ExecutionSummary(int AttemptCount, ImmutableArray<NodeResultGroup> Groups)
+{
+    private const int MaxCausesPerState = 3,
+        MaxNamedNodes = 3,
+        MaxCauseLength = 100;
+
+    public int NodeCount => Groups.Sum(group => group.Nodes.Length);
+
+    /// <summary>The node whose output best explains the outcome.</summary>
+    public string PrimaryNode =>
+        (Groups.FirstOrDefault(group => group.Outcome != Outcome.Skipped) ?? Groups[0]).Nodes[0];
+
+    public bool NeedsRerun => Groups.Any(group => group.NeedsRerun);
+
+    public ImmutableArray<string> GetNodesToRerun() =>
+        [.. Groups.Where(group => group.NeedsRerun).SelectMany(group => group.Nodes).Order(StringComparer.Ordinal)];
+
+    public NodeResultGroup? FindGroup(string node) => Groups.FirstOrDefault(group => group.Nodes.Contains(node));
+
+    /// <summary>Such as <c>493 succeeded, 5 failed, 2 absent</c>.</summary>
+    public string FormatCounts() => string.Join(", ", GroupByState().Select(FormatCount));
+
+    /// <summary>Such as <c>497 succeeded, 2 failed: disk full (web1, web2), 1 absent (web7)</c>. Its length is
+    /// bounded.</summary>
+    public string Describe() =>
+        string.Join(", ", GroupByState().Select(same => FormatCount(same) + FormatCauses([.. same])));
+
+    /// <summary>A copy that quotes no output.</summary>
+    public ExecutionSummary WithoutErrors() =>
+        this with
+        {
+            Groups =
+            [
+                .. Groups
+                    .GroupBy(group => (group.Outcome, group.Reason))
+                    .Select(same =>
+                        same.First() with
+                        {
+                            Error = "",
+                            Nodes = [.. same.SelectMany(group => group.Nodes)],
+                        }
+                    ),
+            ],
+        };
+
+    public bool Equals(ExecutionSummary? other) =>
+        AttemptCount == other?.AttemptCount && Groups.SequenceEqual(other.Groups);
+
+    public override int GetHashCode() => HashCode.Combine(AttemptCount, Groups.Length);
+
+    private IEnumerable<IGrouping<string, NodeResultGroup>> GroupByState() =>
+        Groups.OrderBy(group => group.Outcome != Outcome.Succeeded).GroupBy(group => group.State);
+
+    private static string FormatCount(IGrouping<string, NodeResultGroup> same) =>
+        string.Create(CultureInfo.InvariantCulture, $"{same.Sum(group => group.Nodes.Length):N0} {same.Key}");
+
+    private static string FormatCauses(List<NodeResultGroup> groups)
+    {
+        if (groups[0].Outcome is null or Outcome.Succeeded)
+            return "";
+        var causes = groups
+            .Take(MaxCausesPerState)
+            .Select(group =>
+                Excerpt.TakeAndAppendEllipsis(group.Cause, MaxCauseLength)
+                + $" ({NameList.Summarize(group.Nodes, MaxNamedNodes)})"
+            );
+        var more = groups.Count > MaxCausesPerState ? $"; {groups.Count} causes in all" : "";
+        return (groups[0].Cause.Length > 0 ? ": " : "") + string.Join("; ", causes) + more;
+    }
+}
+
+/// <summary>The nodes on which an execution had the same outcome for the same cause.</summary>
+/// <param name="Outcome">Null for nodes that have not finished.</param>
+/// <param name="Reason">The recorded reason of the first node.</param>
+/// <param name="Error">The error in the first node's output. Empty if there is none, or it was not read.</param>
+public sealed record NodeResultGroup(Outcome? Outcome, string Reason, string Error, ImmutableArray<string> Nodes)
+{
+    public bool IsAbsent => Outcome == Primitives.Outcome.Skipped && StoredReason.IsAbsent(Reason);
+
+    /// <summary>A rerun leaves out nodes that were skipped on purpose, such as by the overlap policy or a drain.</summary>
+    public bool NeedsRerun =>
+        Outcome == Primitives.Outcome.Skipped
+            ? !StoredReason.Classify(Reason).IsIntended()
+            : Outcome is not (null or Primitives.Outcome.Succeeded);
+
+    public string State =>
+        Outcome switch
+        {
+            null => "unfinished",
+            Primitives.Outcome.TimedOut => "timed out",
+            _ when IsAbsent => "absent",
+            { } outcome => outcome.ToString().ToLowerInvariant(),
+        };
+
+    /// <summary>For display. Empty if <see cref="State"/> says it all.</summary>
+    public string Cause => Error.Length > 0 || IsAbsent ? Error : StoredReason.ToDisplayText(Reason);
+
+    public bool Equals(NodeResultGroup? other) =>
+        other is not null
+        && (Outcome, Reason, Error) == (other.Outcome, other.Reason, other.Error)
+        && Nodes.SequenceEqual(other.Nodes);
+
+    public override int GetHashCode() => HashCode.Combine(Outcome, Reason, Error, Nodes.Length);
+}
