@@ -160,14 +160,29 @@ internal static partial class WireMapper
         {
             Id = execution.Id.ToProto(),
             Attempts = { execution.Attempts.ToProtoItems(a => ToProto(a, job)) },
+            Summary = execution.Summary?.ToProto(),
         };
     }
 
     private static RecordedExecution ToCore(Proto.RecordedExecution execution)
     {
         var id = execution.Id.ToCore();
-        return new RecordedExecution(id, execution.Attempts.ToCoreItems(a => ToCore(a, id.Job)));
+        return new RecordedExecution(id, execution.Attempts.ToCoreItems(a => ToCore(a, id.Job)))
+        {
+            Summary = execution.Summary?.ToCore(),
+        };
     }
+
+    public static Proto.ExecutionSummary ToProto(this ExecutionSummary summary) =>
+        new() { AttemptCount = summary.AttemptCount, Groups = { summary.Groups.ToProtoItems(ToProto) } };
+
+    public static ExecutionSummary ToCore(this Proto.ExecutionSummary summary) =>
+        new(summary.AttemptCount, summary.Groups.ToCoreItems(ToCore));
+
+    private static partial Proto.NodeResultGroup ToProto(NodeResultGroup model);
+
+    private static NodeResultGroup ToCore(Proto.NodeResultGroup group) =>
+        new(group.HasOutcome ? MapEnum(group.Outcome) : null, group.Reason, group.Error, [.. group.Nodes]);
 
     private static Proto.AttemptRecord ToProto(AttemptRecord record, JobId job)
     {
@@ -219,6 +234,7 @@ internal static partial class WireMapper
             From = ToInstant(search.HasFrom, search.From),
             To = ToInstant(search.HasTo, search.To),
             Output = search.HasOutput ? search.Output : null,
+            Summarized = search.Summarized,
         };
         return new SearchExecutions(query, search.HasCursor ? search.Cursor : null, search.Limit);
     }

@@ -145,6 +145,7 @@ internal static partial class WireMapper
         return new ExecutionView(id, trigger, view.Revision, view.Attempts.ToCoreItems(a => ToCore(a, id)))
         {
             Outcome = view.HasOutcome ? MapEnum(view.Outcome) : null,
+            Summary = view.Summary?.ToCore(),
             Reason = view.Reason,
             Request = new RunRequest(view.Forced, ToCoreOrNone(view.Overrides))
             {
@@ -168,6 +169,7 @@ internal static partial class WireMapper
             entry.Execution is null ? null : entry.Execution.ToCore()
         )
         {
+            Summary = entry.Summary?.ToCore(),
             StartedAt = ToInstant(entry.HasStartedAt, entry.StartedAt),
             ToStartAt = ToInstant(entry.HasToStartAt, entry.ToStartAt),
             DecidedAt = ToInstant(entry.HasDecidedAt, entry.DecidedAt),

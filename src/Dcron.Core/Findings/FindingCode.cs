@@ -153,7 +153,12 @@ public sealed class FindingCode
             new(check, name, severity, kind, Fixed) { StatusText = status ?? "cannot run", BlocksJob = status is null },
             new("work", name, Warning, kind, Succeeds)
             {
-                StatusText = reason == MissReason.MayHaveRun ? "may have run" : "did not run",
+                StatusText = reason switch
+                {
+                    MissReason.MayHaveRun => "may have run",
+                    MissReason.NodesSkipped => "skipped nodes",
+                    _ => "did not run",
+                },
             }
         );
     }

@@ -4,7 +4,7 @@ namespace Dcron.Core.Jobs;
 /// never gets to finish.</summary>
 public static class OverlapStreak
 {
-    private const int MinLength = 3;
+    internal const int MinLength = 3;
     private static readonly string DescriptionPrefix = $"{MinLength} or more runs in a row were";
 
     /// <summary>Whether the overlap policy skipped or replaced an execution.</summary>

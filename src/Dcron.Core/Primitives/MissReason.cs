@@ -51,6 +51,9 @@ public enum MissReason
 
     /// <summary>A store rollback lost the record of whether it ran.</summary>
     MayHaveRun,
+
+    /// <summary>An execution succeeded, but some of its nodes were absent or skipped.</summary>
+    NodesSkipped,
 }
 
 public static class MissReasons
@@ -84,6 +87,8 @@ public static class MissReasons
             MissReason.Misfire => $"If the run is still needed, start it with 'dcron run {job}'.",
             MissReason.MayHaveRun =>
                 $"Check its effects before you rerun or backfill it. If it did run, end this with 'dcron alert close {job}'.",
+            MissReason.NodesSkipped =>
+                $"Run 'dcron why {job}'. Repair or retire those nodes, then rerun it there if needed.",
             MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
             MissReason.Upstream => "Repair and rerun the upstream job.",
             MissReason.UpstreamMissing =>

@@ -398,6 +398,11 @@ public static class AttemptResultRules
             return (Outcome.Cancelled, WhyNotStarted(job, open));
 
         var outcome = Outcomes.FromAttempts(ended.Select(a => (a.Id.Node, a.Id.Number, a.Result!.Outcome)));
+        if (
+            outcome == Outcome.Succeeded
+            && ExecutionSummaries.DescribeSkippedNodes(ended.Select(a => (a.Id, a.Result!))) is { } skipped
+        )
+            return (outcome, skipped);
         return (outcome, ended.LastOrDefault(a => a.Result!.Outcome == outcome)?.Result!.Reason ?? "");
     }
 

@@ -361,6 +361,16 @@ internal static class Samples
         ("fe", new FindExecution(ManualRun)),
         ("ef", new ExecutionFound(RetriedExecution)),
         ("ef.none", new ExecutionFound(null)),
+        ("fe.node", new FindExecution(ManualRun) { Summarized = true, Node = "n1" }),
+        (
+            "ef.condensed",
+            new ExecutionFound(
+                RetriedExecution with
+                {
+                    Summary = new(12, [new(Outcome.Failed, "exit code 1", "full", ["n1"]), new(null, "", "", ["n2"])]),
+                }
+            )
+        ),
         ("rr", new ReadRange(BackupId, BeforeNoon, Noon)),
         ("rd", new RangeRead(new RecordedRange([RetriedExecution], [PausedSkip]))),
         ("rd.trimmed", new RangeRead(new RecordedRange([], [], BeforeNoon))),

@@ -26,7 +26,8 @@ internal sealed record JobsToEvaluate(List<(JobId Job, RunFailure? Setback)> Job
         {
             JobEvent.Put put => put.Definition.Expect != Expectations.None || put.IsRestoredFromTrash,
             JobEvent.Paused paused => paused.By is Pause.FailureGuardAuthor or Pause.RunawayGuardAuthor,
-            JobEvent.ExecutionEnded ended => OverlapStreak.IsOverlapResult(ended.Outcome, ended.Reason),
+            JobEvent.ExecutionEnded ended => OverlapStreak.IsOverlapResult(ended.Outcome, ended.Reason)
+                || StoredReason.HasSkippedNodes(ended.Reason),
             JobEvent.JoinSkipped skipped => OverlapStreak.IsOverlapResult(Outcome.Skipped, skipped.Reason),
             _ => false,
         };

@@ -181,12 +181,15 @@ internal sealed class PartitionActor : JournaledActor
     }
 
     // Checks whether the history has all attempts of recent executions. API nodes must know of each execution whose
-    // history record is still partial.
+    // history record is still partial. The read also makes the history store the summary of a large execution.
     private void CheckExecutionsRecorded(DateTimeOffset now)
     {
         foreach (var id in partition.ClosedExecutions.TakeDueHistoryChecks(now))
             _ = history
-                .Ask<RangeRead>(new ReadRange(id.Job, id.Due.AddSeconds(-1), id.Due), partition.Settings.ClientTimeout)
+                .Ask<RangeRead>(
+                    new ReadRange(id.Job, id.Due.AddSeconds(-1), id.Due) { Summarized = true },
+                    partition.Settings.ClientTimeout
+                )
                 .PipeTo(
                     Self,
                     Self,
