@@ -61,7 +61,8 @@ internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan ti
                     || job.Pause is { IsAutomatic: true }
                     || OverlapStreak.Describe(job.Last) is not null
                     || job.Last.Any(end =>
-                        Instants.Later(end.At, job.CreatedAt) > since && RunFailure.FromOutcome(end) is not null
+                        Instants.Later(end.At, job.CreatedAt) > since
+                        && (RunFailure.FromOutcome(end) is not null || StoredReason.HasSkippedNodes(end.Reason))
                     )
                 select job.Name
             );

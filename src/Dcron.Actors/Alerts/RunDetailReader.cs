@@ -47,8 +47,15 @@ internal sealed class RunDetailReader(AlertDependencies alerting)
     {
         if (alert.Kind is not (AlertKind.Failed or AlertKind.Lost or AlertKind.TooLong or AlertKind.TooShort))
             return alert;
-        var run = await alerting.GetClient().FindExecutionAsync(ExecutionId.Parse(alert.Execution), cancel);
-        if (run?.Attempts.MaxBy(a => (a.Result?.Outcome == run.Outcome, a.Id.Number)) is not { } attempt)
+        var run = await alerting
+            .GetClient()
+            .FindExecutionAsync(ExecutionId.Parse(alert.Execution), cancel, OutputScope.ForJob(job));
+        if (
+            run?.Attempts.MaxBy(a =>
+                (a.Result?.Outcome == run.Outcome, a.Id.Node == run.Summary?.PrimaryNode, a.Id.Number)
+            )
+            is not { } attempt
+        )
             return null;
         var output = attempt.Output ?? "";
         if (attempt.State == AttemptState.Running)
@@ -60,8 +67,11 @@ internal sealed class RunDetailReader(AlertDependencies alerting)
         // Only the output of a command that exited explains the failure. Output cut off by a timeout, or an HTTP
         // response, does not.
         var hasExited = attempt.Result?.Outcome == Outcome.Failed && job.Work is ShellWork;
-        var nodes = run.Attempts.Where(one => one.Result?.Outcome == run.Outcome).DistinctBy(one => one.Id.Node);
-        var withNode = alert with { Node = attempt.Id.Node, NodeCount = job.Target.Nodes == 1 ? 0 : nodes.Count() };
-        return AlertFormatter.WithOutput(withNode, output, alerting.Policy.MaxOutputLines, hasExited);
+        var lines = alerting.Policy.MaxOutputLines;
+        var quoted = AlertFormatter.WithOutput(alert with { Node = attempt.Id.Node }, output, lines, hasExited);
+        if (job.Target.Nodes == 1)
+            return quoted;
+        var nodes = run.Summary?.Groups.Where(group => group.Outcome == run.Outcome).Sum(group => group.Nodes.Length);
+        return AlertFormatter.WithSummary(quoted with { NodeCount = nodes ?? 1 }, run, quotesOutput: lines > 0);
     }
 }

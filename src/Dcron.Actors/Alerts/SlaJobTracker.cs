@@ -80,7 +80,8 @@ internal sealed class SlaJobTracker(AlertFactsReader factsReader, Func<IDcronCli
         known.HistoryReadAt = now;
         // Read extra items: the list begins with open executions, and may contain failures.
         var limit = job.RunTimings.Length + (2 * SlaRules.MaxBaselineRuns);
-        var page = await getClient().ListExecutionsAsync(job.Name, null, limit, cancel);
+        var page = await getClient()
+            .ListExecutionsAsync(job.Name, null, limit, cancel, summarized: job.Definition.Target.Nodes != 1);
         var ended = page.Items.Where(run => run.Outcome is not null && run.BelongsToJobCreatedAt(job.CreatedAt));
         known.FinishedRuns = [.. ended.Select(run => RunTimes.FromExecution(run, job.Definition, now))];
         known.LatestResultAtHistoryRead = job.LastOutcomes.FirstOrDefault();

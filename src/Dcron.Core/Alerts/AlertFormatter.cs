@@ -1,4 +1,5 @@
 using Dcron.Core.Causes;
+using Dcron.Core.Executions;
 
 namespace Dcron.Core.Alerts;
 
@@ -6,6 +7,7 @@ namespace Dcron.Core.Alerts;
 public static class AlertFormatter
 {
     private const int MaxOutputLength = 1500;
+    private const int MaxCausesPerRun = 10;
 
     public static string ToName(this DeliveryState state) => state.ToString().ToLowerInvariant();
 
@@ -28,6 +30,7 @@ public static class AlertFormatter
         return (alert.Troubles[0], Over: alert.Kind == AlertKind.Recovered) switch
         {
             (_, false) when alert.Reason == MissReason.MayHaveRun => $"{job} may have run before a store rollback",
+            (_, false) when alert.Reason == MissReason.NodesSkipped => $"{job} did not run on every node",
             (AlertKind.Failed, false) => $"{job} failed",
             (AlertKind.Lost, false) => $"{job} {were} lost",
             (AlertKind.NoNode, false) => $"{job} {have} no eligible node",
@@ -96,6 +99,32 @@ public static class AlertFormatter
         {
             Output = GetLastLines(output, lines),
             Cause = error is null ? alert.Cause : $"{StoredReason.ToDisplayText(alert.Cause)}: {error}",
+        };
+    }
+
+    /// <summary>Describes the failure of a job on several nodes by its summary, and tracks each cause separately, so
+    /// that one broken node cannot hide a new failure of others.</summary>
+    /// <param name="quotesOutput">False if no output may leave the cluster.</param>
+    public static Alert WithSummary(Alert alert, ExecutionView run, bool quotesOutput)
+    {
+        if (alert.Kind != AlertKind.Failed)
+            return alert;
+
+        // A rerun on one node has no summary, but its cause must compare equal.
+        var summary = run.Summary
+            ?? new(1, ExecutionSummaries.GroupByCause([run.Attempts.MaxBy(a => a.Id.Number)!], known: null));
+        if (!quotesOutput)
+            summary = summary.WithoutErrors();
+        var failed = summary.Groups.RemoveAll(group => group.Outcome is not (Outcome.Failed or Outcome.TimedOut));
+        var causes = failed
+            .OrderByDescending(group => group.Nodes.Length)
+            .Take(MaxCausesPerRun)
+            .Select(group => ExecutionSummaries.GetCauseKey(group.Nodes[0], group.Reason, group.Error));
+        return alert with
+        {
+            Cause = run.Summary is null ? alert.Cause : summary.Describe(),
+            NodeCount = failed.Sum(group => group.Nodes.Length),
+            KnownCauses = [.. causes.Select(IncidentTracker.Hash)],
         };
     }
 

@@ -91,7 +91,8 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
         Withdraw(_ => true, why);
         State = State with { Closed = closed };
 
-        // A quoted error may hold a password, and nobody would look for it here.
+        // A quoted error may hold a password, and nobody would look for it here. The latest causes come first, and
+        // each failed node has one.
         Alert Remember(Alert open) =>
             open with
             {
@@ -99,19 +100,23 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
                 Cause = AlertFormatter.WithoutOutput(open) == open ? open.Cause : "",
                 KnownCauses =
                     open.IsAboutJob && open.KnownCauses.Length <= MaxDistinctErrors
-                        ? GetCauses(open, [])
+                        ? [.. GetCauses(open, []).Take(Math.Max(1, open.NodeCount))]
                         : open.KnownCauses,
             };
     }
 
     public void Replace(Alert old, Alert updated) => State = State with { Open = State.Open.Replace(old, updated) };
 
-    private static long Hash(string text) => (uint)StableHash.Compute(text);
+    public static long Hash(string text) => (uint)StableHash.Compute(text);
 
     private static ImmutableArray<long> GetCauses(Alert alert, ImmutableArray<long> known)
     {
         if (alert.Kind != AlertKind.Failed)
             return alert.IsAboutJob ? [Hash(alert.Reason.ToCode())] : alert.KnownCauses;
+
+        // The summary of a run on several nodes has supplied its causes.
+        if (alert is { NodeCount: > 0, KnownCauses.IsEmpty: false })
+            return known.Length >= MaxKnownCauses ? [] : alert.KnownCauses;
         var counted = known.Length >= MaxDistinctErrors ? AlertFormatter.WithoutOutput(alert) : alert;
         return [Hash(CauseGrouping.ToRecurrenceKey(counted.Cause))];
     }
@@ -198,7 +203,10 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
             IsOngoing = isOngoing,
             Node = nodes is [var node] && !first.Code.Alert.Value.IsOutage() ? node : "",
             NodeCount = nodes.Count,
-            KnownCauses = [.. findings.Select(one => Hash(ClusterAlerts.GetCauseKey(one))).Distinct()],
+            KnownCauses =
+                first.Code.Alert == AlertKind.Failed
+                    ? []
+                    : [.. findings.Select(one => Hash(ClusterAlerts.GetCauseKey(one))).Distinct()],
         };
     }
 

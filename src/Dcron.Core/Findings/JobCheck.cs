@@ -92,6 +92,12 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
 
         if (JobFindings.FromOverlaps(job.LastOutcomes) is { Since: { } at } streak && at > seen)
             log.ApplyResult(at, () => log.Open(streak));
+        if (JobFindings.FromSkippedNodes(job.LastOutcomes) is { Since: { } ended } partial && ended >= seen)
+        {
+            log.ApplyResult(ended, () => log.Update(partial));
+            if (ended > seen)
+                log.ApplyResult(ended, () => log.Open(partial));
+        }
     }
 
     // The consecutive failure count is known only for the latest failure. The threshold does not apply to an alert that
@@ -121,6 +127,8 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
         open.Kind switch
         {
             _ when open.IsOngoing => false,
+            AlertKind.Skipped
+                when open.Reason == MissReason.NodesSkipped && StoredReason.HasSkippedNodes(success.Reason) => false,
             // An unmet condition repairs no failure. It only ends a closed one, or an earlier release's false alarm.
             AlertKind.Failed when success.Outcome != Outcome.Succeeded => open.ClearedAt is not null
                 || (open.IsFromEarlierRelease && success.Reason.StartsWith(open.Cause, StringComparison.Ordinal)),

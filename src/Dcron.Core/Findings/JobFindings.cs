@@ -43,8 +43,10 @@ public static class JobFindings
         if (kind.IsSlaBreach() || byLastRun is null)
             return ForDisplay(job, FromRuns(name, kind, alert.Cause, alert.At, alert.Reason));
 
-        // The alert follows the latest failure within seconds, and adds the error from its output.
-        var hasError = alert.Cause.StartsWith(byLastRun.Finding.Cause + ": ", StringComparison.Ordinal);
+        // The alert follows the latest failure within seconds, and adds the error from its output or its summary.
+        var hasError =
+            alert.Cause.StartsWith(byLastRun.Finding.Cause + ": ", StringComparison.Ordinal)
+            || (job.Definition.Target.Nodes != 1 && kind == AlertKind.Failed && byLastRun.Finding.Code.Alert == kind);
         return hasError ? byLastRun with { Finding = byLastRun.Finding with { Cause = alert.Cause } } : byLastRun;
     }
 
@@ -72,7 +74,7 @@ public static class JobFindings
         if (FromOverlaps(job.LastOutcomes) is { } streak)
             return ForDisplay(job, streak) with { StatusText = "overlapping" };
         if (RunFailure.FindLatest(job.LastOutcomes) is not { Result: var last } failure)
-            return null;
+            return FromSkippedNodes(job.LastOutcomes) is { } partial ? ForDisplay(job, partial) : null;
         if (last.Outcome != Outcome.Skipped && job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures)
             return null;
         if (IsFromEarlierBoot(job.Definition, last.Execution, job.OpenExecutions.Select(open => open.Id)))
@@ -92,6 +94,22 @@ public static class JobFindings
         OverlapStreak.Describe(last) is { } streak
             ? new RunFailure(AlertKind.Skipped, last[0] with { Reason = streak }, MissReason.Hung).ToFinding()
             : null;
+
+    /// <summary>Reports a latest run that succeeded without some of its nodes. As for a whole job, overlaps count only
+    /// if they repeat.</summary>
+    internal static Finding? FromSkippedNodes(LastOutcomeList last)
+    {
+        if (last.Count == 0 || last[0] is { Outcome: Outcome.Succeeded, Reason: "" })
+            return null;
+        var partial = last.Where(end => end.Outcome is not (Outcome.Skipped or Outcome.Cancelled))
+            .TakeWhile(end => end.Outcome == Outcome.Succeeded && StoredReason.HasSkippedNodes(end.Reason))
+            .ToList();
+        return
+            partial is [var latest, ..]
+            && (partial.Count >= OverlapStreak.MinLength || StoredReason.HasMissedNodes(latest.Reason))
+            ? new RunFailure(AlertKind.Skipped, latest, MissReason.NodesSkipped).ToFinding()
+            : null;
+    }
 
     internal static Finding FromProblem(JobId job, JobProblem problem)
     {

@@ -31,6 +31,11 @@ internal sealed class AlertStory(params AlertChannel[] channels)
 
     public int FailedNodes { get; set; } = 1;
 
+    public string SuccessReason { get; set; } = "";
+
+    /// <summary>Set for a job on several nodes.</summary>
+    public ExecutionView? Run { get; set; }
+
     public List<AlertMessage> Messages { get; } = [];
 
     /// <summary>The sent messages, each formatted as <c>minute channel: title</c>.</summary>
@@ -78,7 +83,9 @@ internal sealed class AlertStory(params AlertChannel[] channels)
         var watch = State.StatesBySubject.GetValueOrDefault("j");
         if (Job is not null)
             return JobAlerts.Evaluate(Job, watch, Story.Noon, Now, (alert, _) =>
-                AlertFormatter.WithOutput(alert with { NodeCount = FailedNodes }, Output, 10, findsCause: true)
+                Run is not null
+                    ? AlertFormatter.WithSummary(alert, Run, quotesOutput: true)
+                    : AlertFormatter.WithOutput(alert with { NodeCount = FailedNodes }, Output, 10, findsCause: true)
             );
 
         return watch is null ? new AlertEntry() : JobAlerts.CloseForDeletedJob(watch, Now);
@@ -103,7 +110,7 @@ internal sealed class AlertStory(params AlertChannel[] channels)
                 new LastOutcome(
                     ExecutionId.Scheduled(Job.Name, Now),
                     outcome,
-                    outcome == Outcome.Succeeded ? "" : Reason,
+                    outcome == Outcome.Succeeded ? SuccessReason : Reason,
                     Now
                 ),
                 .. Job.LastOutcomes.Take(JobState.MaxLastOutcomes - 1),

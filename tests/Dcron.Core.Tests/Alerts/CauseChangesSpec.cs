@@ -1,8 +1,10 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Executions;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Alerts;
@@ -244,5 +246,25 @@ public sealed class CauseChangesSpec
         story.Play(".").Job = story.Job with { CurrentProblem = null, IsPaused = true };
 
         Assert.Equal(["1 ops: j is not running", "2 ops: The alerts of j were closed"], story.Play(".").Sent);
+    }
+
+    [Theory]
+    [InlineData("full,,|,full,|full,full,|full", "1 failed")]
+    [InlineData("full,,|full,denied,|,denied,|full,,denied", "1 failed|2 failed")]
+    [InlineData(",absent|,absent|,", "1 did not run on every node|3 recovered")]
+    [InlineData("full,absent|,absent", "1 failed|2 did not run on every node")]
+    [InlineData(",busy|,busy|,|,busy", "")]
+    [InlineData(",busy|,busy|,busy|,busy|,", "3 did not run on every node|5 recovered")]
+    public void On_several_nodes_a_new_cause_or_a_skipped_node_notifies(string runs, string expected)
+    {
+        foreach (var run in runs.Split('|').Select(nodes => ExecutionSamples.OnNodes(nodes.Split(','))))
+        {
+            story.Run = ExecutionViews.FromRecord(run);
+            story.SuccessReason = ExecutionSummaries.DescribeSkippedNodes(run.Attempts.Select(a => (a.Id, a.Result)))
+                ?? "";
+            story.Play(story.Run.Outcome == Outcome.Failed ? "F" : "S");
+        }
+
+        Assert.Equal(expected, string.Join('|', story.Sent).Replace(" ops: j", ""));
     }
 }
