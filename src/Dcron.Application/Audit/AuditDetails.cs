@@ -18,6 +18,7 @@ internal static class AuditDetails
                 run.Force ? "forced" : "",
                 run.InPlaceOf is { } other ? $"in place of {other}" : "",
                 DescribeList("variables", run.Overrides.Environment.Keys),
+                DescribeList("nodes", run.Overrides.Nodes),
                 DescribeList("arguments", run.Overrides.Arguments)
             ),
             JobCommand.Kill kill => $"{kill.Execution}: {kill.Reason}",

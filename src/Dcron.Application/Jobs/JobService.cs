@@ -19,10 +19,11 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         )
             return await client.SendAsync(run, cancel);
 
-        var replaced = await client.FindExecutionAsync(id, cancel);
+        var replaced = await client.FindExecutionAsync(id, cancel, OutputScope.ForJob(job.Definition));
         // A scheduled due time without a record had no overrides.
         var given = replaced?.Request.Overrides ?? (id.Suffix.Length == 0 ? RunOverrides.None : null);
         var (values, refusal) = InputInheritance.ResolveRerunValues(job.Definition, given, run.Overrides);
+        values = values with { Nodes = run.Overrides.Nodes.IsEmpty ? given?.Nodes ?? [] : run.Overrides.Nodes };
         // The rerun of a rerun replaces the original execution.
         return refusal is null
             ? await client.SendAsync(run with { Overrides = values, InPlaceOf = replaced?.InPlaceOf ?? id }, cancel)

@@ -18,7 +18,7 @@ internal sealed class LastSuccessComparer(IDcronClient client, JobAuditSource? a
 
     public async Task<RunComparison> CompareAsync(JobView job, ExecutionView failed, CancellationToken cancel)
     {
-        var good = await FindLastSuccessAsync(failed.Id, cancel);
+        var good = await FindLastSuccessAsync(failed.Id, failed.Summary?.PrimaryNode, cancel);
         if (maskSecrets)
         {
             job = Masking.Apply(job);
@@ -48,18 +48,22 @@ internal sealed class LastSuccessComparer(IDcronClient client, JobAuditSource? a
         };
     }
 
-    private async Task<ExecutionView?> FindLastSuccessAsync(ExecutionId failed, CancellationToken cancel)
+    private async Task<ExecutionView?> FindLastSuccessAsync(ExecutionId failed, string? node, CancellationToken cancel)
     {
         var query = new ExecutionQuery
         {
             Job = failed.Job,
             Outcomes = [Outcome.Succeeded],
             To = failed.Due,
+            Node = node,
+            Summarized = true,
         };
         var success = await Paging
             .ReadItemsAsync(cursor => client.SearchExecutionsAsync(query, cursor, 1, cancel), MaxHistoryPages)
             .FirstOrDefaultAsync(cancel);
-        return success is null ? null : await client.FindExecutionAsync(success.Id, cancel);
+        return success is null
+            ? null
+            : await client.FindExecutionAsync(success.Id, cancel, node is null ? null : new(node));
     }
 
     private async Task<List<AuditEntry>> ReadEditsAsync(JobId job, long after, long through, CancellationToken cancel)

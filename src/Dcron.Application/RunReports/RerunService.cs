@@ -74,7 +74,7 @@ public sealed class RerunService(
 
         var given = new List<RunOverrides>();
         foreach (var due in wanted)
-            given.Add(await GetEarlierOverridesAsync(job, due, cancel));
+            given.Add(RestrictToFailedNodes(job, due, await GetEarlierOverridesAsync(job, due, cancel)));
 
         // Rerun several due times as one backfill, which runs them in order. A backfill starts a separate dependency
         // chain without the other upstream jobs and carries no inputs, so use it only for a job without dependencies or
@@ -82,7 +82,7 @@ public sealed class RerunService(
         if (
             wanted.Count > 1
             && job is { Dependents.IsEmpty: true, Definition.Schedule: not AfterSchedule }
-            && given.TrueForAll(one => one.IsEmpty)
+            && given.TrueForAll(one => one is { IsEmpty: true, Nodes.IsEmpty: true })
             && wanted.TrueForAll(due => due.Entry.Suffix.Length == 0)
         )
         {
@@ -104,10 +104,7 @@ public sealed class RerunService(
                 By = by,
                 Overrides = overrides,
             };
-            if (
-                overrides != overrides.WithOnlyInputVariables()
-                || overrides.Environment.ContainsValue(SecretNames.Mask)
-            )
+            if (!overrides.SetsOnlyInputs || overrides.Environment.ContainsValue(SecretNames.Mask))
             {
                 const string reason = "its last run used overrides; use Run again on that execution's page";
                 done.Add(new Rerun(due.RerunTarget, null, reason));
@@ -127,11 +124,22 @@ public sealed class RerunService(
         return (done, planned);
     }
 
+    // With a fixed number of nodes, the attempts are interchangeable and belong to no node.
+    private static RunOverrides RestrictToFailedNodes(JobView job, DueFate due, RunOverrides earlier) =>
+        job.Definition.Target.Nodes is null
+        && due.Entry.Summary is { NeedsRerun: true } summary
+        && summary.Groups.Any(group => !group.NeedsRerun)
+            ? earlier with
+            {
+                Nodes = summary.GetNodesToRerun(),
+            }
+            : earlier;
+
     // A rerun needs the earlier run's own or inherited inputs to do the same work.
     private async Task<RunOverrides> GetEarlierOverridesAsync(JobView job, DueFate due, CancellationToken cancel) =>
         due.Entry.Execution is { } id
         && (id.Suffix is { Length: > 0 } || !job.Definition.Inputs.IsEmpty)
-        && await client.FindExecutionAsync(id, cancel) is { } earlier
+        && await client.FindExecutionAsync(id, cancel, OutputScope.ForJob(job.Definition)) is { } earlier
             ? earlier.Request.Overrides
             : RunOverrides.None;
 
@@ -156,7 +164,7 @@ public sealed class RerunService(
         {
             null => "the job was not due at that time",
             { IsBlockedByUpstream: true } => "it is waiting for an upstream job; rerun from that job",
-            { Fate: Fate.Ran } => "it already succeeded",
+            { Fate: Fate.Ran, HasMissedNodes: false } => "it already succeeded",
             { Fate: Fate.Marked } => "it was marked as succeeded",
             { IsPerNodeLine: true } => WatchedJobs.WhyRerunRefused(job.Definition),
             { CanRunAgain: false } => $"it is {RunReportFormatter.FormatState(due)}",

@@ -54,7 +54,13 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         foreach (var some in groups.Take(RunReport.MaxGroups).Chunk(DueTimeCounter.MaxParallelRequests))
             shown.AddRange(await Task.WhenAll(some.Select(ExplainUnlessSkippedAsync)));
         shown = shown.ConvertAll(group =>
-            IsShown(group.PrimaryFailure) ? group : group with { LastSuccessComparison = null }
+            IsShown(group.PrimaryFailure)
+                ? group
+                : group with
+                {
+                    LastSuccessComparison = null,
+                    NodeSummary = group.NodeSummary?.WithoutErrors(),
+                }
         );
 
         var quarantined = selected
@@ -93,7 +99,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
                 : AddGroupDetailsAsync(group, [], chains, cancel);
 
         bool HasRecovered(RunReportGroup group) =>
-            group.PrimaryFailure.IsFailure
+            (group.PrimaryFailure.IsFailure || group.PrimaryFailure.HasMissedNodes)
             && group.RootFailures.All(root => HasSucceededAfter(jobs.Find(root.Job)!, root.Due));
 
         bool IsShown(DueFate due) => !MaskSecrets || question.MatchesJob(jobs.Find(due.Job)!.Definition);
@@ -115,7 +121,9 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         var related = others.Take(MaxRelatedJobs).Select(jobs.Find).OfType<JobView>();
         List<DueFate> fates = [own, .. await workflowReader.GetDueTimeStatesAsync(related, own.RerunTarget, cancel)];
 
-        var notable = fates.FindAll(due => due.IsFailure || due.IsRerun || (due == own && due.Fate == Fate.LeftOut));
+        var notable = fates.FindAll(due =>
+            due.IsFailure || due.IsRerun || (due == own && (due.Fate == Fate.LeftOut || due.HasMissedNodes))
+        );
         var diagnoses = await DiagnoseFailuresAsync(notable, jobs, census: null, cancel);
         var groups = RootCauses.GroupByCause(notable, chains, due => diagnoses.GetValueOrDefault(due.RerunTarget));
         var group = groups.Find(one => one.RootFailures.Contains(own) || one.DownstreamDueTimes.Contains(own))
@@ -202,10 +210,14 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => FindAsync(due.Entry.Execution!.Value))))
         )
         {
-            if (run is null || RunComparison.FindDecidingAttempt(run, due.Entry.Node) is not { } attempt)
+            if (
+                run is null
+                || RunComparison.FindDecidingAttempt(run, run.Summary?.PrimaryNode ?? due.Entry.Node) is not { } attempt
+            )
                 continue;
             if (attempt.Output is { } output && !HistoryLimit.IsOutputRemoved(output))
-                found[due.RerunTarget] = Diagnosis.FromAttempt(attempt, IsHttp(due.Job));
+                found[due.RerunTarget] = Diagnosis.FromSummary(run.Summary)
+                    ?? Diagnosis.FromAttempt(attempt, IsHttp(due.Job));
             else
                 withoutOutput[due.RerunTarget] = Diagnosis.FromAttempt(attempt with { Output = null }, IsHttp(due.Job));
         }
@@ -229,12 +241,13 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         // The diagnosis of an HTTP call does not use its output.
         async Task<ExecutionView?> FindAsync(ExecutionId id) =>
             (IsHttp(id.Job) ? census?.FindSummarizedExecution(id) : null)
-            ?? await client.FindExecutionAsync(id, cancel);
+            ?? await client.FindExecutionAsync(id, cancel, OutputScope.ForJob(jobs.Find(id.Job)!.Definition));
     }
 
     private static bool HasSucceededAfter(JobView job, DateTimeOffset due) =>
         job.LastOutcomes is [{ Outcome: Outcome.Succeeded } last, ..]
         && last.Execution.Due > due
+        && !StoredReason.HasMissedNodes(last.Reason)
         && !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason);
 
     private async Task<RunReportGroup> AddGroupDetailsAsync(
@@ -252,12 +265,13 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             .Concat(group.DownstreamDueTimes)
             .Where(due => due.Due == root.Due);
         var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id }
-            ? await client.FindExecutionAsync(id, cancel)
+            ? await client.FindExecutionAsync(id, cancel, OutputScope.ForJob(job.Definition))
             : null;
         var hasRecovered = root.IsFailure && HasSucceededAfter(job, group.RootFailures.Max(one => one.Due));
         return group with
         {
             Cause = IsLabelRestricted ? chains.RedactHiddenUpstreamJob(group.Cause) : group.Cause,
+            NodeSummary = failed?.Summary ?? root.Entry.Summary,
             Workflow = await workflowReader.ReadAsync(chains, root.RerunTarget, sameRun, cancel),
             LastSuccessComparison = failed is null
                 ? null
@@ -266,7 +280,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
                 hasRecovered ? $"A later run of `{root.Job}` succeeded."
                 : failed?.Revision < job.Revision
                     ? $"`{root.Job}` has since been edited; a new run uses revision {job.Revision}."
-                : group is { PrimaryFailure.Fate: Fate.Ran or Fate.Marked, NeedsAttention: true }
+                : group is { PrimaryFailure.Fate: Fate.Ran or Fate.Marked, DownstreamDueTimes.IsEmpty: false }
                     ? "If a dependent job does not start automatically, rerun it from its own page."
                 : "",
         };

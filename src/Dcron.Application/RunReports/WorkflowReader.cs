@@ -26,6 +26,7 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
             Job = name,
             From = due,
             To = due,
+            Summarized = true,
         };
         var recorded = await client.SearchExecutionsAsync(query, null, MaxExecutionsPerDueTime, cancel);
         var runs = job.OpenExecutions.Where(open => open.Id.Due == due).Concat(recorded.Items).ToList();
@@ -132,7 +133,12 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         CancellationToken cancel
     )
     {
-        var query = new ExecutionQuery { Job = job.Definition.Name, To = through };
+        var query = new ExecutionQuery
+        {
+            Job = job.Definition.Name,
+            To = through,
+            Summarized = true,
+        };
         var recorded = await client.SearchExecutionsAsync(query, null, 4 * limit, cancel);
         var runs = job
             .OpenExecutions.Concat(recorded.Items)

@@ -10,7 +10,7 @@ public static class RequiredRights
     public static Right ForCommand(JobCommand command) =>
         command switch
         {
-            JobCommand.Run { Overrides: var given } when given == given.WithOnlyInputVariables() => Right.Operate,
+            JobCommand.Run { Overrides: var given } when given.SetsOnlyInputs => Right.Operate,
             JobCommand.Pause or JobCommand.Resume or JobCommand.Kill => Right.Operate,
             JobCommand.Backfill or JobCommand.CancelBackfill or JobCommand.MarkSucceeded => Right.Operate,
             JobCommand.ResetClock => Right.Administer,

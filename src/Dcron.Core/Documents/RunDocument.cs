@@ -9,6 +9,7 @@ public sealed record RunDocument(bool IgnoresOverlapPolicy, RunOverrides Overrid
     // 400 bytes allow 100 characters in any script.
     private static readonly TextRule AuthorRule = new(400, "ada@example.org", AllowsEmpty: true);
 
+    private static readonly TextRule NodeRule = new(255, "web1");
     private static readonly TextRule ExecutionIdRule = new(400, "backup.20261124T070000Z");
 
     /// <summary>Empty if no name was given.</summary>
@@ -40,7 +41,13 @@ public sealed record RunDocument(bool IgnoresOverlapPolicy, RunOverrides Overrid
         var variables = environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in ReadInputs(document) ?? ImmutableSortedDictionary<string, string>.Empty)
             variables = variables.SetItem(JobInput.ToVariableName(name), value);
-        var run = new RunDocument(document.ReadBoolean("force") ?? false, new RunOverrides(variables, arguments))
+
+        // An empty list is an error, because a script that found no nodes must not run the job on all of them.
+        var nodes = document.ReadStrings("nodes", 10_000, NodeRule, """["web1"]""") ?? [];
+        var run = new RunDocument(
+            document.ReadBoolean("force") ?? false,
+            new RunOverrides(variables, arguments) { Nodes = [.. nodes.Distinct().Order(StringComparer.Ordinal)] }
+        )
         {
             ReplacedExecutionId = ReadExecutionId(document, "inPlaceOf"),
             RequestedBy = document.ReadString("by", AuthorRule) ?? "",

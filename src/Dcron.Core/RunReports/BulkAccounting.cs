@@ -97,7 +97,9 @@ public sealed class BulkAccounting(
     }
 
     private static bool IsScheduledRunSuccess(LastOutcome last) =>
-        last.Outcome == Outcome.Succeeded && string.IsNullOrEmpty(last.Execution.Suffix);
+        last.Outcome == Outcome.Succeeded
+        && !StoredReason.HasSkippedNodes(last.Reason)
+        && string.IsNullOrEmpty(last.Execution.Suffix);
 
     private static int CountDueTimesThrough(ReadOnlySpan<long> dueTimes, DateTimeOffset instant) =>
         dueTimes.BinarySearch(instant.ToUnixTimeSeconds()) is var at && at >= 0 ? at + 1 : ~at;

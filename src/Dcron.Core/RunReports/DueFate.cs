@@ -40,6 +40,9 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 
     public bool IsFailure => Fate is Fate.Failed or Fate.NeverRan;
 
+    /// <summary>Whether it succeeded, but did not run on some nodes that should have run it.</summary>
+    public bool HasMissedNodes => Fate == Fate.Ran && Entry.Summary is { NeedsRerun: true };
+
     /// <summary>Whether the entry comes from a later rerun of this due time.</summary>
     public bool IsRerun => Entry.Execution is { Suffix: { Length: > 0 } suffix } && suffix != Entry.Suffix;
 
@@ -48,7 +51,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 
     /// <summary>Whether this due time can be rerun. Due times blocked by an upstream job cannot, because they would run
     /// without their dependencies. Nor can those with an unknown outcome, because they may have run.</summary>
-    public bool CanRunAgain => IsFailure && !IsBlockedByUpstream && !IsPerNodeLine;
+    public bool CanRunAgain => (IsFailure || HasMissedNodes) && !IsBlockedByUpstream && !IsPerNodeLine;
 
     /// <summary>Whether the due time can be marked as succeeded, which requires that it failed or that its skip is
     /// final.</summary>
@@ -105,6 +108,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         var entry = new AccountingEntry(latest.Id.Due, outcome, latest.Reason, node is "" ? null : node, latest.Id)
         {
             Suffix = suffix,
+            Summary = latest.Outcome is null ? null : latest.Summary,
             StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt),
         };
         return FromEntry(job, entry, now);

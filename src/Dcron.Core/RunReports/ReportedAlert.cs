@@ -20,7 +20,10 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             (false, AlertKind.TooLong) => $"{RunReportFormatter.FormatJobNames(Jobs)} took too long",
             (false, AlertKind.Late) => $"{RunReportFormatter.FormatJobNames(Jobs)} started late",
             _ => AlertFormatter.FormatHeadline(
-                new Alert(Kind, "", default, ""),
+                new Alert(Kind, "", default, "")
+                {
+                    Reason = StoredReason.HasSkippedNodes(Cause) ? MissReason.NodesSkipped : default,
+                },
                 RunReportFormatter.FormatJobNames(Jobs),
                 isPlural: Jobs.Length > 1
             ),
@@ -38,7 +41,7 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
         var explained = groups
             .Where(group => group.NeedsAttention)
             .SelectMany(group => group.RootFailures.Concat(group.DownstreamDueTimes))
-            .Where(due => due.IsFailure)
+            .Where(due => due.IsFailure || due.HasMissedNodes)
             .Select(due => due.Job)
             .ToHashSet();
         var breaches = history

@@ -10,6 +10,26 @@ namespace Dcron.Core.RunReports;
 /// 1".</param>
 public sealed record Diagnosis(string Text, bool IsGroupableAcrossJobs)
 {
+    private const int MaxCauses = 3;
+
+    /// <summary>Names the most common causes in a fixed order, so that runs with the same causes form one group. Null
+    /// unless the nodes failed for several causes.</summary>
+    public static Diagnosis? FromSummary(ExecutionSummary? summary)
+    {
+        var causes = (summary?.Groups ?? [])
+            .Where(group => group.Outcome == Outcome.Failed)
+            .Select(group => group.Cause)
+            .Distinct()
+            .Take(MaxCauses)
+            .Order(StringComparer.Ordinal)
+            .ToList();
+        return causes.Count > 1
+            ? new(string.Join("; ", causes), IsGroupableAcrossJobs: false) { HasSeveralCauses = true }
+            : null;
+    }
+
+    public bool HasSeveralCauses { get; private init; }
+
     /// <param name="attempt">The attempt that determined the outcome, with its output.</param>
     /// <param name="isHttp">The output is an HTTP response, so its last line does not indicate the cause.</param>
     public static Diagnosis FromAttempt(AttemptView attempt, bool isHttp) =>
@@ -85,7 +105,8 @@ public static class RootCauses
 
         (string, bool, string, JobId?) KeyOf(DueFate root)
         {
-            var (text, isShared) = Diagnose(root);
+            var diagnosis = Diagnose(root);
+            var (text, isShared) = diagnosis;
             // The note of a run marked as succeeded is user text, so compare it verbatim.
             if (root.Fate == Fate.Marked)
                 return (RunReportFormatter.FormatState(root), false, text, null);
@@ -96,11 +117,20 @@ public static class RootCauses
                 return (RunReportFormatter.FormatState(root), false, text, null);
             var withoutJob = text.Replace($"'{root.Job}'", "", StringComparison.Ordinal);
             if (!shapes.TryGetValue(withoutJob, out var shape))
-                shapes[withoutJob] = shape = OutputLines.ToGroupingKey(withoutJob);
+                shapes[withoutJob] = shape = diagnosis.HasSeveralCauses
+                    ? string.Join(';', withoutJob.Split("; ").Select(OutputLines.ToGroupingKey))
+                    : OutputLines.ToGroupingKey(withoutJob);
             var isBeingRerun = root is { Fate: Fate.Open, IsRerun: true };
-            return (RunReportFormatter.FormatState(root), isBeingRerun, shape, isShared ? null : root.Job);
+            return (
+                RunReportFormatter.FormatState(root),
+                isBeingRerun || root.HasMissedNodes,
+                shape,
+                isShared ? null : root.Job
+            );
         }
     }
+
+    private static bool IsBlocking(DueFate due) => due is { IsFailure: true, CanRunAgain: true };
 
     private static int GetSortRank(RunReportGroup group)
     {
@@ -130,7 +160,7 @@ public static class RootCauses
                 IsSkipped(job) ? chains.GetVisibleParents(job) : []
             );
             blocked.AddRange(chains.SortByRunOrder(skipped).Select(job => known[(job, roots.Key)]));
-            others.AddRange(upstream.Except(roots).Select(FateOf).OfType<DueFate>().Where(due => due.CanRunAgain));
+            others.AddRange(upstream.Except(roots).Select(FateOf).OfType<DueFate>().Where(IsBlocking));
 
             DueFate? FateOf(JobId job) => known.GetValueOrDefault((job, roots.Key));
 
@@ -153,14 +183,14 @@ public static class RootCauses
         if (!due.IsBlockedByUpstream)
             return due;
         var blamed = due.BlockingJob is { } name ? known.GetValueOrDefault((name, due.Due)) : null;
-        if (blamed is { CanRunAgain: true })
+        if (blamed is not null && IsBlocking(blamed))
             return blamed;
         var before = chains
             .GetAncestors([due.Job])
             .Select(job => known.GetValueOrDefault((job, due.Due)))
             .OfType<DueFate>()
             .ToList();
-        return before.Find(one => one.CanRunAgain)
+        return before.Find(IsBlocking)
             ?? before.Find(one => one is { IsRerun: true, IsBlockedByUpstream: false })
             ?? before.Where(one => one.IsBlockedByUpstream).MinBy(one => chains.GetDependencyDepth(one.Job))
             ?? due;

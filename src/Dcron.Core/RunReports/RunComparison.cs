@@ -90,10 +90,10 @@ public sealed record RunComparison(
     public static AttemptView? FindDecidingAttempt(ExecutionView run, string? node = null) =>
         run
             .Attempts.Where(attempt => attempt.Result?.Outcome == run.Outcome)
-            .MaxBy(attempt => (attempt.Id.Node == node, attempt.Id.Number));
+            .MaxBy(attempt => (attempt.Id.Node == (node ?? run.Summary?.PrimaryNode), attempt.Id.Number));
 
     private static string FormatOverrides(ExecutionView run) =>
-        run.Request.Overrides is { IsEmpty: false } given
+        run.Request.Overrides is var given && given.Environment.Count + given.Arguments.Length > 0
             ? string.Join(' ', given.Environment.Select(one => $"{one.Key}={one.Value}").Concat(given.Arguments))
             : "job defaults";
 

@@ -1,3 +1,4 @@
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.RunReports;
@@ -112,7 +113,12 @@ public sealed record RunReportGroup(
     public IEnumerable<JobId> BlockedJobs => DownstreamDueTimes.Concat(BlockedSteps).Select(due => due.Job).Distinct();
 
     public bool NeedsAttention =>
-        PrimaryFailure.Fate is not (Fate.Ran or Fate.Marked or Fate.LeftOut) || !DownstreamDueTimes.IsEmpty;
+        PrimaryFailure.Fate is not (Fate.Ran or Fate.Marked or Fate.LeftOut)
+        || PrimaryFailure.HasMissedNodes
+        || !DownstreamDueTimes.IsEmpty;
+
+    /// <summary>The results of <see cref="PrimaryFailure"/> by node. Null if it had one node.</summary>
+    public ExecutionSummary? NodeSummary { get; init; }
 
     /// <summary>The workflow run at the due time of <see cref="PrimaryFailure"/>.</summary>
     public WorkflowRun Workflow { get; init; } = WorkflowRun.None;

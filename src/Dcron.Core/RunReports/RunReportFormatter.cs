@@ -37,6 +37,7 @@ public static class RunReportFormatter
         var (was, @is) = many ? ("were", "are") : ("was", "is");
         var verb = root.Fate switch
         {
+            Fate.Ran when root.HasMissedNodes => "did not run on every node",
             Fate.Ran => "succeeded on rerun",
             Fate.Open => root.IsRerun ? $"{@is} being rerun" : $"{@is} still {FormatState(root)}",
             Fate.NeverRan => "did not run",
@@ -86,7 +87,8 @@ public static class RunReportFormatter
         var again = group.PrimaryFailure is { IsRerun: true, Entry.StartedAt: { } at }
             ? $" · rerun {window.FormatTime(at)}"
             : "";
-        return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{node}{reason}";
+        var result = group.NodeSummary is { } summary ? $" · {summary.Describe()}" : node + reason;
+        return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{result}";
     }
 
     public static string FormatJobNames(IReadOnlyList<JobId> jobs)

@@ -80,7 +80,7 @@ public sealed class RunReportTally
     internal bool ShouldDescribeIndividually(JobDefinition job, DueFate due) =>
         due.Fate switch
         {
-            Fate.Ran => due.IsRerun,
+            Fate.Ran => due.IsRerun || due.HasMissedNodes,
             Fate.Open => due.IsRerun
                 || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.GetPlannedStart(due.Due)))
                     > GetLongRunningThreshold(job),

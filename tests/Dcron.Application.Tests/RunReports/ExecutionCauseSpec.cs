@@ -1,4 +1,5 @@
 using Dcron.Application.RunReports;
+using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.RunReports;
 using static Dcron.Core.Primitives.Outcome;
@@ -113,4 +114,34 @@ public sealed class ExecutionCauseSpec
 
     private Task<ExecutionCause?> ReadAsync(ExecutionId id) =>
         new RunReportReader(history.Client, null, TimeProvider.System).ReadCauseAsync(id, history.ReadModel, default);
+
+    [Theory]
+    [InlineData(false, "`agent` did not run on every node.", "1 succeeded, 1 absent (n2)", "n2")]
+    [InlineData(true, "`agent` failed: denied; full.", "2 failed: full (n3); denied (n4), 1 absent (n2)", "n2 n3 n4")]
+    public async Task The_report_names_failed_and_absent_nodes_and_reruns_only_them(
+        bool fails,
+        string title,
+        string details,
+        string nodes
+    )
+    {
+        var fleet = FakeRunHistory
+            .New()
+            .AddJob("agent")
+            .AddRun("agent", Succeeded)
+            .AddNode("n2", Skipped, StoredReason.FormatAbsent("n2"));
+        if (fails)
+            fleet.AddNode("n3", Failed, "exit code 1", "full").AddNode("n4", Failed, "exit code 1", "denied");
+
+        var report = await fleet.ReadAsync();
+        var group = Assert.Single(report.CauseGroups);
+        await fleet.Repair.RunAsync(group.RerunTargets, "ada", default);
+
+        Assert.Equal((1, title), (report.ProblemCount, group.FormatSummary()));
+        Assert.EndsWith(details, group.FormatRunDetails(report.Query.Window));
+        Assert.Equal(
+            nodes,
+            string.Join(' ', Assert.IsType<JobCommand.Run>(Assert.Single(fleet.SentCommands)).Overrides.Nodes)
+        );
+    }
 }

@@ -211,6 +211,26 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         return this;
     }
 
+    /// <summary>Adds a node to the latest run, whose job then targets all nodes.</summary>
+    public FakeRunHistory AddNode(string node, Outcome outcome, string reason, string output = "")
+    {
+        var first = runs[^1].Attempts[0];
+        var added = first with
+        {
+            Id = first.Id with { Node = node },
+            Result = first.Result with { Outcome = outcome, Reason = reason },
+            Output = output,
+        };
+        runs[^1] = runs[^1] with { Attempts = runs[^1].Attempts.Add(added) };
+        var job = jobs[runs[^1].Id.Job];
+        jobs[job.Definition.Name] = job with
+        {
+            Definition = job.Definition with { Target = job.Definition.Target with { Nodes = null } },
+            LastOutcomes = [],
+        };
+        return this;
+    }
+
     public FakeRunHistory PauseJob(string name)
     {
         jobs[JobId.Parse(name)] = jobs[JobId.Parse(name)] with { Pause = new Pause(Clock.GetUtcNow(), "") };
@@ -316,7 +336,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
                         null
                     )
                 );
-            case (nameof(IDcronClient.FindExecutionAsync), [ExecutionId id, _]):
+            case (nameof(IDcronClient.FindExecutionAsync), [ExecutionId id, ..]):
                 var found = ExecutionViews.FromRecord(runs.Single(run => run.Id == id));
                 return Task.FromResult(
                     JustTrimmed.Contains(id) ? ExecutionMerger.Merge(recorded: null, open: null, closed: found) : found
