@@ -15,6 +15,11 @@ internal static class ExecutionsApi
     internal static readonly string RangeTooLongMessage =
         $"the time range is too long for one response (at most {Accounting.MaxEntries} due times, fewer if each ran on many nodes); request a shorter range";
 
+    internal static readonly Parameter SummaryParameter = Parameter.Flag(
+        "summary",
+        "For a finished execution on many nodes, return its `summary` and only a sample of its `attempts`. Much faster."
+    );
+
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/jobs/{name}/executions", ListAsync)
@@ -26,7 +31,7 @@ internal static class ExecutionsApi
                 available until they are trimmed from the history.
                 """
             )
-            .WithParameters(Parameter.Limit, Parameter.Cursor)
+            .WithParameters(SummaryParameter, Parameter.Limit, Parameter.Cursor)
             .ReturnsList("Execution")
             .ReturnsProblems(ProblemKind.JobNotFound);
         api.MapGet("/jobs/{name}/accounting", ListDueTimeOutcomesAsync)
@@ -143,13 +148,14 @@ internal static class ExecutionsApi
         if (PathNames.Validate(name, out JobId job) is { } badName)
             return badName;
         var list = "executions of " + job;
-        var query = new QueryReader(http.Request, "limit", "cursor");
+        var query = new QueryReader(http.Request, "summary", "limit", "cursor");
+        var summarized = query.GetFlag("summary");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         var position = query.GetCursorPosition(list);
         if (query.ValidationError is { } refusal)
             return refusal;
 
-        var page = await client.ListExecutionsAsync(job, position, limit, http.RequestAborted);
+        var page = await client.ListExecutionsAsync(job, position, limit, http.RequestAborted, summarized);
         // A deleted job's history stays readable, so return 404 only if there is no history either.
         if (page.Items.IsEmpty && position is null && await client.FindJobAsync(job, http.RequestAborted) is null)
             return ApiProblem.NotFound(job);

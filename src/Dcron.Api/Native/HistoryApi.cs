@@ -45,6 +45,7 @@ internal static class HistoryApi
                     "2026-11-23T00:00:00Z"
                 ),
                 Parameter.Time("to", "Latest due time, inclusive.", "2026-11-25T00:00:00Z"),
+                ExecutionsApi.SummaryParameter,
                 Parameter.Limit,
                 Parameter.Cursor
             )
@@ -73,7 +74,7 @@ internal static class HistoryApi
 
     private static async Task<IResult> ListAsync(HttpContext http, ExecutionListReader executions)
     {
-        string[] known = ["job", "node", "trigger", "state", "from", "to", "limit", "cursor"];
+        string[] known = ["job", "node", "trigger", "state", "from", "to", "summary", "limit", "cursor"];
         var query = new QueryReader(http.Request, repeatable: ["outcome"], known);
         var wanted = new ExecutionQuery
         {
@@ -85,6 +86,7 @@ internal static class HistoryApi
                 : null,
             From = query.GetTime("from"),
             To = query.GetTime("to"),
+            Summarized = query.GetFlag("summary"),
         };
         var state = query.GetChoice("state", StateFilterValues);
         if (wanted.From > wanted.To)

@@ -28,12 +28,13 @@ internal static class OutputApi
 
         var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
         http.Response.RegisterForDispose(ended);
-        var found = await client.FindExecutionAsync(execution, http.RequestAborted);
+        var scope = node is null ? null : new OutputScope(node);
+        var found = await client.FindExecutionAsync(execution, http.RequestAborted, scope);
         // A run that was just requested may not have a node yet. Wait until it has one.
         while (follow && found is { Outcome: null } && found.Attempts.All(a => a.Id.Node.Length == 0))
         {
             await Task.Delay(PollInterval, clock, ended.Token);
-            found = await client.FindExecutionAsync(execution, http.RequestAborted);
+            found = await client.FindExecutionAsync(execution, http.RequestAborted, scope);
         }
 
         if (found is not { } view)
@@ -82,7 +83,9 @@ internal static class OutputApi
             (number is null ? "attempt" : $"attempt {number}")
             + (node is null ? "" : $" on node '{Excerpt.TruncateForErrorMessage(node)}'");
         var available =
-            attempts.Count > 0 ? $"its attempts are {string.Join(", ", attempts)}"
+            execution.Summary is { AttemptCount: > ExecutionSummaries.MaxListedAttempts } summary
+                ? $"it has attempts on {summary.NodeCount} nodes"
+            : attempts.Count > 0 ? $"its attempts are {string.Join(", ", attempts)}"
             : execution.Outcome is null ? "it has no attempts yet"
             : "it finished without any attempts";
         return new ApiProblem(ProblemKind.AttemptNotFound, $"Execution '{execution.Id}' has no {wanted}: {available}.");

@@ -20,6 +20,8 @@ internal static class ExecutionResponses
         )
         {
             Marked = StoredReason.IsMarkedSucceeded(execution.Outcome, execution.Reason),
+            Nodes = execution.Request.Overrides.Nodes is [_, ..] nodes ? nodes : null,
+            Summary = execution.Summary?.ToResponse(),
         };
 
     /// <summary>The short form that is embedded in a job response.</summary>
@@ -56,6 +58,22 @@ internal static class ExecutionResponses
             entry.Lateness?.FormatMilliseconds(),
             entry.DecidedAt,
             entry.Candidates?.ToResponse()
+        )
+        {
+            Summary = entry.Summary?.ToResponse(),
+        };
+
+    private static ExecutionSummaryResponse ToResponse(this ExecutionSummary summary) =>
+        new(summary.Describe(), summary.NodeCount, summary.AttemptCount, [.. summary.Groups.Select(ToResponse)]);
+
+    private static NodeResults ToResponse(NodeResultGroup group) =>
+        new(
+            group.Outcome?.ToString(),
+            group.IsAbsent,
+            group.NeedsRerun,
+            group.Cause,
+            group.Nodes.Length,
+            group.Outcome == Outcome.Succeeded ? [] : group.Nodes
         );
 
     public static CandidatesResponse ToResponse(this Candidates candidates) =>

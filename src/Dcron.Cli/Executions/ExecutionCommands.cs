@@ -6,6 +6,9 @@ namespace Dcron.Cli.Executions;
 
 internal static class ExecutionCommands
 {
+    private const int MaxNodesInTable = 10,
+        MaxNamedNodes = 20;
+
     public static Command Build(GlobalOptions options) =>
         CommandGroup.Create(
             "execution",
@@ -61,7 +64,14 @@ internal static class ExecutionCommands
             (parsed, session, cancel) =>
             {
                 var wanted = ValidateId(parsed.GetRequiredValue(id));
-                return ExecutionOutput.PrintAsync(session, wanted, parsed.GetValue(follow), null, cancel);
+                return ExecutionOutput.PrintAsync(
+                    session,
+                    wanted,
+                    parsed.GetValue(follow),
+                    tail: null,
+                    node: null,
+                    cancel
+                );
             }
         )
         {
@@ -90,6 +100,7 @@ internal static class ExecutionCommands
         facts.Add("revision", execution.Revision);
         facts.Add("outcome", execution.Outcome is { Length: > 0 } outcome ? outcome : "open");
         facts.Add("reason", StoredReason.ToDisplayText(execution.Reason));
+        facts.Add("summary", execution.Summary?.Text);
         string[] requested =
         [
             nameof(execution.InPlaceOf),
@@ -97,6 +108,7 @@ internal static class ExecutionCommands
             nameof(execution.Forced),
             nameof(execution.Environment),
             nameof(execution.Arguments),
+            nameof(execution.Nodes),
         ];
         foreach (var property in requested)
             facts.Add(JsonMembers.ToJsonName(property), json.FindMember(property));
@@ -106,6 +118,11 @@ internal static class ExecutionCommands
         {
             HasReasonColumn = true,
         };
+        if (terminal.OutIsTerminal && execution.Summary is { NodeCount: > MaxNodesInTable } summary)
+        {
+            PrintGroups(terminal, execution, summary);
+            return;
+        }
         foreach (var attempt in execution.Attempts)
         {
             grid.AddRow(
@@ -126,6 +143,29 @@ internal static class ExecutionCommands
         terminal.Out.WriteLine();
         grid.Print(terminal);
     }
+
+    private static void PrintGroups(Terminal terminal, ExecutionResponse execution, ExecutionSummaryResponse summary)
+    {
+        var grid = new Grid("Outcome", "Count", "Cause and nodes");
+        foreach (var group in summary.Groups)
+        {
+            var nodes = NameList.Summarize(group.Nodes, MaxNamedNodes);
+            grid.AddRow(
+                group.Absent ? "Absent" : group.Outcome ?? "unfinished",
+                group.Count,
+                group.Cause.Length > 0 ? $"{group.Cause} ({nodes})" : nodes
+            );
+        }
+        terminal.Out.WriteLine();
+        grid.Print(terminal);
+        terminal.Out.Flush();
+        terminal.PrintNote($"To read a node's output: dcron logs {execution.Id} --node NAME");
+        if (execution.Outcome is not null && summary.Groups.Any(group => group.NeedsRerun))
+            terminal.PrintNote(FormatRerunHint(execution));
+    }
+
+    public static string FormatRerunHint(ExecutionResponse execution) =>
+        $"To rerun the failed and absent nodes: dcron run {execution.Job} --in-place-of {execution.Id} --failed-nodes";
 
     private static string FormatReason(AttemptResponse attempt) =>
         attempt switch

@@ -8,6 +8,8 @@ namespace Dcron.Cli.Executions;
 /// <summary>Follows an execution until it finishes, and prints the output of its attempts in sequence.</summary>
 internal sealed class ExecutionFollower(Session session, string executionId)
 {
+    private const int MaxNodesWithOwnNotes = 10;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     // How long an existing execution may be missing from the history, as after a failover.
@@ -22,6 +24,9 @@ internal sealed class ExecutionFollower(Session session, string executionId)
     /// <summary>The number of existing output lines to print, or null for all.</summary>
     public int? TailLineCount { get; init; }
 
+    /// <summary>The only node to print, or null for all.</summary>
+    public string? Node { get; init; }
+
     /// <summary>Whether the server has just accepted the execution. If so, even the first request for it is
     /// retried.</summary>
     public bool IsKnownToExist { get; init; }
@@ -32,18 +37,24 @@ internal sealed class ExecutionFollower(Session session, string executionId)
         for (var first = !IsKnownToExist; ; first = false)
         {
             var execution = first ? await GetExecutionAsync(cancel) : await GetExecutionWithRetriesAsync(cancel);
-            var attempts = execution.Value.Attempts.ToList();
-            foreach (var attempt in attempts)
-                if (DescribeState(attempt) is var state && printedStates.Add(state))
-                    session.Terminal.PrintNote(state);
+            var attempts = execution.Value.Attempts.Where(attempt => attempt.Node == (Node ?? attempt.Node)).ToList();
+            IEnumerable<string> states =
+                execution.Value.Summary is { NodeCount: > MaxNodesWithOwnNotes } summary
+                && Node is null
+                && !PrintsOutput
+                    ? [summary.Text]
+                    : attempts.Select(DescribeState);
+            foreach (var state in states.Where(printedStates.Add))
+                session.Terminal.PrintNote(state);
 
-            var next = PrintsOutput && session.IsHumanReadable ? attempts.Find(TryMarkAsPrinted) : null;
-            if (next is not null)
-                await PrintOutputIfAvailableAsync(next, cancel);
-            else if (execution.Value.Outcome is { Length: > 0 })
+            var ready = PrintsOutput && session.IsHumanReadable ? attempts.FindAll(TryMarkAsPrinted) : [];
+            foreach (var attempt in ready)
+                await PrintOutputIfAvailableAsync(attempt, cancel);
+            if (ready.Count > 0)
+                continue;
+            if (execution.Value.Outcome is { Length: > 0 })
                 return execution;
-            else
-                await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
+            await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
         }
     }
 
@@ -99,7 +110,8 @@ internal sealed class ExecutionFollower(Session session, string executionId)
             );
         var written = TailLineCount is null
             ? ""
-            : attempt.Output ?? await session.Api.GetOutputAsync(executionId, attempt.Node, attempt.Number, cancel);
+            : (attempt is { Output: "", OutputCut: > 0 } ? null : attempt.Output)
+                ?? await session.Api.GetOutputAsync(executionId, attempt.Node, attempt.Number, cancel);
         var skippedLines = OutputPrinter.CountLinesBeforeTail(written, TailLineCount);
         using var printer = new OutputPrinter(session.Terminal, skippedLines);
         var feed = new EventFeed(Open, session.Terminal);

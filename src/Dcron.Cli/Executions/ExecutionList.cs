@@ -51,13 +51,16 @@ internal static class ExecutionList
                     parsed.GetValue(outcome)
                 );
                 var isEmpty = true;
-                var executions = session
-                    .Api.ListExecutionsAsync(filter, most, cancel)
-                    .Select(execution =>
-                    {
-                        isEmpty = false;
-                        return execution;
-                    });
+                var executions = session.Api.ListExecutionsAsync(filter, most, cancel);
+                if (SummaryList.IsWanted(session))
+                    executions = session
+                        .Api.ListExecutionsAsync(filter with { Summary = true }, most, cancel)
+                        .WithFallbackAsync(executions);
+                executions = executions.Select(execution =>
+                {
+                    isEmpty = false;
+                    return execution;
+                });
                 if (filter with { Outcomes = null } != new ExecutionFilter() || filter.Outcomes is { Count: > 0 })
                     executions = session.PrintNoteIfEmpty(executions, "No executions match the filters.");
                 await session.PrintListAsync(executions, one => one.Id, () => PrintAsync(session.Terminal, executions));
@@ -91,6 +94,21 @@ internal static class ExecutionList
         await foreach (var item in executions)
         {
             var execution = item.Value;
+            if (terminal.OutIsTerminal && execution.Summary is { } summary)
+            {
+                var row = SummaryList.ToRow(execution, summary);
+                grid.AddRow(
+                    execution.Id,
+                    AttemptText.FormatOutcomeOrState(row),
+                    row.Node,
+                    summary.AttemptCount,
+                    AttemptText.FormatStartTime(row),
+                    AttemptText.FormatDuration(row),
+                    row.Reason
+                );
+                continue;
+            }
+
             if (execution.Attempts is not [.., var last] attempts)
             {
                 grid.AddRow(execution.Id, execution.Outcome, "", 0, "", "", execution.Reason);

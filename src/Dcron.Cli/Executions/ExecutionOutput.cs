@@ -7,42 +7,61 @@ namespace Dcron.Cli.Executions;
 /// <summary>Prints the output of an execution's attempts.</summary>
 internal static class ExecutionOutput
 {
-    public static async Task PrintAsync(Session session, string id, bool follow, int? tail, CancellationToken cancel)
+    public static async Task PrintAsync(
+        Session session,
+        string id,
+        bool follow,
+        int? tail,
+        string? node,
+        CancellationToken cancel
+    )
     {
         var execution = follow
-            ? await new ExecutionFollower(session, id) { TailLineCount = tail }.FollowUntilFinishedAsync(cancel)
+            ? await new ExecutionFollower(session, id) { TailLineCount = tail, Node = node }.FollowUntilFinishedAsync(
+                cancel
+            )
             : await session.Api.GetExecutionAsync(id, cancel);
+        var selected = execution.Value.Attempts.Where(attempt => attempt.Node == (node ?? attempt.Node)).ToList();
+        if (node is not null && selected.Count == 0)
+            throw Failure.CreateRefused(
+                $"Execution {id} has no attempt on node '{node}'.",
+                [$"Run 'dcron execution show {id}' to list its nodes."]
+            );
+
         // With --follow and human-readable output, ExecutionFollower has already printed the output.
         if (follow && session.IsHumanReadable)
             return;
         var attempts = new List<AttemptResponse>();
-        foreach (var attempt in session.IsHumanReadable ? execution.Value.Attempts : [])
-            attempts.Add(await AddLiveOutputAsync(session, id, attempt, cancel));
+        foreach (var attempt in selected)
+            attempts.Add(await AddMissingOutputAsync(session, id, attempt, cancel));
         session.Print(
-            json => WriteOutputs(json, execution.Json),
+            json => WriteOutputs(json, execution.Json, attempts),
             [execution.Value.Id],
             () => PrintOutputs(session.Terminal, attempts, tail)
         );
     }
 
-    // The execution includes an attempt's output only after the attempt has finished.
-    private static async Task<AttemptResponse> AddLiveOutputAsync(
+    // The execution includes an attempt's output only after the attempt has finished, and if it fits the response.
+    private static async Task<AttemptResponse> AddMissingOutputAsync(
         Session session,
         string id,
         AttemptResponse attempt,
         CancellationToken cancel
     )
     {
-        if (attempt is not { State: "running", Output: null })
+        var isLive = attempt is { State: "running", Output: null } && session.IsHumanReadable;
+        if (!isLive && attempt is not { Output: "", OutputCut: > 0 })
             return attempt;
         try
         {
-            return attempt with { Output = await session.Api.GetOutputAsync(id, attempt.Node, attempt.Number, cancel) };
+            // This text marks its own gaps.
+            var output = await session.Api.GetOutputAsync(id, attempt.Node, attempt.Number, cancel);
+            return attempt with { Output = output, OutputCut = output.Length > 0 ? 0 : attempt.OutputCut };
         }
         catch (Failure failure)
         {
             var who = AttemptText.FormatNodeAndNumber(attempt);
-            session.Terminal.PrintNote($"{who}: cannot read the live output: {failure.Message}");
+            session.Terminal.PrintNote($"{who}: cannot read the {(isLive ? "live " : "")}output: {failure.Message}");
             return attempt;
         }
     }
@@ -72,7 +91,7 @@ internal static class ExecutionOutput
         }
     }
 
-    private static void WriteOutputs(Utf8JsonWriter json, JsonElement execution)
+    private static void WriteOutputs(Utf8JsonWriter json, JsonElement execution, List<AttemptResponse> selected)
     {
         string[] kept =
         [
@@ -84,12 +103,22 @@ internal static class ExecutionOutput
         ];
         json.WriteStartArray();
         var attempts = execution.FindMember(nameof(ExecutionResponse.Attempts));
+        var byId = selected.ToLookup(attempt => (attempt.Node, attempt.Number));
         foreach (var attempt in attempts?.EnumerateArray().ToList() ?? [])
         {
+            var sent = ResponseReader.Read<AttemptResponse>(attempt);
+            if (byId[(sent.Node, sent.Number)].FirstOrDefault() is not { } complete)
+                continue;
             json.WriteStartObject();
             foreach (var member in attempt.EnumerateObject())
-                if (kept.Contains(member.Name, StringComparer.OrdinalIgnoreCase))
+            {
+                if (member.NameEquals("output"))
+                    json.WriteString(member.Name, complete.Output);
+                else if (member.NameEquals("outputCut") && complete.OutputCut is { } cut)
+                    json.WriteNumber(member.Name, cut);
+                else if (kept.Contains(member.Name, StringComparer.OrdinalIgnoreCase))
                     member.WriteTo(json);
+            }
             json.WriteEndObject();
         }
 

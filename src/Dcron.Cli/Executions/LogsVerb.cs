@@ -32,6 +32,11 @@ internal static class LogsVerb
             Description = "Print only the last N lines of each attempt.",
             HelpName = "N",
         };
+        var node = new Option<string?>("--node")
+        {
+            Description = "Print only the output of this node.",
+            HelpName = "NAME",
+        };
         return new Verb(
             "logs",
             "Prints the output of a job's running or most recent execution.",
@@ -43,6 +48,7 @@ internal static class LogsVerb
                 var follows = parsed.GetValue(follow);
                 var from = TimeText.ReadOptionAsInstant(parsed, since, session.Terminal);
                 var lines = parsed.GetValue(tail);
+                var on = parsed.GetValue(node);
                 if (lines < 0)
                     throw Failure.CreateUsageError("--tail requires a number of lines, 0 or more.");
                 if (wanted.Contains('.', StringComparison.Ordinal) && JobName.SplitLineAndNode(wanted) is null)
@@ -50,12 +56,12 @@ internal static class LogsVerb
                     if (from is not null)
                         throw Failure.CreateUsageError("--since requires a job name, not an execution ID.");
                     var id = ExecutionCommands.ValidateId(wanted);
-                    await ExecutionOutput.PrintAsync(session, id, follows, lines, cancel);
+                    await ExecutionOutput.PrintAsync(session, id, follows, lines, on, cancel);
                     return;
                 }
 
                 var job = await JobName.ResolveAsync(wanted, session, cancel);
-                var (found, waiting) = await FindExecutionsToPrintAsync(session, job, from, cancel);
+                var (found, waiting) = await FindExecutionsToPrintAsync(session, job, from, on, cancel);
                 if (found.Count == 0 && waiting is not null)
                     session.Terminal.PrintNote(
                         $"{waiting.Id} has not started yet. "
@@ -63,7 +69,7 @@ internal static class LogsVerb
                     );
                 else if (found.Count == 0)
                     session.Terminal.PrintNote(
-                        $"Job '{job}' has no recorded runs{(from is null ? "" : " since that time")}. "
+                        $"Job '{job}' has no recorded runs{(on is null ? "" : $" on node '{on}'")}{(from is null ? "" : " since that time")}. "
                             + (follows ? "Waiting for the next one." : $"Run 'dcron why {job}' to see why.")
                     );
                 while (follows && found.Count == 0)
@@ -71,7 +77,7 @@ internal static class LogsVerb
                     await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
                     (found, _) = await RetryWhileUnavailable.RunAsync(
                         session.Terminal,
-                        () => FindExecutionsToPrintAsync(session, job, from, cancel),
+                        () => FindExecutionsToPrintAsync(session, job, from, on, cancel),
                         cancel
                     );
                 }
@@ -81,7 +87,7 @@ internal static class LogsVerb
                     session.Terminal.Out.Flush();
                     session.Terminal.PrintNote($"==> {execution.Id} ({execution.Outcome ?? "running"}) <==");
                     var streams = follows && execution.Outcome is null;
-                    await ExecutionOutput.PrintAsync(session, execution.Id, streams, lines, cancel);
+                    await ExecutionOutput.PrintAsync(session, execution.Id, streams, lines, on, cancel);
                 }
             }
         )
@@ -90,6 +96,7 @@ internal static class LogsVerb
             follow,
             since,
             tail,
+            node,
         };
     }
 
@@ -99,10 +106,21 @@ internal static class LogsVerb
         Session session,
         string job,
         DateTimeOffset? since,
+        string? node,
         CancellationToken cancel
     )
     {
-        var history = session.Api.ListJobExecutionsAsync(job, cancel: cancel).Select(item => item.Value);
+        var filter = new ExecutionFilter(job, node);
+        var listed = node is null
+            ? session
+                .Api.ListJobExecutionSummariesAsync(job, cancel: cancel)
+                .WithFallbackAsync(session.Api.ListJobExecutionsAsync(job, cancel: cancel))
+            : session
+                .Api.ListExecutionsAsync(filter with { Summary = true }, cancel: cancel)
+                .WithFallbackAsync(session.Api.ListExecutionsAsync(filter, cancel: cancel));
+
+        // The list of a node begins with its unfinished executions, however old they are.
+        var history = listed.Select(item => item.Value).Where(one => one.Outcome is not null || !(one.Due < since));
         var runs = new List<ExecutionResponse>();
         var waiting = (ExecutionResponse?)null;
         await foreach (var execution in history.TakeWhile(one => since is null || one.Due >= since))

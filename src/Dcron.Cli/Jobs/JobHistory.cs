@@ -23,7 +23,7 @@ internal static class JobHistory
         };
         return new Verb(
             "history",
-            "Lists a job's running and past executions, newest due time first, with one line per attempt.",
+            "Lists a job's running and past executions, newest due time first, with one line per attempt. On a terminal, an execution on several nodes is one line.",
             "dcron job history nightly-backup --limit 5",
             options,
             async (parsed, session, cancel) =>
@@ -33,6 +33,10 @@ internal static class JobHistory
                     throw Failure.CreateUsageError($"--limit must be at least 1, not {wanted}.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 var executions = session.Api.ListJobExecutionsAsync(job, wanted, IsPastArmedState, cancel);
+                if (SummaryList.IsWanted(session))
+                    executions = session
+                        .Api.ListJobExecutionSummariesAsync(job, wanted, IsPastArmedState, cancel)
+                        .WithFallbackAsync(executions);
                 if (TimeText.ReadOptionAsInstant(parsed, since, session.Terminal) is { } from)
                     executions = session.PrintNoteIfEmpty(
                         executions.TakeWhile(item => item.Value.Due >= from),
@@ -62,13 +66,18 @@ internal static class JobHistory
         await foreach (var item in executions)
         {
             var execution = item.Value;
-            var attempts = item.Value.Attempts;
+            var attempts =
+                terminal.OutIsTerminal && execution.Summary is { } summary
+                    ? [SummaryList.ToRow(execution, summary)]
+                    : execution.Attempts;
             if (attempts.Count == 0)
                 grid.AddRow(execution.Id, execution.Outcome, "", "", "", "", "", execution.Reason);
             foreach (var attempt in attempts)
             {
                 var ended = AttemptText.FormatOutcomeOrState(attempt);
-                var reason = attempt.Reason is { Length: > 0 } own ? own : execution.Reason;
+                var reason = attempt is { Reason.Length: > 0 } or { Outcome: "Succeeded" }
+                    ? attempt.Reason
+                    : execution.Reason;
                 var started = AttemptText.FormatStartTime(attempt);
                 var took = AttemptText.FormatDuration(attempt);
                 grid.AddRow(execution.Id, ended, attempt.Node, attempt.Number, started, took, attempt.ExitCode, reason);

@@ -20,6 +20,15 @@ internal static class JobRun
         {
             Description = "Wait until the execution finishes, including retries. Exits with 1 unless it succeeds.",
         };
+        var nodes = new Option<string[]>("--node")
+        {
+            Description = "Run only on this node of the job's target. Repeatable.",
+            HelpName = "NAME",
+        };
+        var failedNodes = new Option<bool>("--failed-nodes")
+        {
+            Description = "With --in-place-of, run only on the nodes that failed or were absent in that execution.",
+        };
         var dryRun = new Option<bool>("--dry-run")
         {
             Description = "Check the inputs and overlap policy and show what would run, without running it.",
@@ -34,6 +43,9 @@ internal static class JobRun
                 UsageErrors.RequireDoubleDashBeforeValues(parsed, shared.ExtraArguments, ArgumentsHint);
                 var typed = JobName.ValidateReference(parsed.GetRequiredValue(name));
                 var run = shared.Read(parsed, session.Terminal);
+                run = run with { Nodes = parsed.GetValue(nodes) };
+                if (parsed.GetValue(failedNodes))
+                    run = run with { Nodes = await FindFailedNodesAsync(session, run, cancel) };
                 var job = await JobName.ResolveAsync(typed, session, cancel);
                 var follow = parsed.GetValue(shared.FollowOutputOption);
                 if (parsed.GetValue(dryRun))
@@ -52,6 +64,8 @@ internal static class JobRun
         {
             name,
             wait,
+            nodes,
+            failedNodes,
             dryRun,
         };
         return shared.AddTo(verb);
@@ -92,6 +106,35 @@ internal static class JobRun
         };
         verb.TreatUnmatchedTokensAsErrors = false;
         return shared.AddTo(verb);
+    }
+
+    private static async Task<List<string>> FindFailedNodesAsync(
+        Session session,
+        RunRequest run,
+        CancellationToken cancel
+    )
+    {
+        if (run.InPlaceOf is not { } id || run.Nodes?.Any() == true)
+            throw Failure.CreateUsageError(
+                "--failed-nodes requires --in-place-of, and cannot be combined with --node."
+            );
+        var execution = (await session.Api.GetExecutionAsync(ExecutionCommands.ValidateId(id), cancel)).Value;
+        if (execution.Outcome is null)
+            throw Failure.CreateRefused($"{id} has not finished. Wait for it, or kill it.", []);
+        List<string> nodes = execution switch
+        {
+            { Summary: { } summary } =>
+            [
+                .. summary.Groups.Where(group => group.NeedsRerun).SelectMany(group => group.Nodes),
+            ],
+            { Outcome: not "Succeeded" }
+                when execution.Attempts.Count(a => a.Number == 1) == 1
+                    && execution.Attempts.MaxBy(a => a.Number) is { Node: not "" } last => [last.Node],
+            _ => [],
+        };
+        return nodes.Count > 0
+            ? nodes
+            : throw Failure.CreateRefused($"{id} lists no failed or absent nodes, so nothing was started.", []);
     }
 
     private static void PrintExecutionId(Session session, Response<RunStartedResponse> started) =>
@@ -151,9 +194,12 @@ internal static class JobRun
             var hasRun = failed.Attempts.Any(attempt =>
                 attempt.StartedAt is not null && !StoredReason.IsNotStarted(attempt.Reason)
             );
+            List<string> hints = follow || !hasRun ? [] : [$"Run 'dcron logs {id}' to see its output."];
+            if (failed.Summary is not null)
+                hints.Add(ExecutionCommands.FormatRerunHint(failed));
             throw Failure.CreateRefused(
                 $"{id}: {failed.Outcome}{(isNewReason ? $" ({StoredReason.ToDisplayText(failed.Reason)})" : "")}",
-                follow || !hasRun ? [] : [$"Run 'dcron logs {id}' to see its output."]
+                hints
             );
         }
     }

@@ -1,7 +1,6 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
@@ -63,7 +62,14 @@ internal static class JobWhyVerb
         foreach (var due in answer.Items)
         {
             var candidates = FormatCandidateNodes(due, maxNames: 3);
-            grid.AddRow(FormatDueTime(due), due.Outcome, due.Node, FormatLateness(due), candidates, due.Reason);
+            grid.AddRow(
+                FormatDueTime(due),
+                due.Outcome,
+                FormatNodes(terminal, due),
+                FormatLateness(due),
+                candidates,
+                FormatReason(terminal, due)
+            );
         }
         if (grid.RowCount == 0)
         {
@@ -135,7 +141,8 @@ internal static class JobWhyVerb
         facts.Add("outcome", piped: "became", entry.Outcome);
         facts.Add("reason", piped: "why", StoredReason.ToDisplayText(entry.Reason ?? ""));
         facts.Add("execution", entry.ExecutionId);
-        facts.Add("node", entry.Node);
+        facts.Add("node", FormatNodes(terminal, entry));
+        facts.Add("summary", entry.Summary?.Text);
         if (entry.StartedAt is { } started)
             facts.Add("started", $"{started.ToDisplayText()}, {FormatLateness(entry)} late");
         facts.Add("decided", entry.DecidedAt);
@@ -146,6 +153,16 @@ internal static class JobWhyVerb
         if (entry.ExecutionId is { Length: > 0 } id)
             terminal.PrintNote($"Run 'dcron execution output {id}' to see its output.");
     }
+
+    private static string? FormatNodes(Terminal terminal, AccountingEntryResponse entry) =>
+        terminal.OutIsTerminal && entry.Summary is { } summary ? $"{summary.NodeCount} nodes" : entry.Node;
+
+    // Piped output keeps a stored reason, because scripts read it.
+    private static string FormatReason(Terminal terminal, AccountingEntryResponse entry) =>
+        entry.Summary is { } summary
+        && (terminal.OutIsTerminal || (entry.Reason.Length == 0 && summary.Groups.Count > 1))
+            ? summary.Text
+            : entry.Reason;
 
     // The suffix distinguishes a run that a manual upstream run triggered from a scheduled run with the same due time.
     private static string FormatDueTime(AccountingEntryResponse entry) =>

@@ -40,6 +40,7 @@ internal static class RunPreview
             }
 
             WriteArrayIfNotEmpty(json, "arguments", run.Arguments);
+            WriteArrayIfNotEmpty(json, "nodes", run.Nodes);
             WriteArrayIfNotEmpty(json, "environment", run.Environment?.Select(pair => pair.Key));
             WriteArrayIfNotEmpty(json, "inputs", run.Inputs?.Select(pair => pair.Key));
             if (run.InPlaceOf is not null)
@@ -70,7 +71,7 @@ internal static class RunPreview
             yield return $"{replaced} is not an execution of this job";
         if (request.ReplacedExecutionId is not null)
             yield return WatchedJobs.WhyRerunRefused(definition);
-        if (!request.Overrides.IsEmpty)
+        if (!(request.Overrides with { Nodes = [] }).IsEmpty)
             yield return WatchedJobs.WhyOverridesRefused(definition);
         yield return request.Overrides.WhyNotApplicable(definition.Work);
         var skipsOverlap = !request.IgnoresOverlapPolicy && definition.Overlap == OverlapPolicy.Skip;
@@ -100,6 +101,7 @@ internal static class RunPreview
         }
 
         WriteArrayIfNotEmpty(json, "arguments", run.Arguments);
+        WriteArrayIfNotEmpty(json, "nodes", run.Nodes);
         json.WriteBoolean("force", run.Force);
         if (run.InPlaceOf is not null)
             json.WriteString("inPlaceOf", run.InPlaceOf);

@@ -178,6 +178,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             ("environment", run.Environment),
             ("inputs", run.Inputs),
             ("arguments", run.Arguments),
+            ("nodes", run.Nodes),
             ("force", run.Force ? true : null),
             ("inPlaceOf", run.InPlaceOf),
             ("by", run.By)
@@ -382,6 +383,7 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
             ("trigger", trigger),
             ("from", from),
             ("to", to),
+            ("summary", Query.FormatFlag(filter?.Summary == true)),
             .. Query.ToParameters("outcome", outcomes),
         ]);
         return GetPagesAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
@@ -397,6 +399,20 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         Func<ExecutionResponse, bool>? wanted = null,
         CancellationToken cancel = default
     ) => connection.EnumeratePagedItemsAsync(BuildResourcePath("jobs", name) + "/executions", limit, cancel, wanted);
+
+    /// <summary>As <see cref="ListJobExecutionsAsync"/>, with <see cref="ExecutionFilter.Summary"/>.</summary>
+    public IAsyncEnumerable<Response<ExecutionResponse>> ListJobExecutionSummariesAsync(
+        string name,
+        int? limit = null,
+        Func<ExecutionResponse, bool>? wanted = null,
+        CancellationToken cancel = default
+    ) =>
+        connection.EnumeratePagedItemsAsync(
+            BuildResourcePath("jobs", name) + "/executions?summary=true",
+            limit,
+            cancel,
+            wanted
+        );
 
     /// <summary>One execution with the output of its attempts. Its outcome is null until it has ended.</summary>
     public Task<Response<ExecutionResponse>> GetExecutionAsync(string id, CancellationToken cancel = default) =>

@@ -19,6 +19,9 @@ public sealed record RunRequest
     /// <summary>Appended to the job's own arguments.</summary>
     public IEnumerable<string>? Arguments { get; init; }
 
+    /// <summary>Runs only on these nodes of the job's target.</summary>
+    public IEnumerable<string>? Nodes { get; init; }
+
     /// <summary>Ignore the job's overlap policy.</summary>
     public bool Force { get; init; }
 
@@ -63,7 +66,11 @@ public sealed record ExecutionFilter(
     string? From = null,
     string? To = null,
     IReadOnlyList<string>? Outcomes = null
-);
+)
+{
+    /// <summary>Returns only a sample of a large execution's attempts. Releases up to 0.4.0 reject it.</summary>
+    public bool Summary { get; init; }
+}
 
 /// <summary>Selects nodes. Each of <paramref name="Tags"/> is <c>name=value</c>.</summary>
 public sealed record NodeFilter(

@@ -34,7 +34,31 @@ public sealed record ExecutionResponse(
         )
     ]
     public bool Marked { get; init; }
+
+    [OmitEmpty, Description("The nodes to which a manual run or rerun was restricted.")]
+    public IReadOnlyList<string>? Nodes { get; init; }
+
+    [OmitEmpty]
+    public ExecutionSummaryResponse? Summary { get; init; }
 }
+
+[Description("The results of an execution by node. Only for an execution on several nodes.")]
+public sealed record ExecutionSummaryResponse(
+    [Description("For people, such as `497 succeeded, 2 failed: disk full (web1, web2), 1 absent (web7)`.")]
+        string Text,
+    int NodeCount,
+    int AttemptCount,
+    [Description("The worst outcome first.")] IReadOnlyList<NodeResults> Groups
+);
+
+public sealed record NodeResults(
+    [Schema("Outcome"), Description("Null for nodes that have not finished.")] string? Outcome,
+    [OmitEmpty, Description("The nodes were skipped because they were not connected.")] bool Absent,
+    [OmitEmpty, Description("A rerun of the failed nodes includes them.")] bool NeedsRerun,
+    [Description("The error in the output, if that was read, or else the reason.")] string Cause,
+    int Count,
+    [Description("Empty for the nodes that succeeded.")] IReadOnlyList<string> Nodes
+);
 
 public sealed record OpenExecutionResponse(
     string Id,
@@ -149,7 +173,11 @@ public sealed record AccountingEntryResponse(
         "As of the scheduling decision, or now if there is none yet. Null before the job's last change, or beyond the retained node history."
     )]
         CandidatesResponse? Candidates
-);
+)
+{
+    [OmitEmpty]
+    public ExecutionSummaryResponse? Summary { get; init; }
+}
 
 [Description("The eligible and ineligible nodes. The first ten of each are listed.")]
 public sealed record CandidatesResponse(
