@@ -26,6 +26,7 @@ internal static class PageRights
         ["/new"] = Right.Edit,
         ["/night"] = Right.See,
         ["/nodes"] = Right.See,
+        ["/nodes/{Name}"] = Right.See,
         ["/not-found"] = Right.See,
         ["/spread"] = Right.Edit,
         ["/pauses"] = Right.See,

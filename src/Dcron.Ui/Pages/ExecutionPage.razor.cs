@@ -34,6 +34,18 @@ public sealed partial class ExecutionPage
     [SupplyParameterFromQuery(Name = "attempt")]
     private string? Asked { get; set; }
 
+    [SupplyParameterFromQuery(Name = "node")]
+    private string? NodeParameter { get; set; }
+
+    private string? AskedNode => Asked?.LastIndexOf('/') is > 0 and var end ? Asked[..end] : NodeParameter;
+
+    private string? SelectedNode => AskedNode ?? execution!.Summary?.PrimaryNode;
+
+    private bool IsLarge => execution!.Summary?.AttemptCount > ExecutionSummaries.MaxListedAttempts;
+
+    private IEnumerable<AttemptView> ShownAttempts =>
+        IsLarge && SelectedNode is { } node ? execution!.Attempts.Where(a => a.Id.Node == node) : execution!.Attempts;
+
     private string Title =>
         (job is null ? execution!.Id.Job.Value : JobFormatter.GetDisplayName(job.Definition))
         + $" at {TimeFormatter.FormatShort(execution!.Id.Due, Clock.GetUtcNow(), Viewer)}";
@@ -44,7 +56,8 @@ public sealed partial class ExecutionPage
 
     private bool HasResourceUsage => execution!.Attempts.Any(a => a.Result?.Usage is not null);
 
-    private IEnumerable<AttemptView> StartedAttempts => execution!.Attempts.Where(a => a.StartedAt is not null);
+    private IEnumerable<AttemptView> StartedAttempts =>
+        ShownAttempts.Where(a => a.StartedAt is not null && a.Id.Node == (SelectedNode ?? a.Id.Node));
 
     protected override IDisposable? Subscribe() =>
         Jobs.Watch(RerenderAsync)
@@ -53,7 +66,7 @@ public sealed partial class ExecutionPage
     private bool IsFullyRecorded =>
         execution is { Outcome: not null }
         && (
-            execution.Attempts.Length >= expectedAttemptCount
+            (execution.Summary?.AttemptCount ?? execution.Attempts.Length) >= expectedAttemptCount
             || Clock.GetUtcNow() - lastSeenUnfinishedAt > MaxHistoryDelay
         );
 
@@ -103,15 +116,19 @@ public sealed partial class ExecutionPage
             return;
         try
         {
-            var found = await Client.FindExecutionAsync(id, CancellationToken.None);
-            if (Name != asked)
+            var node = AskedNode;
+            var found = await Client.FindExecutionAsync(id, CancellationToken.None, new(node ?? ""));
+            if (Name != asked || node != AskedNode)
                 return;
             if (found is not null && CallerContext.Caller is { IsLimitedToLabels: true })
                 found = new VisibleJobGraph(Jobs.Current.Find).RedactHiddenUpstreamJob(found);
             execution = found ?? execution;
             if (execution is not null)
                 SelectAttempt();
-            hasEverFailed |= execution is { Outcome: not (null or Outcome.Succeeded) };
+            hasEverFailed |=
+                execution
+                    is { Outcome: not (null or Outcome.Succeeded) }
+                        or { Outcome: not null, Summary.NeedsRerun: true };
             job = Jobs.Current.Find(id.Job);
             loadError = null;
         }

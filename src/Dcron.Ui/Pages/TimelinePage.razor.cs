@@ -138,6 +138,7 @@ public sealed partial class TimelinePage
                 Job = job,
                 From = asked.From,
                 To = asked.To.AddSeconds(-1),
+                Summarized = true,
                 Outcomes = outcome is { } one ? [one] : [],
             };
             ran.AddRange(

@@ -76,4 +76,17 @@ internal static class RunFormatter
     /// <summary>An unfinished execution has the state of its most advanced attempt.</summary>
     public static AttemptState GetMostAdvancedState(ExecutionView run) =>
         StatesByProgress.FirstOrDefault(state => run.Attempts.Any(a => a.State == state), AttemptState.Ended);
+
+    public static string GetUrl(ExecutionId execution, string? node) =>
+        $"executions/{execution}" + (node is null ? "" : $"?node={Uri.EscapeDataString(node)}");
+
+    /// <summary>The execution with the outcome and cause that it had on one node.</summary>
+    public static ExecutionView ForNode(ExecutionView run, string node)
+    {
+        var own = run.Attempts.RemoveAll(attempt => attempt.Id.Node != node);
+        var (outcome, reason) = run.Summary?.FindGroup(node) is { } group
+            ? (group.Outcome, group.IsAbsent ? group.State : group.Cause)
+            : (own.LastOrDefault()?.Result?.Outcome, own.LastOrDefault()?.Reason ?? "");
+        return run with { Attempts = own, Outcome = outcome, Reason = reason, Summary = null };
+    }
 }

@@ -62,7 +62,7 @@ public sealed partial class RunDialog
         }
         if (!MaySetOverrides)
             return;
-        showsOverrideFields = inputs.Count == 0 || InitialOverrides != InitialOverrides.WithOnlyInputVariables();
+        showsOverrideFields = inputs.Count == 0 || !InitialOverrides.SetsOnlyInputs;
         var others = InitialOverrides.Environment.Where(v => !JobInput.IsInputVariableName(v.Key)).ToList();
         var unmasked = others.Where(v => v.Value != SecretNames.Mask);
         environmentText = string.Join('\n', unmasked.Select(v => $"{v.Key}={v.Value}"));
@@ -101,7 +101,7 @@ public sealed partial class RunDialog
             var run = new JobCommand.Run(Job.Definition.Name, executionSuffix)
             {
                 Force = ignoresOverlapPolicy,
-                Overrides = overrides,
+                Overrides = overrides with { Nodes = InitialOverrides.Nodes },
                 InPlaceOf = useOriginalDueTime ? ExecutionToRerun : null,
                 By = Viewer.Name,
             };

@@ -20,6 +20,7 @@ public sealed class EveryPageSpec(UiCluster ui)
             { "jobs/orders-extract", "job" },
             { "jobs/import-orders?tab=why", "why" },
             { "nodes", "nodes" },
+            { "nodes/n1", "node" },
         };
 
     [Theory, MemberData(nameof(Pages))]

@@ -39,6 +39,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
             "Valid until",
             [("Drain", Right.Administer), ("Invite a node", Right.Administer), ("Revoke second", Right.Administer)]
         ),
+        ["/nodes/{Name}"] = ("No node with this name is connected", []),
         ["/not-found"] = ("There is no page at this URL", []),
         ["/spread"] = ("in the busiest minute", []),
         ["/pauses"] = ("No jobs match", [("Pause by label", Right.Operate), ("Pause all jobs", Right.EditAll)]),

@@ -66,7 +66,7 @@ internal static class ChangingControls
             nameof(ChangeScenariosSpec.Staggers_the_start_times_of_the_jobs_in_a_selected_hour_and_undoes_the_change)
         ),
         (
-            "Rerun|Rerun from here",
+            "Rerun|Rerun from here|Rerun failed nodes",
             "",
             nameof(RunReportScenarioSpec.A_failed_workflow_is_shown_explained_and_rerun_for_its_due_time)
         ),
