@@ -27,8 +27,8 @@ public sealed record ExecutionSummary(int AttemptCount, ImmutableArray<NodeResul
 
     /// <summary>Such as <c>497 succeeded, 2 failed: disk full (web1, web2), 1 absent (web7)</c>. Its length is
     /// bounded.</summary>
-    public string Describe() =>
-        string.Join(", ", GroupByState().Select(same => FormatCount(same) + FormatCauses([.. same])));
+    public string Describe(bool withNodes = true) =>
+        string.Join(", ", GroupByState().Select(same => FormatCount(same) + FormatCauses([.. same], withNodes)));
 
     /// <summary>A copy that quotes no output.</summary>
     public ExecutionSummary WithoutErrors() =>
@@ -59,7 +59,7 @@ public sealed record ExecutionSummary(int AttemptCount, ImmutableArray<NodeResul
     private static string FormatCount(IGrouping<string, NodeResultGroup> same) =>
         string.Create(CultureInfo.InvariantCulture, $"{same.Sum(group => group.Nodes.Length):N0} {same.Key}");
 
-    private static string FormatCauses(List<NodeResultGroup> groups)
+    private static string FormatCauses(List<NodeResultGroup> groups, bool withNodes)
     {
         if (groups[0].Outcome is null or Outcome.Succeeded)
             return "";
@@ -67,7 +67,7 @@ public sealed record ExecutionSummary(int AttemptCount, ImmutableArray<NodeResul
             .Take(MaxCausesPerState)
             .Select(group =>
                 Excerpt.TakeAndAppendEllipsis(group.Cause, MaxCauseLength)
-                + $" ({NameList.Summarize(group.Nodes, MaxNamedNodes)})"
+                + (withNodes ? $" ({NameList.Summarize(group.Nodes, MaxNamedNodes)})" : "")
             );
         var more = groups.Count > MaxCausesPerState ? $"; {groups.Count} causes in all" : "";
         return (groups[0].Cause.Length > 0 ? ": " : "") + string.Join("; ", causes) + more;

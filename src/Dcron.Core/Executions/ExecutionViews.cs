@@ -10,13 +10,13 @@ public static class ExecutionViews
     {
         var decisive = GetDecidingAttempt(recorded);
         var attempts = SortByNodeAndNumber(GetRelevantAttempts(recorded).Select(a => ToAttemptView(a, withOutput)));
+        var summary = ExecutionSummaries.Summarize(recorded);
         return new ExecutionView(recorded.Id, decisive.Trigger, recorded.Attempts.Max(a => a.JobRevision), attempts)
         {
             Outcome = decisive.Result.Outcome,
             Reason = decisive.Result.Reason,
-            Summary = ExecutionSummaries.Summarize(recorded),
-            Request = recorded.Attempts.Select(a => a.ManualRunRequest).FirstOrDefault(r => r is not null)
-                ?? RunRequest.None,
+            Summary = summary,
+            Request = GetRequest(recorded, summary),
         };
     }
 
@@ -86,6 +86,17 @@ public static class ExecutionViews
             return recorded.Attempts[0];
         var (node, number, _) = Outcomes.GetDecidingAttempt(GetOutcomes(recorded));
         return recorded.Attempts.First(a => a.Id.Node == node && a.Id.Number == number);
+    }
+
+    // The attempts of a restricted run do not repeat the whole list of its nodes.
+    private static RunRequest GetRequest(RecordedExecution recorded, ExecutionSummary? summary)
+    {
+        var request = recorded.Attempts.Select(a => a.ManualRunRequest).FirstOrDefault(r => r is not null)
+            ?? RunRequest.None;
+        if (request.Overrides.Nodes.IsEmpty || summary is null)
+            return request;
+        var nodes = summary.Groups.SelectMany(group => group.Nodes).Order(StringComparer.Ordinal);
+        return request with { Overrides = request.Overrides with { Nodes = [.. nodes] } };
     }
 
     // If a skipped due time was run later, the record of the skip is left out.

@@ -12,6 +12,8 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
     /// <summary>Searching an output costs a request, and counts as this many scanned entries.</summary>
     private const int OutputSearchCost = 500;
 
+    private static readonly int[] SeekRangeSeconds = [6, 61, 601, 3_601, 86_401];
+
     /// <summary>The order of the index keys: newest first, then by job and suffix.</summary>
     public static readonly Comparer<ExecutionId> IndexOrder = Comparer<ExecutionId>.Create(
         (a, b) =>
@@ -96,10 +98,10 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
     )
     {
         var attempts = new List<AttemptRow>();
-        for (var hasMore = true; hasMore; )
+        for (var (hasMore, isSeek) = (true, false); hasMore; isSeek = true)
         {
             hasMore = false;
-            await foreach (var row in ScanIndexAsync(startAfter, query.From, query.To, cancel))
+            await foreach (var row in ScanIndexAsync(startAfter, isSeek, query.From, query.To, cancel))
             {
                 if (attempts is [var first, ..] && !first.IsSameExecution(row) && await TakeAsync() is { } execution)
                     yield return execution;
@@ -129,6 +131,7 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
 
     private async IAsyncEnumerable<AttemptRow> ScanIndexAsync(
         ExecutionId? startAfter,
+        bool isSeek,
         DateTimeOffset? from,
         DateTimeOffset? to,
         [EnumeratorCancellation] CancellationToken cancel
@@ -144,11 +147,20 @@ internal sealed class EtcdHistorySearch(EtcdHistoryKeys keys, EtcdHistoryReader 
         var end = from is { } earliest
             ? keys.GetIndexRangeStart(earliest.ToUnixTimeSeconds() - 1)
             : EtcdHistoryKeys.GetPrefixRangeEnd(keys.IndexPrefix);
-        await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel))
+
+        // etcd walks its index to the end of each request's range. Another seek is likely, so begin with short ranges.
+        var stops = (isSeek ? SeekRangeSeconds : []).Select(seconds =>
+            keys.GetIndexRangeStart(startAfter!.Value.Due.ToUnixTimeSeconds() - seconds)
+        );
+        foreach (var stop in stops.Where(stop => stop.Span.SequenceCompareTo(end.Span) < 0).Append(end))
         {
-            var (isSkip, path) = keys.ParseIndexKey(kv.Key);
-            if (!isSkip)
-                yield return EtcdHistoryValues.ParseIndexEntry(path, kv.Value);
+            await foreach (var kv in reader.ScanAsync(start, stop, descending: false, cancel))
+            {
+                var (isSkip, path) = keys.ParseIndexKey(kv.Key);
+                if (!isSkip)
+                    yield return EtcdHistoryValues.ParseIndexEntry(path, kv.Value);
+            }
+            start = stop;
         }
     }
 

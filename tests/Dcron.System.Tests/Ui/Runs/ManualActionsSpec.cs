@@ -189,4 +189,40 @@ public sealed class ManualActionsSpec(UiCluster ui)
         await page.WaitForTextAsync("Removed the pause on all jobs");
         Assert.Empty((await Node.GetAsync("/api/pauses")).GetProperty("items").EnumerateArray());
     }
+
+    [Fact]
+    public async Task Shows_each_node_of_an_execution_and_reruns_only_the_failed_ones()
+    {
+        const string command =
+            """[ $DCRON_NODE = n1 ] || [ $DCRON_TRIGGER != manual ] || { echo disk full; exit 1; }; echo done on $DCRON_NODE""";
+        await Node.PutJobAsync(
+            "rotate-all",
+            new
+            {
+                schedule = "@manually",
+                target = new { nodes = "all" },
+                work = new { kind = "shell", command },
+            }
+        );
+        using var started = await Node.Http.PostAsJsonAsync("/api/jobs/rotate-all/run", new { });
+        await using var page = await ui.OpenAsync(started.Headers.Location!.OriginalString["/api/".Length..]);
+        var nodes = page.Page.Locator(".node-results");
+
+        await Expect(nodes).ToContainTextAsync("2 failed disk full");
+        await page.WaitForTextAsync("Rerun failed nodes");
+        await page.AssertAllLayoutsAsync("execution-nodes");
+        await page.Page.GetByLabel("Filter nodes").FillAsync("n1");
+        await Expect(nodes.GetByRole(AriaRole.Link)).ToHaveCountAsync(1);
+        await nodes.GetByRole(AriaRole.Link).PressAsync("Enter");
+        await Expect(page.Page.GetByRole(AriaRole.Log)).ToContainTextAsync("done on n1");
+
+        await page.FindByRole(AriaRole.Button, "Rerun failed nodes").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Yes, run it").PressAsync("Enter");
+        await page.WaitForTextAsync("already repaired");
+        await page.FindByRole(AriaRole.Link, "Open the rerun").PressAsync("Enter");
+        await Expect(nodes.GetByRole(AriaRole.Link)).ToHaveTextAsync(["n2", "n3"]);
+        await page.NavigateInAppAsync("nodes/n2?outcome=failed", "All runs");
+        await Expect(page.Page.Locator(".run-table tr:has-text('rotate-all')")).ToHaveCountAsync(1);
+        (await Node.Http.DeleteAsync("/api/jobs/rotate-all")).EnsureSuccessStatusCode();
+    }
 }
