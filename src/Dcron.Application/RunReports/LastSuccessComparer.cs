@@ -58,8 +58,11 @@ internal sealed class LastSuccessComparer(IDcronClient client, JobAuditSource? a
             Node = node,
             Summarized = true,
         };
+
+        // A failed run on several nodes has successful attempts, so the store must check many candidates.
+        var pageSize = node is null ? 1 : 25;
         var success = await Paging
-            .ReadItemsAsync(cursor => client.SearchExecutionsAsync(query, cursor, 1, cancel), MaxHistoryPages)
+            .ReadItemsAsync(cursor => client.SearchExecutionsAsync(query, cursor, pageSize, cancel), MaxHistoryPages)
             .FirstOrDefaultAsync(cancel);
         return success is null
             ? null

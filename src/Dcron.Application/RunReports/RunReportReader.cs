@@ -205,7 +205,12 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             .Select(one => one.Item);
         var found = new Dictionary<ExecutionId, Diagnosis?>();
         var withoutOutput = new Dictionary<ExecutionId, Diagnosis>();
-        foreach (var some in read.Chunk(DueTimeCounter.MaxParallelRequests))
+        foreach (var due in series.SelectMany(one => one))
+            if (due.Entry.Summary is { Groups: [{ Error.Length: > 0 }, ..] } stored)
+                found[due.RerunTarget] = Diagnosis.FromSummary(stored);
+        foreach (
+            var some in read.Where(due => !found.ContainsKey(due.RerunTarget)).Chunk(DueTimeCounter.MaxParallelRequests)
+        )
         foreach (
             var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => FindAsync(due.Entry.Execution!.Value))))
         )

@@ -62,8 +62,8 @@ public static class ExecutionSummaries
         return new(execution.Id, [.. kept]) { Summary = summary };
     }
 
-    /// <summary>The reason of a successful execution that skipped some of its nodes, other than drained ones, or null. The
-    /// job's finding is derived from it.</summary>
+    /// <summary>The reason of a successful execution that skipped some of its nodes, other than drained ones, or
+    /// null. The job's finding is derived from it.</summary>
     public static string? DescribeSkippedNodes(IEnumerable<(AttemptId Id, AttemptResult Result)> results)
     {
         if (!results.Any(one => one.Result.Outcome == Outcome.Skipped))

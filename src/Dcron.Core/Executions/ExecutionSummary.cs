@@ -82,7 +82,7 @@ public sealed record NodeResultGroup(Outcome? Outcome, string Reason, string Err
 {
     public bool IsAbsent => Outcome == Primitives.Outcome.Skipped && StoredReason.IsAbsent(Reason);
 
-    /// <summary>A rerun leaves out nodes that were skipped on purpose, such as by the overlap policy or a drain.</summary>
+    /// <summary>A rerun leaves out nodes that were skipped on purpose, as by an overlap or a drain.</summary>
     public bool NeedsRerun =>
         Outcome == Primitives.Outcome.Skipped
             ? !StoredReason.Classify(Reason).IsIntended()

@@ -26,7 +26,7 @@ public sealed record ExecutionQuery
     /// <summary>Text that the output of an attempt must contain, ignoring case.</summary>
     public string? Output { get; init; }
 
-    /// <summary>Returns large executions condensed, which costs one row each. It does not change what matches.</summary>
+    /// <summary>Returns large executions condensed, which costs one row each. The same ones match.</summary>
     public bool Summarized { get; init; }
 
     /// <summary>Applies the output filter. It is separate from <see cref="Matches"/>, because executions are listed

@@ -13,7 +13,7 @@ public sealed record Diagnosis(string Text, bool IsGroupableAcrossJobs)
     private const int MaxCauses = 3;
 
     /// <summary>Names the most common causes in a fixed order, so that runs with the same causes form one group. Null
-    /// unless the nodes failed for several causes.</summary>
+    /// if the summary says no more than the recorded reason.</summary>
     public static Diagnosis? FromSummary(ExecutionSummary? summary)
     {
         var causes = (summary?.Groups ?? [])
@@ -23,8 +23,10 @@ public sealed record Diagnosis(string Text, bool IsGroupableAcrossJobs)
             .Take(MaxCauses)
             .Order(StringComparer.Ordinal)
             .ToList();
-        return causes.Count > 1
-            ? new(string.Join("; ", causes), IsGroupableAcrossJobs: false) { HasSeveralCauses = true }
+        if (causes.Count > 1)
+            return new(string.Join("; ", causes), IsGroupableAcrossJobs: false) { HasSeveralCauses = true };
+        return summary?.Groups[0].Error is { Length: > 0 } error
+            ? new(error, !CauseExtractor.IsGenericFailureLine(error))
             : null;
     }
 
