@@ -38,6 +38,7 @@ internal static class RouteRows
         (Viewers, "/calendars"),
         (Viewers, "/calendars/{Name}"),
         (Viewers, "/nodes"),
+        (Viewers, "/nodes/{Name}"),
         (Viewers, "/cluster"),
         (Viewers, "/me"),
         (Viewers, "/tokens"),
