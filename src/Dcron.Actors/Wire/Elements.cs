@@ -24,6 +24,8 @@ internal static partial class WireMapper
 
     private static Proto.OpenExecutionView? ToProtoListItem(ExecutionView value) => ToOpenExecutionView(value);
 
+    private static Proto.NodeRecord? ToProtoListItem(NodeRecord value) => ToProto(value);
+
     private static Proto.Alert? ToProtoListItem(Alert value) => ToProto(value);
 
     // Map whole lists so that all empty ones share an instance: records compare lists by reference.
@@ -118,6 +120,9 @@ internal static partial class WireMapper
         items.ToCoreItems(ToCore);
 
     private static ImmutableArray<RejectedCandidate> ReadList(RepeatedField<Proto.NoCandidate?> items) =>
+        items.ToCoreItems(ToCore);
+
+    private static ImmutableArray<NodeRecord> ReadList(RepeatedField<Proto.NodeRecord?> items) =>
         items.ToCoreItems(ToCore);
 
     private static ImmutableArray<NodeView> ReadList(RepeatedField<Proto.NodeView?> items) => items.ToCoreItems(ToCore);

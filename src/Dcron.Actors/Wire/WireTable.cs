@@ -230,6 +230,12 @@ internal static class WireTable
             CreateWireType("trv", WireMapper.ToProto, Proto.RevokeNode.Parser, WireMapper.ToCore),
             CreateWireType("tro", WireMapper.ToProto, Proto.RotateAuthority.Parser, WireMapper.ToCore),
             CreateWireType("trp", WireMapper.ToProto, Proto.ProposeAuthority.Parser, WireMapper.ToCore),
+            CreateWireType("trd", WireMapper.ToProto, Proto.TrustChange.Parser, WireMapper.ToCore),
+            CreateWireType("trw", WireMapper.ToProto, Proto.RevokeInvitation.Parser, WireMapper.ToCore),
+            // Node records.
+            CreateWireType("nre", WireMapper.ToProto, Proto.NodeRecordEntry.Parser, WireMapper.ToCore),
+            CreateWireType("nrt", WireMapper.ToProto, Proto.RetireNode.Parser, WireMapper.ToCore),
+            CreateWireType("nra", WireMapper.ToProto, Proto.RetireAnswer.Parser, WireMapper.ToCore),
             // The event stream.
             CreateWireType("ub", WireMapper.ToProto, Proto.UpdateBatch.Parser, WireMapper.ToCore),
         ];

@@ -15,6 +15,7 @@ public sealed class FindingCode
         Accepted = "`dcron store accept`",
         Responds = "It responds",
         Returns = "The node returns",
+        ReturnsOrRetires = "The node returns or is retired",
         Succeeds = "A run succeeds",
         StoreWorks = "The store works";
 
@@ -37,7 +38,7 @@ public sealed class FindingCode
         StoreRolledBack = new("store", "store-rollback", Warning, Degraded, Accepted),
         SnapshotMissing = new("state", "snapshot-missing", Warning, Degraded, "A scheduler recovers from a snapshot"),
         HistoryIncomplete = new("history", "history-incomplete", Warning, Degraded, Fixed),
-        NodeMissing = new("nodes", "node-gone", Warning, NodeGone, "The node returns, or 7 days pass"),
+        NodeMissing = new("nodes", "node-gone", Warning, NodeGone, ReturnsOrRetires),
         ClockSkew = new("clocks", "clock-skew", Warning, Degraded, "The clocks agree"),
         NameClash = new("names", "name-clash", Warning, Degraded, "One machine has the name"),
         CrontabsProblem = new("crontabs", "crontabs-problem", Warning, Degraded, Fixed),
@@ -54,7 +55,14 @@ public sealed class FindingCode
         HistoryUnreachable = Quiet("history", "history-unreachable", Warning, StoreAlert, Responds),
         NodesAway = Quiet("cluster", "nodes-away", Warning, NodeAlert, Returns),
         NodeUnreachable = Quiet("nodes", "node-unreachable", Warning, NodeAlert, Returns),
-        NodeDowned = Quiet("nodes", "node-downed", Warning, NodeAlert, "The node returns, or a day passes"),
+        NodeDowned = Quiet(
+            "nodes",
+            "node-downed",
+            Warning,
+            NodeAlert,
+            "The node returns or is retired, or a day passes"
+        ),
+        NodeAbsent = Quiet("nodes", "node-absent", Warning, NodeAlert, ReturnsOrRetires),
         NodeAwaited = Quiet("awaited", "node-awaited", Warning, NodeAlert, "The node returns, or the wait ends"),
         AllPaused = Quiet("pause", "all-paused", Warning, "Intended", "The cluster is resumed"),
         SettingsDiffer = Quiet("settings", "settings-differ", Warning, "Normal in a rollout", "They match"),
