@@ -201,6 +201,9 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
         table.RemoveNode(empty);
     }
 
+    public void RetireNode(PartitionRound round, string name) =>
+        DeleteCrontabJobsOfNode(round, new NodeInfo(name, default, ImmutableSortedDictionary<string, string>.Empty));
+
     public void RemoveDeclarationOfProcess(Incarnation gone)
     {
         if (table.FindNode(gone) is not { } node)

@@ -1,3 +1,5 @@
+using Dcron.Actors.Protocol;
+
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Applies the arrivals, ledgers, drains and departures of executors during one
@@ -156,6 +158,20 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
                 );
     }
 
+    public void HandleNodeRecords(NodeRecordsChanged news)
+    {
+        hasNewNodes |= !partition.ExpectedNodes.AreKnown;
+        partition.ExpectedNodes.Apply(news);
+        round.RefreshPlanningContext();
+        foreach (var node in news.Changed.Where(node => node.State == NodeState.Retired))
+        {
+            hasNewNodes = true; // Jobs stop waiting for it.
+            // A new process may have declared its lines before its record was written.
+            if (partition.Crontabs.FindNode(node.Name) is not { } watching || watching.Node.Incarnation == node.Process)
+                partition.CrontabReconciler.RetireNode(round, node.Name);
+        }
+    }
+
     public void HandleNodesAwaited(NodesAwaited awaited)
     {
         partition.Nodes.ExpectLedgersFrom(awaited.Processes);
@@ -177,6 +193,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
 
     public void HandleDrains(Drains drains)
     {
+        partition.ExpectedNodes.Apply(drains);
         var changed = partition.Nodes.ApplyDrains(drains, round.Now);
         round.RefreshPlanningContext();
         foreach (var on in changed)

@@ -119,6 +119,8 @@ internal sealed class Partition(
     /// <summary>Jobs that are overdue only because no node could run them. A new node wakes them.</summary>
     public HashSet<JobId> JobsWaitingForNode { get; } = [];
 
+    public ExpectedNodes ExpectedNodes { get; } = new();
+
     private static readonly TimeSpan ExpectedDueHorizon = TimeSpan.FromMinutes(1);
 
     // Attempts start on whole seconds, so planning is offset by half a second to avoid competing with them.
@@ -133,9 +135,11 @@ internal sealed class Partition(
         {
             SchedulerActiveSince = ActiveSince,
             IsAwaitingExecutorReports =
-                Settings.AcceptsLinkedExecutors
-                && Nodes.MissingLedgerCount != 0
-                && !now.HasReachedDeadline(ActiveSince + LedgerTimeout, LedgerTimeout),
+                (
+                    (Settings.AcceptsLinkedExecutors && Nodes.MissingLedgerCount != 0)
+                    || (Options.AwaitsNodeRecords && !ExpectedNodes.AreKnown)
+                ) && !now.HasReachedDeadline(ActiveSince + LedgerTimeout, LedgerTimeout),
+            ExpectedNodes = ExpectedNodes.All,
             HasAttemptStarted = IsAttemptStarted,
             StoppedNodes = StoppedNodes.GetStoppedNodes(now),
             Calendars = Jobs.Calendars,

@@ -25,6 +25,9 @@ internal sealed record PartitionOptions(
     /// <summary>The store's open incident at the start of the term.</summary>
     public StoreIncident? Incident { get; init; }
 
+    /// <summary>Whether the scheduler will send the node records.</summary>
+    public bool AwaitsNodeRecords { get; init; }
+
     public ClockLeads ClockLeads { get; init; } = new();
 
     public ReturnGraceLog ReturnGraceLog { get; init; } = new();

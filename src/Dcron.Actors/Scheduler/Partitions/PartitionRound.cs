@@ -94,6 +94,9 @@ internal sealed class PartitionRound
             case Drains m:
                 NodeChangeHandler.HandleDrains(m);
                 break;
+            case NodeRecordsChanged m:
+                NodeChangeHandler.HandleNodeRecords(m);
+                break;
             case NodesAwaited m:
                 NodeChangeHandler.HandleNodesAwaited(m);
                 break;

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -277,6 +279,40 @@ public sealed class PlainLinesSpec : IDisposable
         a.Start();
         world.Run(2);
         Assert.Equal(1, world.FindJob(Id)!.Counters.Succeeded);
+    }
+
+    [Fact]
+    public void Retiring_a_node_deletes_its_lines_until_it_returns()
+    {
+        var once = new Line("shared") { IsOnce = true };
+        var a = world.AddMachine("a", Tick, once);
+        world.AddMachine("b", once);
+        world.Run(15);
+        var record = new NodeRecord(
+            "a",
+            world.Scheduler.Partition.Crontabs.FindNode("a")!.Node.Incarnation,
+            "",
+            [],
+            NodeRoles.DecodeTags([])
+        )
+        {
+            State = NodeState.Retired,
+        };
+        var retired = new NodeRecordsChanged(ImmutableDictionary<string, NodeRecord>.Empty.Add("a", record), [record]);
+        a.LosePower();
+        world.Scheduler.Tell(retired);
+        world.Run(30);
+
+        Assert.Equal(
+            "b",
+            Assert.Single(Assert.Single(world.Scheduler.Partition.Jobs.AllJobs).Definition.Crontab!.Nodes)
+        );
+
+        a.Start();
+        world.Run(3);
+        world.Scheduler.Tell(retired);
+        world.Run(1);
+        Assert.NotNull(world.FindJob(Id));
     }
 
     [Fact]

@@ -1,0 +1,45 @@
+using Dcron.Actors.Protocol;
+
+namespace Dcron.Actors.Scheduler.Partitions;
+
+/// <summary>A partition's index of <see cref="PlanningContext.ExpectedNodes"/>.</summary>
+internal sealed class ExpectedNodes
+{
+    private readonly Dictionary<string, NodeInfo> expected = [];
+    private ImmutableDictionary<string, NodeRecord>? records;
+    private HashSet<string> drained = [];
+
+    public bool AreKnown => records is not null;
+
+    /// <summary>A live view.</summary>
+    public IReadOnlyCollection<NodeInfo> All => expected.Values;
+
+    public void Apply(NodeRecordsChanged news)
+    {
+        var changed = AreKnown ? news.Changed : news.All.Values;
+        records = news.All;
+        foreach (var node in changed)
+            Refresh(node.Name);
+    }
+
+    public void Apply(Drains drains)
+    {
+        var changed = drained;
+        drained = [.. drains.Nodes.Select(drain => drain.Node)];
+        changed.SymmetricExceptWith(drained);
+        foreach (var name in changed)
+            Refresh(name);
+    }
+
+    private void Refresh(string name)
+    {
+        if (
+            records?.GetValueOrDefault(name) is ({ State: NodeState.Connected } or { IsMissing: true }) and var node
+            && node.Roles.Contains(NodeRoles.Executor)
+            && !drained.Contains(name)
+        )
+            expected[name] = new(name, node.Process, node.Tags);
+        else
+            expected.Remove(name);
+    }
+}
