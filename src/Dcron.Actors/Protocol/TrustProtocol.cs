@@ -19,4 +19,8 @@ public sealed record TrustReport(
 /// <summary>The answer to every <see cref="TrustCommand"/>.</summary>
 /// <param name="Refusal">Why the command was rejected. Null on success.</param>
 /// <param name="Behind">Nodes that have not confirmed the latest version.</param>
-public sealed record TrustAnswer(TrustState Book, string? Refusal, ImmutableArray<string> Behind);
+public sealed record TrustAnswer(TrustState Book, string? Refusal, ImmutableArray<string> Behind)
+{
+    /// <summary>Whether the answer leaves out the executors and invitations that the command is not about.</summary>
+    public bool IsExcerpt { get; init; }
+}

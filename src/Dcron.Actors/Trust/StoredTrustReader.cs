@@ -20,19 +20,19 @@ internal static class StoredTrust
 internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> result)
     : JournaledActor(term: null, FindingCode.StateUnavailable, TimeProvider.System)
 {
-    private ClusterTrust? latestTrust;
+    private TrustState? state;
 
     public override string PersistenceId => StoredStreams.Trust;
 
     protected override bool TryApplyStoredEntry(object entry)
     {
-        latestTrust = (entry as TrustState)?.Cluster ?? latestTrust;
+        state = entry is TrustChange change && state is not null ? change.ApplyTo(state) : entry as TrustState ?? state;
         return true;
     }
 
     protected override void OnRecovered()
     {
-        result.TrySetResult(latestTrust);
+        result.TrySetResult(state?.Cluster);
         Context.Stop(Self);
     }
 

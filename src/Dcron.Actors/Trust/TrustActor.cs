@@ -8,33 +8,43 @@ namespace Dcron.Actors.Trust;
 /// <summary>Stores invitations, trusted nodes, revocations and the progress of a CA rotation. The scheduler starts it
 /// if its node has a certificate. It holds no key and signs nothing. Nodes report every few seconds, so a restarted
 /// actor soon knows its subscribers again.</summary>
-internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust, TimeProvider clock)
-    : ClusterStateActor(StoredStreams.Trust, term, clock, schedulerFactsSource: scheduler)
+internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan certificateLifetime)
+    : ClusterStateActor(StoredStreams.Trust, term.Number, term.Clock, schedulerFactsSource: term.Scheduler)
 {
-    private const int EventsPerSnapshot = 20;
+    private const int MinEventsPerSnapshot = 20;
     private const int MaxReportFieldLength = 300;
 
+    // Up to this many nodes and invitations, a change stores and publishes the whole state, as release 0.4.0 does.
+    private const int MaxItemsOfSmallState = 64;
+
+    private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(30);
+
     private readonly Cluster cluster = Cluster.Get(Context.System);
-    private readonly Dictionary<string, (TrustReport Report, IActorRef Waiting)> lastReportByNode = [];
+    private readonly Dictionary<string, long> versionByNode = [];
+    private readonly Dictionary<string, TrustReport> appliedReportByNode = [];
+    private readonly Dictionary<string, IActorRef> waitingMembers = [];
     private TrustState state = new(trust.Current.Cluster, [], []);
+    private bool isStateStored;
+    private int eventsSinceSnapshot;
+    private long publishedVersion;
 
-    private IEnumerable<string> LinkedExecutorNames => Facts.Executors.AdmittedByName.Keys;
+    private IReadOnlyDictionary<string, LinkedNode> LinkedExecutors => Facts.Executors.AdmittedByName;
 
-    public static SchedulerFeature CreateFeature(NodeTrust trust) =>
+    private bool IsLarge => state.Cluster.Nodes.Length + state.Invitations.Length > MaxItemsOfSmallState;
+
+    public static SchedulerFeature CreateFeature(NodeTrust trust, TimeSpan certificateLifetime) =>
         new(
             "trust",
-            term =>
-                Props
-                    .Create(() => new TrustActor(term.Number, term.Scheduler, trust, term.Clock))
-                    .WithBackoffSupervisor(),
+            term => Props.Create(() => new TrustActor(term, trust, certificateLifetime)).WithBackoffSupervisor(),
             message => message is TrustCommand or TrustReport
         );
 
     protected override bool TryApplyStoredEntry(object entry)
     {
-        if (entry is not TrustState recorded)
+        if ((entry as TrustState ?? (entry as TrustChange)?.ApplyTo(state)) is not { } next)
             return false;
-        state = recorded;
+        state = next;
+        isStateStored |= entry is TrustState;
         return true;
     }
 
@@ -42,57 +52,161 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
     protected override void OnTermEntered()
     {
         var own = trust.Current.Cluster;
-        if (own.Id != state.Cluster.Id || own.Version > state.Cluster.Version)
-            PersistIfChanged(new TrustState(own, [], []), () => SaveStateSnapshot(state));
-        else
+        var isOutdated = own.Id != state.Cluster.Id || own.Version > state.Cluster.Version;
+        isStateStored &= !isOutdated;
+        var current = isOutdated ? state with { Cluster = own, Invitations = [], Certificates = [] } : state;
+        PersistIfChanged(Review(current), () =>
+        {
             SaveStateSnapshot(state);
+            PublishAndSetTimer();
+        });
+    }
+
+    protected override void OnFactsChanged(SchedulerFacts before)
+    {
+        if (Facts.Nodes is { } records && records != before.Nodes)
+            PersistIfChanged(TrustRules.ApplyNodeRecords(state, records, Clock.Now()));
     }
 
     protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
+            // Release 0.4.0 would forget the limits of such an invitation.
+            case TrustCommand.Invite { MaxUses: > 0 } m when term.StoreFormatGate is { } gate:
+                _ = gate.EnableAsync(StoreFormat.V5).PipeTo(Self, Sender, isEnabled => new FormatDecided(m, isEnabled));
+                return true;
+            case FormatDecided { IsEnabled: false } m:
+                Sender.Tell(CreateAnswer(m.Command, term.StoreFormatGate!.ExplainInvitationRefusal()));
+                return true;
+            case FormatDecided m:
+                HandleTrustCommand(m.Command, Sender);
+                return true;
             case TrustCommand m:
                 HandleTrustCommand(m, Sender);
                 return true;
             case TrustReport m:
                 HandleReport(m);
                 return true;
+            case Wake:
+                ForgetReportsOfOfflineNodes();
+                PersistIfChanged(Review(state), PublishAndSetTimer);
+                return true;
             default:
                 return false;
         }
     }
 
+    private TrustState Review(TrustState current)
+    {
+        if (Facts.Nodes is { } records)
+            current = TrustRules.ApplyNodeRecords(current, records, Clock.Now());
+        return TrustRules.DropExpired(current, certificateLifetime, Clock.Now());
+    }
+
+    private void ForgetReportsOfOfflineNodes()
+    {
+        foreach (var node in versionByNode.Keys.Where(node => !IsConnected(node)).ToList())
+        {
+            versionByNode.Remove(node);
+            appliedReportByNode.Remove(node);
+            waitingMembers.Remove(node);
+        }
+    }
+
+    private bool IsConnected(string node) =>
+        LinkedExecutors.ContainsKey(node)
+        || cluster.State.Members.Any(member => NodeRoles.DecodeName(member.Roles) == node);
+
     private void HandleTrustCommand(TrustCommand command, IActorRef asker)
     {
-        var members = cluster.State.Members.Select(member => NodeRoles.DecodeName(member.Roles)).OfType<string>();
         var store = NodeRoles.DecodeSettings(cluster.SelfRoles).GetValueOrDefault("store", "");
         var inFile = store.StartsWith("SQLite", StringComparison.Ordinal);
-        var context = new TrustContext(Clock.Now(), [.. members, .. LinkedExecutorNames], IsStoreShareable: !inFile);
-        var (next, refusal) = TrustRules.ApplyCommand(state, command, context);
-        PersistIfChanged(next, () =>
+        ImmutableArray<string> connected =
+            command is TrustCommand.Admit { Node.Name: var name } && IsConnected(name) ? [name] : [];
+        var (next, refusal) = TrustRules.ApplyCommand(
+            state,
+            command,
+            new(Clock.Now(), connected, IsStoreShareable: !inFile)
+        );
+        PersistIfChanged(next, () => asker.Tell(CreateAnswer(command, refusal)));
+    }
+
+    private TrustAnswer CreateAnswer(TrustCommand command, string? refusal)
+    {
+        return command switch
         {
-            var holders = state.Cluster.GetUnrevokedNodes().SelectMany(GetCertificateHolders);
-            asker.Tell(new TrustAnswer(state, refusal, [.. holders.Where(HasOutdatedTrust)]));
-        });
+            TrustCommand.Invite m => CreateExcerpt(m.Id, ""),
+            TrustCommand.RevokeInvitation m => CreateExcerpt(m.Id, ""),
+            TrustCommand.Show { Invitation.Length: > 0 } m => CreateExcerpt(m.Invitation, m.Key),
+            TrustCommand.Admit { AcceptsExcerpt: true } m when IsLarge && m.Node.IsOnlyExecutor() => CreateExcerpt(
+                m.Id,
+                m.Node.Key
+            ),
+            _ => new(
+                state,
+                refusal,
+                [
+                    .. state
+                        .Cluster.GetUnrevokedNodes()
+                        .Where(node => node.RetiredAt is null)
+                        .SelectMany(GetCertificateHolders)
+                        .Where(IsBehind),
+                ]
+            ),
+        };
+
+        TrustAnswer CreateExcerpt(string id, string key)
+        {
+            var invitation = state.Invitations.FirstOrDefault(one => one.Id == id);
+            var nodes = state.Cluster.Nodes.Where(node =>
+                !node.IsOnlyExecutor() || node.Key == key || node.Key == invitation?.SpentBy
+            );
+            var excerpt = new TrustState(
+                state.Cluster with
+                {
+                    Nodes = [.. nodes],
+                },
+                invitation is null ? [] : [invitation],
+                []
+            );
+            return new(excerpt, refusal, []) { IsExcerpt = true };
+        }
     }
 
     private IEnumerable<string> GetCertificateHolders(TrustedNode node) =>
         node.ToIdentity(state.Cluster).GetSharedNamePrefix() is { } prefix
-            ? LinkedExecutorNames.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
+            ? LinkedExecutors.Keys.Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
             : [node.Name];
 
-    private bool HasOutdatedTrust(string node) =>
-        !lastReportByNode.TryGetValue(node, out var last) || last.Report.Version < state.Cluster.Version;
+    private bool IsBehind(string node) =>
+        !versionByNode.TryGetValue(node, out var version)
+        || version
+            < (
+                state.Cluster.ExcerptVersion > 0 && LinkedExecutors.ContainsKey(node)
+                    ? state.Cluster.ExcerptVersion
+                    : publishedVersion
+            );
 
     private void HandleReport(TrustReport report)
     {
-        var isNew = lastReportByNode.GetValueOrDefault(report.Node).Report != report;
-        lastReportByNode[report.Node] = (report, Sender);
-        if (HasOutdatedTrust(report.Node))
-            Sender.Tell(state.Cluster);
-        else if (isNew)
+        versionByNode[report.Node] = report.Version;
+        // Linked executors get their updates from a gateway.
+        var isMember = !LinkedExecutors.ContainsKey(report.Node);
+        if (isMember)
+            waitingMembers[report.Node] = Sender;
+        // Only a change to the CAs can change the verdict on a repeated report.
+        var content = report with { Version = state.Cluster.ExcerptVersion };
+        if (IsBehind(report.Node))
+        {
+            if (isMember)
+                Sender.Tell(state.Cluster);
+        }
+        else if (appliedReportByNode.GetValueOrDefault(report.Node) != content)
+        {
+            appliedReportByNode[report.Node] = content;
             PersistIfChanged(ApplyReport(report));
+        }
     }
 
     private TrustState ApplyReport(TrustReport report)
@@ -134,33 +248,66 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
             return;
         }
 
-        Persist(next, _ =>
+        var change = TrustChange.Between(state, next);
+        var storesChange =
+            change is not null && isStateStored && IsLarge && term.StoreFormatGate?.TryEnable(StoreFormat.V5) != false;
+        Persist<object>(storesChange ? change! : next, entry =>
         {
             var before = state.Cluster;
-            state = next;
+            var changedNodes = change?.Changed.Cluster.Nodes ?? [.. next.Cluster.Nodes.Except(before.Nodes)];
+            TryApplyStoredEntry(entry);
+            LogChanges(before, changedNodes);
+            // Members accept a new executor by its certificate, except during a rotation, so that news can wait.
+            if (
+                !IsLarge
+                || state.Cluster.IsRotatingAuthority()
+                || state.Cluster.ExcerptVersion != before.ExcerptVersion
+                || changedNodes.Any(node => node.RevokedAt is not null)
+            )
+                Publish();
             then?.Invoke();
-            if (next.Cluster.Version != before.Version)
-                PublishTrust(before);
-            if (LastSequenceNr % EventsPerSnapshot == 0)
-                SaveStateSnapshot(state);
+            // The interval grows with the snapshot, so that a change costs the same in a cluster of any size.
+            if (++eventsSinceSnapshot < MinEventsPerSnapshot + (storesChange ? state.Cluster.Nodes.Length / 4 : 0))
+                return;
+            eventsSinceSnapshot = 0;
+            SaveStateSnapshot(state);
         });
     }
 
-    private void PublishTrust(ClusterTrust before)
+    private void PublishAndSetTimer()
     {
-        foreach (var (_, waiting) in lastReportByNode.Values)
+        Publish();
+        Timer.WakeAfter(PublishInterval);
+    }
+
+    private void Publish()
+    {
+        if (publishedVersion == state.Cluster.Version)
+            return;
+        publishedVersion = state.Cluster.Version;
+        foreach (var waiting in waitingMembers.Values)
             waiting.Tell(state.Cluster);
-        foreach (var node in state.Cluster.GetUnrevokedNodes().ExceptBy(before.Nodes.Select(n => n.Key), n => n.Key))
-            Log.Info(
-                "Node {0} at {1} was added to the cluster with roles {2}.",
-                node.Name,
-                node.Remoting,
-                string.Join(", ", node.Roles)
-            );
-        var revoked = state.Cluster.Nodes.Where(n => n.RevokedAt is not null);
-        foreach (var node in revoked.IntersectBy(before.GetUnrevokedNodes().Select(n => n.Key), n => n.Key))
-            Log.Warning("Node {0} was revoked.", node.Name);
+        waitingMembers.Clear();
+    }
+
+    private void LogChanges(ClusterTrust before, ImmutableArray<TrustedNode> changed)
+    {
+        foreach (var node in changed)
+        {
+            var known = before.FindByKey(node.Key);
+            if (known is null && node.RevokedAt is null)
+                Log.Info(
+                    "Node {0} at {1} was added to the cluster with roles {2}.",
+                    node.Name,
+                    node.Remoting,
+                    string.Join(", ", node.Roles)
+                );
+            else if (known is { RevokedAt: null } && node.RevokedAt is not null)
+                Log.Warning("Node {0} was revoked.", node.Name);
+        }
         if (state.Cluster.Authority != before.Authority)
             Log.Info("The cluster has a new certificate authority (CA); the old one is no longer trusted.");
     }
+
+    private sealed record FormatDecided(TrustCommand Command, bool IsEnabled) : INoSerializationVerificationNeeded;
 }

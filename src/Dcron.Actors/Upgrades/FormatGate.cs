@@ -94,6 +94,9 @@ public sealed class FormatGate(
     internal static string ExplainMarkSucceededRefusal(IReadOnlyList<string> holders) =>
         $"marking a run as succeeded needs storage format 3. {DescribeRemedy("The first mark", StoreFormat.V3, holders)}";
 
+    internal string ExplainInvitationRefusal() =>
+        $"An invitation with several uses needs storage format 5. {DescribeRemedy("Creating it", StoreFormat.V5, GetBlockingNodes(StoreFormat.V5))}.";
+
     private static string DescribeRemedy(string action, StoreFormat format, IReadOnlyList<string> holders) =>
         holders.Count > 0
             ? $"That format is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}. "

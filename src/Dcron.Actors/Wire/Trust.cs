@@ -38,9 +38,17 @@ internal static partial class WireMapper
 
     public static partial SeenCertificate ToCore(this Proto.SeenCertificate proto);
 
-    public static Proto.ShowTrust ToProto(this TrustCommand.Show _) => new();
+    public static partial Proto.ShowTrust ToProto(this TrustCommand.Show model);
 
-    public static TrustCommand.Show ToCore(this Proto.ShowTrust _) => new();
+    public static partial TrustCommand.Show ToCore(this Proto.ShowTrust proto);
+
+    public static partial Proto.RevokeInvitation ToProto(this TrustCommand.RevokeInvitation model);
+
+    public static partial TrustCommand.RevokeInvitation ToCore(this Proto.RevokeInvitation proto);
+
+    public static partial Proto.TrustChange ToProto(this TrustChange model);
+
+    public static partial TrustChange ToCore(this Proto.TrustChange proto);
 
     public static Proto.RotateAuthority ToProto(this TrustCommand.Rotate _) => new();
 
@@ -49,14 +57,23 @@ internal static partial class WireMapper
     public static partial Proto.TrustAnswer ToProto(this TrustAnswer model);
 
     public static TrustAnswer ToCore(this Proto.TrustAnswer answer) =>
-        new(RequireNotNull(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind]);
+        new(RequireNotNull(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind])
+        {
+            IsExcerpt = answer.IsExcerpt,
+        };
+
+    private static TrustState ToCoreRequired(Proto.TrustBook? book) => RequireNotNull(book).ToCore();
 
     private static ClusterTrust ToCoreRequired(Proto.ClusterTrust? cluster) => RequireNotNull(cluster).ToCore();
 
     private static NextAuthority ToCoreRequired(Proto.NextAuthority? next) => RequireNotNull(next).ToCore();
 
     private static Invitation ToCore(Proto.Invitation one) =>
-        new(one.Id, one.Hash, [.. one.Roles], ToInstant(one.ExpiresAt), NullIfEmpty(one.SpentBy));
+        new(one.Id, one.Hash, [.. one.Roles], ToInstant(one.ExpiresAt), NullIfEmpty(one.SpentBy))
+        {
+            MaxUses = one.MaxUses,
+            UseCount = one.UseCount,
+        };
 
     private static TrustedNode ToCore(Proto.TrustedNode? node) =>
         new(
@@ -66,5 +83,8 @@ internal static partial class WireMapper
             node.Remoting,
             node.Https,
             ToInstant(node.HasRevokedAt, node.RevokedAt)
-        );
+        )
+        {
+            RetiredAt = ToInstant(node.HasRetiredAt, node.RetiredAt),
+        };
 }

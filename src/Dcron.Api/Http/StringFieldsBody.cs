@@ -10,7 +10,11 @@ internal sealed class StringFieldsBody
     /// <summary>Null if the member is absent or JSON null.</summary>
     public string? this[string name] => valuesByName.GetValueOrDefault(name);
 
-    public static async Task<StringFieldsBody> ReadAsync(HttpRequest request, params string[] fields)
+    public static Task<StringFieldsBody> ReadAsync(HttpRequest request, params string[] fields) =>
+        ReadAsync(request, fields, numberField: null);
+
+    /// <param name="numberField">A field that is read as its JSON text, for the caller to parse.</param>
+    public static async Task<StringFieldsBody> ReadAsync(HttpRequest request, string[] fields, string? numberField)
     {
         if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false })
             return new StringFieldsBody();
@@ -20,17 +24,26 @@ internal sealed class StringFieldsBody
 
         var members = new StringFieldsBody();
         var advice = fields.Length == 0 ? "this request takes no fields" : "valid fields: " + string.Join(", ", fields);
-        var problems = JsonObjectReader.OpenFlatRequest(body.Root, fields, _ => advice, members.AddField).Problems;
+        var problems = JsonObjectReader
+            .OpenFlatRequest(
+                body.Root,
+                fields,
+                _ => advice,
+                (name, value) => members.AddField(name, value, name == numberField)
+            )
+            .Problems;
         return problems.Count == 0 ? members : new StringFieldsBody { Error = ApiProblem.InvalidDocument(problems) };
     }
 
-    private Problem? AddField(string name, JsonElement value)
+    private Problem? AddField(string name, JsonElement value, bool isNumber)
     {
         if (value.ValueKind == JsonValueKind.Null)
             return null;
-        if (value.ValueKind != JsonValueKind.String)
+        if (!isNumber && value.ValueKind != JsonValueKind.String)
             return new Problem(name, "must be a string");
-        var text = JsonText.DecodeString(value);
+        var text = isNumber
+            ? (value.ValueKind == JsonValueKind.Number ? value.GetRawText() : "")
+            : JsonText.DecodeString(value);
         if (text is null)
             return JsonObjectReader.InvalidUnicodeProblem;
         valuesByName[name] = text;

@@ -1,5 +1,6 @@
 using Dcron.Api.Description;
 using Dcron.Api.Http;
+using Dcron.Core.Trust;
 
 namespace Dcron.Api.Native;
 
@@ -12,11 +13,23 @@ internal static class TrustApi
             .Needs(Right.Administer)
             .Describe(
                 "inviteNode",
-                "Creates an invitation token that lets one machine join the cluster. The token is shown only once."
+                "Creates an invitation token that lets one machine, or several executors, join the cluster. The token is shown only once."
             )
             .WithOptionalBody("InvitationRequest")
             .Returns(201, "Invitation")
             .ReturnsProblems(ProblemKind.ClusterRefused);
+        api.MapGet("/invitations", ListInvitationsAsync)
+            .Needs(Right.Administer)
+            .Describe("listInvitations", "Lists the invitations that can still admit a node, without their tokens.")
+            .ReturnsList("OpenInvitation");
+        api.MapDelete("/invitations/{id}", RevokeInvitationAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "revokeInvitation",
+                "Revokes an invitation. The nodes that have joined with it stay in the cluster."
+            )
+            .Returns(200, "OpenInvitation")
+            .ReturnsProblems(ProblemKind.TokenNotFound, ProblemKind.ClusterRefused);
         api.MapGet("/certificates", ListCertificatesAsync)
             .Needs(Right.See)
             .Describe(
@@ -48,14 +61,28 @@ internal static class TrustApi
 
     private static async Task<IResult> InviteNodeAsync(HttpContext http, NodeAdmission admission)
     {
-        var body = await StringFieldsBody.ReadAsync(http.Request, "roles", "for");
+        var body = await StringFieldsBody.ReadAsync(http.Request, ["roles", "for", "uses"], numberField: "uses");
         if (body.Error is { } refusal)
             return refusal;
         ImmutableArray<string> roles = [.. body["roles"]?.Split(',', StringSplitOptions.TrimEntries) ?? []];
-        // An unparsable duration becomes zero, which is then rejected as out of range.
+        // An unparsable value becomes zero, which is then rejected as out of range.
         var lifetime = DurationText.TryParse(body["for"] ?? "1h", out var read) ? read : TimeSpan.Zero;
-        return await ExecuteAndRespondAsync(http, 201, c => admission.InviteAsync(roles, lifetime, c), ToResponse);
+        var uses = int.TryParse(body["uses"] ?? "1", CultureInfo.InvariantCulture, out var count) ? count : 0;
+        return await ExecuteAndRespondAsync(
+            http,
+            201,
+            c => admission.InviteAsync(roles, lifetime, uses, c),
+            ToResponse
+        );
     }
+
+    private static async Task<IResult> ListInvitationsAsync(HttpContext http, NodeAdmission admission) =>
+        QueryReader.ValidateNoParameters(http.Request) is { } refusal
+            ? refusal
+            : JsonReply.CreateList((await admission.ListInvitationsAsync(http.RequestAborted)).Select(ToResponse));
+
+    private static Task<IResult> RevokeInvitationAsync(string id, HttpContext http, NodeAdmission admission) =>
+        ExecuteAndRespondAsync(http, 200, cancel => admission.RevokeInvitationAsync(id, cancel), ToResponse);
 
     private static Task<IResult> ListCertificatesAsync(HttpContext http, NodeAdmission admission) =>
         ExecuteAndRespondAsync(http, 200, admission.ListAsync, ToResponse);
@@ -87,8 +114,13 @@ internal static class TrustApi
             invitation.Token,
             invitation.Roles,
             invitation.ExpiresAt,
-            invitation.Notes
+            invitation.Notes,
+            invitation.Id,
+            invitation.Uses
         );
+
+    private static OpenInvitationResponse ToResponse(Invitation open) =>
+        new(open.Id, open.Roles, open.ExpiresAt, Math.Max(1, open.MaxUses), open.UseCount);
 
     private static RevocationResponse ToResponse(NodeRevocation revocation) =>
         new(revocation.Name, revocation.UnconfirmedNodes, revocation.Notes);

@@ -15,7 +15,8 @@ public sealed record CertificateList(
             ? Fingerprints.Compute(Pem.ReadCertificates(trust.Cluster.Authority)[0])
             : null;
         var nodes = trust.Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal);
-        var views = nodes.Select(node => ToView(node, trust.FindReportedCertificate(node), now));
+        var certificates = trust.IndexCertificatesByKey();
+        var views = nodes.Select(node => ToView(node, certificates[node.Key].FirstOrDefault(), now));
         return new(fingerprint, DescribeRotation(trust), [.. views]);
     }
 

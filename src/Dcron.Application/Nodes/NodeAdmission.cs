@@ -37,10 +37,11 @@ public sealed class NodeAdmission(
         return CertificateList.FromTrustState((await ShowTrustAsync(cancel)).Book, clock.GetUtcNow());
     }
 
-    /// <param name="roles">If empty, all roles that the store supports.</param>
+    /// <param name="roles">If empty, all roles that the store supports, or the executor role for several uses.</param>
     public async Task<NodeInvitation> InviteAsync(
         ImmutableArray<string> roles,
         TimeSpan validFor,
+        int uses,
         CancellationToken cancel
     )
     {
@@ -49,9 +50,21 @@ public sealed class NodeAdmission(
             problems.Add(new("roles", "must be a comma-separated list of scheduler, executor and api", "executor,api"));
         if (validFor < TimeSpan.FromSeconds(1) || validFor > TrustRules.MaxInvitationLifetime)
             problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
+        if (uses is < 1 or > TrustRules.MaxInvitationUses)
+            problems.Add(new("uses", $"must be a whole number from 1 to {TrustRules.MaxInvitationUses}", "20"));
+        if (uses > 1 && roles.Any(role => role != NodeRoles.Executor))
+            problems.Add(new("roles", "must be executor for an invitation with several uses", "executor"));
         RefusalException.ThrowIfAny(problems);
+        if (uses > 1)
+        {
+            roles = [NodeRoles.Executor];
+            await client.RequireNodeRecordsAsync(cancel);
+        }
         var token = Token.New(Token.JoinKind, fingerprint: null);
-        var invite = new TrustCommand.Invite(token.Id, token.SecretHash, [.. roles.Distinct()], validFor);
+        var invite = new TrustCommand.Invite(token.Id, token.SecretHash, [.. roles.Distinct()], validFor)
+        {
+            MaxUses = uses > 1 ? uses : 0,
+        };
         var book = (await SendAuditedCommandAsync("node.invite", $"invitation/{token.Id}", invite, cancel)).Book;
         var up = await ListUpNodesAsync(cancel);
         var signer = book.Cluster.GetCertificateSigningNodes()
@@ -67,7 +80,43 @@ public sealed class NodeAdmission(
             "This invitation excludes the scheduler role because a SQLite store cannot be shared between nodes. "
             + "Migrate it with 'dcron store copy'.";
         var excludesScheduler = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler);
-        return new(signer.Https, text, made.Roles, made.ExpiresAt, excludesScheduler ? [sqliteNote] : []);
+        return new(
+            made.Id,
+            Math.Max(1, made.MaxUses),
+            signer.Https,
+            text,
+            made.Roles,
+            made.ExpiresAt,
+            excludesScheduler ? [sqliteNote] : []
+        );
+    }
+
+    /// <summary>The invitations that can still admit a node.</summary>
+    public async Task<IEnumerable<Invitation>> ListInvitationsAsync(CancellationToken cancel)
+    {
+        access.RequirePermission(Right.Administer);
+        return IsEnabled
+            ? (await ShowTrustAsync(cancel)).Book.Invitations.Where(one => one.IsOpen(clock.GetUtcNow()))
+            : [];
+    }
+
+    /// <summary>The nodes that have joined with the invitation stay.</summary>
+    public async Task<Invitation> RevokeInvitationAsync(string id, CancellationToken cancel)
+    {
+        // The error omits the ID, because a caller may have sent the token instead.
+        var open = (await ListInvitationsAsync(cancel)).FirstOrDefault(one => one.Id == id)
+            ?? throw new RefusalException(
+                ProblemKind.TokenNotFound,
+                "No open invitation has this ID. Run 'dcron node invitations' to list them."
+            );
+        await client.RequireNodeRecordsAsync(cancel);
+        await SendAuditedCommandAsync(
+            "invitation.revoke",
+            $"invitation/{id}",
+            new TrustCommand.RevokeInvitation(id),
+            cancel
+        );
+        return open;
     }
 
     /// <summary>Revokes a node and waits for all running nodes to confirm. The result lists those that did
@@ -92,6 +141,10 @@ public sealed class NodeAdmission(
         if (!unconfirmed.IsEmpty)
             notes.Add(
                 $"Not yet confirmed by {string.Join(", ", unconfirmed)}. Each node receives the revocation when it next reaches the scheduler."
+            );
+        if (answer.Book.Invitations.Any(one => one.UseCount > 0 && one.IsOpen(clock.GetUtcNow())))
+            notes.Add(
+                $"If {name} has a copy of an invitation with several uses, it can join again. See 'dcron node invitations'."
             );
         if (node.Roles.Contains(NodeRoles.Scheduler))
         {
@@ -173,6 +226,8 @@ public sealed class NodeAdmission(
 
 /// <param name="Address">The host:port of a node that handles join requests.</param>
 public sealed record NodeInvitation(
+    string Id,
+    int Uses,
     string Address,
     string Token,
     ImmutableArray<string> Roles,

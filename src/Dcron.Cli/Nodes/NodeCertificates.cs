@@ -3,50 +3,9 @@ using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Nodes;
 
-/// <summary>The commands for node invitations, certificates, revocation and CA rotation.</summary>
+/// <summary>The commands for node certificates, revocation and CA rotation.</summary>
 internal static class NodeCertificates
 {
-    public static Verb BuildInviteVerb(GlobalOptions options)
-    {
-        var roles = new Option<string?>("--roles")
-        {
-            Description = "Any of scheduler,executor,api. Default: all that the store supports.",
-            HelpName = "ROLES",
-        };
-        var validFor = new Option<string>("--for")
-        {
-            Description = "How long the invitation is valid.",
-            HelpName = "DURATION",
-            DefaultValueFactory = _ => "1h",
-        };
-        return new Verb(
-            "invite",
-            "Creates a single-use invitation and prints the command that joins a new node to the cluster.",
-            "dcron node invite --roles executor --for 15m",
-            options,
-            async (parsed, session, cancel) =>
-            {
-                session.Print(
-                    await session.Api.InviteNodeAsync(parsed.GetValue(roles), parsed.GetValue(validFor), cancel),
-                    made => [made.Token],
-                    made =>
-                    {
-                        session.Terminal.PrintNote(
-                            $"Run this on the new machine within {parsed.GetValue(validFor)}. It joins one node with the roles {string.Join(',', made.Roles)}."
-                        );
-                        foreach (var note in made.Notes)
-                            session.Terminal.PrintNote(note);
-                        session.Terminal.Out.WriteLine(made.Command);
-                    }
-                );
-            }
-        )
-        {
-            roles,
-            validFor,
-        };
-    }
-
     public static Verb BuildListVerb(GlobalOptions options) =>
         new(
             "certificates",

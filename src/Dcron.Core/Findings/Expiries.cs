@@ -27,7 +27,7 @@ public static class Expiries
             select new SchedulerProblem(FindingCode.TokenExpiring.Name, cause, remedy)
         ).Take(MaxListedTokens);
 
-    // Automatic renewals begin with a third of the lifetime left, so a quarter means that they fail.
+    // Automatic renewals begin with at least a third of the lifetime left, so a quarter means that they fail.
     private static string? Describe(string name, DateTimeOffset start, DateTimeOffset end, DateTimeOffset now) =>
         end - now < (end - start) / 4 && end < now.AddDays(30)
             ? $"{name} {(end > now ? "expires" : "expired")} at {Instants.Format(end)}"

@@ -1,28 +1,34 @@
-using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 
 namespace Dcron.Core.Links;
 
-/// <summary>Extracts the part of the cluster's trust list that a linked executor needs. Other executors are left out,
-/// unless they are revoked.</summary>
-public sealed class TrustExcerpts(ClusterTrust fullTrustList)
+/// <summary>Extracts the part of the cluster's trust list that a linked executor needs. It never connects to other
+/// executors, so their joins, renewals and revocations do not concern it.</summary>
+public sealed class TrustExcerpts(ClusterTrust all)
 {
-    private readonly ImmutableArray<TrustedNode> nodesRelevantToAll =
+    private readonly HashSet<string> revokedNames =
     [
-        .. fullTrustList.Nodes.Where(IsRelevantToAllNodes),
+        .. all.Nodes.Where(node => node.RevokedAt is not null).Select(node => node.Name),
     ];
-    private readonly ILookup<string, TrustedNode> executorsByName = fullTrustList
-        .Nodes.Where(node => !IsRelevantToAllNodes(node))
-        .ToLookup(node => node.Name);
 
-    public long Version => fullTrustList.Version;
+    public long Version => all.Version;
 
+    /// <param name="node">The name in the executor's certificate.</param>
+    public long GetVersion(string node) =>
+        all.ExcerptVersion == 0 ? all.Version
+        : revokedNames.Contains(node) ? all.Version - 1
+        : all.ExcerptVersion;
+
+    // An excerpt with the whole list's version needs all revocations, because its node may later run as a member.
     public ClusterTrust ForNode(string node) =>
-        fullTrustList with
+        all with
         {
-            Nodes = [.. nodesRelevantToAll, .. executorsByName[node]],
+            Version = GetVersion(node),
+            Nodes =
+            [
+                .. all.Nodes.Where(one =>
+                    !one.IsOnlyExecutor() || one.Name == node || (all.ExcerptVersion == 0 && one.RevokedAt is not null)
+                ),
+            ],
         };
-
-    private static bool IsRelevantToAllNodes(TrustedNode node) =>
-        node.RevokedAt is not null || node.Roles is not [NodeRoles.Executor];
 }

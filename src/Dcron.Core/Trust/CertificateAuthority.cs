@@ -34,12 +34,14 @@ public sealed class CertificateAuthority
 
     public static ECDsa NewKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-    /// <summary>Whether an issued certificate has less than a third of its lifetime left, or was issued by a clock that
-    /// was ahead.</summary>
-    public static bool NeedsRenewal(X509Certificate2 issued, DateTimeOffset now) =>
-        now < CertificateChains.ValidFrom(issued)
-        || CertificateChains.ValidUntil(issued) - now
-            < (CertificateChains.ValidUntil(issued) - CertificateChains.ValidFrom(issued) - BackdatePeriod) / 3;
+    /// <summary>Whether an issued certificate is due for renewal, or was issued by a clock that was ahead. It is due
+    /// with between a half and a third of its lifetime left, so that nodes that joined together renew apart.</summary>
+    public static bool NeedsRenewal(X509Certificate2 issued, DateTimeOffset now)
+    {
+        var (from, until) = (CertificateChains.ValidFrom(issued), CertificateChains.ValidUntil(issued));
+        var jitter = (ushort)StableHash.Compute(issued.SerialNumber) / (double)ushort.MaxValue;
+        return now < from || until - now < (until - from - BackdatePeriod) * (2 + jitter) / 6;
+    }
 
     /// <param name="name">A display name for the certificate's subject.</param>
     public static CertificateAuthority Create(string name, DateTimeOffset now)

@@ -18,6 +18,11 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
     /// <summary>Whether a scheduler node should propose a new CA once no rotation is in progress.</summary>
     public bool WantsAuthority { get; init; }
 
+    /// <summary>The version of what every linked executor needs: the CAs, and the nodes with other roles. It is below
+    /// <see cref="Version"/>, so that a member with only that part asks for the rest. Zero if an earlier release made
+    /// the last change.</summary>
+    public long ExcerptVersion { get; init; }
+
     public bool HasBuiltInAuthority() => Authority.Length > 0;
 
     public bool IsRotatingAuthority() => WantsAuthority || Next is not null;
@@ -30,6 +35,20 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
     public TrustedNode? FindByName(string name) => GetUnrevokedNodes().FirstOrDefault(node => node.Name == name);
 
     public TrustedNode? FindByKey(string key) => Nodes.FirstOrDefault(node => node.Key == key);
+
+    /// <summary>Returns a test of whether a node name has only revoked certificates, its own or shared ones.</summary>
+    public Func<string, bool> CreateRevocationLookup()
+    {
+        var valid = GetUnrevokedNodes().Select(node => node.Name).ToHashSet();
+        var revoked = Nodes.Where(node => !valid.Contains(node.Name)).ToLookup(node => node.Name);
+        var prefixes = revoked
+            .Select(same => same.First().ToIdentity(this).GetSharedNamePrefix())
+            .OfType<string>()
+            .ToList();
+        return name =>
+            revoked.Contains(name)
+            || (!valid.Contains(name) && prefixes.Exists(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
+    }
 
     /// <summary>The nodes that hold the CA's private key.</summary>
     public IEnumerable<TrustedNode> GetSchedulerNodes() =>
@@ -53,6 +72,11 @@ public sealed record TrustedNode(
     DateTimeOffset? RevokedAt = null
 )
 {
+    /// <summary>When the node was retired. The key outlives the node's record, because its certificate stays valid.</summary>
+    public DateTimeOffset? RetiredAt { get; init; }
+
+    public bool IsOnlyExecutor() => Roles is [NodeRoles.Executor];
+
     public NodeIdentity ToIdentity(ClusterTrust cluster) => new(cluster.Id, Name, Roles);
 }
 

@@ -7,10 +7,15 @@ public static class TrustRules
 {
     public static readonly TimeSpan MaxInvitationLifetime = TimeSpan.FromDays(30);
 
+    public const int MaxInvitationUses = 10_000;
+
     private const int MaxInvitations = 1000;
 
     private const string NoBuiltInAuthorityMessage =
         "This cluster has no built-in CA: its nodes use external certificates (dcron.trust.certificate). Request certificates from their issuer.";
+
+    // Allows for clock skew, and for a signing node that learned of a revocation late.
+    private static readonly TimeSpan ExpiredKeyRetention = TimeSpan.FromDays(1);
 
     // For this long, an invitation is refused as expired rather than as unknown.
     private static readonly TimeSpan ExpiredInvitationRetention = TimeSpan.FromDays(7);
@@ -27,6 +32,13 @@ public static class TrustRules
             TrustCommand.Revoke revoke => RevokeNode(state, revoke.Name, context.Now),
             _ when !state.Cluster.HasBuiltInAuthority() => (state, NoBuiltInAuthorityMessage),
             TrustCommand.Invite invite => CreateInvitation(state, invite, context),
+            TrustCommand.RevokeInvitation revoke => (
+                state with
+                {
+                    Invitations = state.Invitations.RemoveAll(one => one.Id == revoke.Id),
+                },
+                null
+            ),
             TrustCommand.Admit admit => AdmitNode(state, admit, context),
             TrustCommand.Rotate => (RequestRotation(state, context.Now), null),
             TrustCommand.Propose offer => (AcceptProposal(state, offer, context.Now), null),
@@ -68,13 +80,79 @@ public static class TrustRules
                 state,
                 cluster with
                 {
-                    Nodes = [.. cluster.Nodes.Where(n => n != named), node],
+                    Nodes = named is null ? cluster.Nodes.Add(node) : cluster.Nodes.Replace(named, node),
                 },
                 now
             );
-        if (state.FindReportedCertificate(node) != seen)
-            state = state with { Certificates = [.. state.Certificates.Where(c => c.Key != named?.Key), seen] };
+        var earlier = state.FindReportedCertificate(named ?? node);
+        if (earlier != seen)
+            state = state with
+            {
+                Certificates = earlier is null
+                    ? state.Certificates.Add(seen)
+                    : state.Certificates.Replace(earlier, seen),
+            };
         return AdvanceRotation(state, now);
+    }
+
+    /// <summary>Marks the keys of retired nodes, and unmarks those of nodes that have returned.</summary>
+    /// <returns>The same state instance if nothing changes.</returns>
+    public static TrustState ApplyNodeRecords(
+        TrustState state,
+        IReadOnlyDictionary<string, NodeRecord> records,
+        DateTimeOffset now
+    )
+    {
+        ImmutableArray<TrustedNode> nodes = [.. state.Cluster.Nodes.Select(Mark)];
+        return nodes.SequenceEqual(state.Cluster.Nodes)
+            ? state
+            : AdvanceRotation(WithNewVersion(state, state.Cluster with { Nodes = nodes }, now), now);
+
+        TrustedNode Mark(TrustedNode node) =>
+            (node, records.GetValueOrDefault(node.Name)?.State) switch
+            {
+                ({ RevokedAt: not null }, _) => node,
+                // A key that was never used belongs to a new machine with the retired node's name.
+                ({ RetiredAt: null }, NodeState.Retired) when state.FindReportedCertificate(node) is not null =>
+                    node with
+                    {
+                        RetiredAt = now,
+                    },
+                ({ RetiredAt: not null }, not (null or NodeState.Retired)) => node with { RetiredAt = null },
+                _ => node,
+            };
+    }
+
+    /// <summary>Drops old invitations, and revoked or retired executors whose certificates have all expired.</summary>
+    /// <returns>The same state instance if nothing changes.</returns>
+    public static TrustState DropExpired(TrustState state, TimeSpan certificateLifetime, DateTimeOffset now)
+    {
+        if (certificateLifetime > state.LongestLifetime)
+            state = state with { LongestLifetime = certificateLifetime };
+        var invitations = state.Invitations.RemoveAll(old => old.ExpiresAt + ExpiredInvitationRetention < now);
+        if (invitations.Length < state.Invitations.Length)
+            state = state with { Invitations = invitations };
+        var cutoff = now - ExpiredKeyRetention;
+        var certificates = state.IndexCertificatesByKey();
+        var keys = state.Cluster.Nodes.Where(HasExpired).Select(node => node.Key).ToHashSet();
+        if (keys.Count == 0)
+            return state;
+        var cluster = state.Cluster with { Nodes = state.Cluster.Nodes.RemoveAll(node => keys.Contains(node.Key)) };
+        return WithNewVersion(
+            state with
+            {
+                Certificates = state.Certificates.RemoveAll(seen => keys.Contains(seen.Key)),
+            },
+            cluster,
+            now
+        );
+
+        // An external CA may certify a revoked key again, so such a revocation stays.
+        bool HasExpired(TrustedNode node) =>
+            node.IsOnlyExecutor()
+            && (node.RevokedAt is null || state.Cluster.HasBuiltInAuthority())
+            && (node.RevokedAt ?? node.RetiredAt) + state.LongestLifetime < cutoff
+            && certificates[node.Key].All(seen => seen.ExpiresAt < cutoff);
     }
 
     private static (TrustState, string?) CreateInvitation(
@@ -85,6 +163,8 @@ public static class TrustRules
     {
         if (invite.Lasts > MaxInvitationLifetime)
             return (state, $"An invitation can be valid for at most {MaxInvitationLifetime.Days} days.");
+        if (invite.MaxUses != 0 && invite.Roles is not [NodeRoles.Executor])
+            return (state, "An invitation with several uses admits only nodes with the executor role.");
         var roles =
             !invite.Roles.IsEmpty ? invite.Roles
             : context.IsStoreShareable ? NodeRoles.All
@@ -98,15 +178,18 @@ public static class TrustRules
             );
         }
 
-        var kept = state.Invitations.RemoveAll(old => old.ExpiresAt + ExpiredInvitationRetention < context.Now);
-        if (kept.Length >= MaxInvitations)
-            kept = kept.RemoveAll(old => old.ExpiresAt <= context.Now);
+        var kept = state.Invitations;
+        if (kept.Length >= MaxInvitations && kept.FirstOrDefault(old => !old.IsOpen(context.Now)) is { } oldest)
+            kept = kept.Remove(oldest);
         if (kept.Length >= MaxInvitations)
             return (
                 state,
-                $"The limit of {MaxInvitations} unexpired invitations has been reached. Wait for some to expire."
+                $"The limit of {MaxInvitations} open invitations has been reached. Revoke some, or wait for them to expire."
             );
-        var invitation = new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts);
+        var invitation = new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts)
+        {
+            MaxUses = invite.MaxUses,
+        };
         return (state with { Invitations = kept.Add(invitation) }, null);
     }
 
@@ -121,9 +204,15 @@ public static class TrustRules
                 state,
                 $"The invitation is for the roles {string.Join(", ", invitation.Roles)}, not {beyond}. Create one with 'dcron node invite --roles'."
             );
-        var invitations = state.Invitations.Replace(invitation, invitation with { SpentBy = node.Key });
-        var spent = state with { Invitations = invitations };
-        if (state.Cluster.FindByKey(node.Key) is { } before)
+        var before = state.Cluster.FindByKey(node.Key);
+        var used = invitation with
+        {
+            UseCount = invitation.UseCount + 1,
+            SpentBy = invitation.UseCount + 1 >= invitation.MaxUses ? node.Key : null,
+        };
+        var isRepeat = before is not null && (invitation.MaxUses > 0 || invitation.SpentBy is not null);
+        var spent = isRepeat ? state : state with { Invitations = state.Invitations.Replace(invitation, used) };
+        if (before is not null)
         {
             if (before.RevokedAt is not null)
                 return (
@@ -142,6 +231,8 @@ public static class TrustRules
                 return (state, taken);
             spent = WithRevokedNode(spent, old, context.Now);
         }
+        else if (invitation.MaxUses > 0 && context.MemberNames.Contains(node.Name))
+            return (state, $"The name {node.Name} is already used by a current member. Choose another with --name.");
 
         var joined = spent.Cluster with { Nodes = [.. spent.Cluster.Nodes.Where(n => n.Key != node.Key), node] };
         return (WithNewVersion(spent, joined, context.Now), null);
@@ -157,6 +248,11 @@ public static class TrustRules
         var taken = $"The name {old.Name} is already used by the node at {old.Remoting}";
         if (context.MemberNames.Contains(old.Name))
             return $"{taken}, which is a current member. Choose another with --name.";
+        // Autoscaled machines reuse host names.
+        if (old.RetiredAt is not null && old.IsOnlyExecutor() && invitation.Roles.Contains(NodeRoles.Executor))
+            return null;
+        if (invitation.MaxUses > 0)
+            return $"{taken}. An invitation with several uses replaces no node: choose another name with --name, or revoke that node.";
         if (!admit.Replace)
             return $"{taken}. Choose another with --name. If that node is permanently gone, add --replace to revoke and replace it.";
         return old.Roles.Except(invitation.Roles).FirstOrDefault() is { } role
@@ -191,7 +287,7 @@ public static class TrustRules
         };
         // The revoked node could have created an invitation in order to rejoin, so drop all unused invitations. A node
         // with only the executor role could not have done so.
-        return WithNewVersion(node.Roles is [NodeRoles.Executor] ? state : WithoutUnusedInvitations(state), next, now);
+        return WithNewVersion(node.IsOnlyExecutor() ? state : WithoutUnusedInvitations(state), next, now);
     }
 
     private static TrustState WithoutUnusedInvitations(TrustState state) =>
@@ -200,7 +296,7 @@ public static class TrustRules
             Invitations = state.Invitations.RemoveAll(open => open.SpentBy is null),
         };
 
-    // Each rotation step waits for all nodes, including offline ones, so that none is locked out.
+    // Each rotation step waits for all nodes, including absent ones, so that none is locked out.
     private static TrustState AdvanceRotation(TrustState state, DateTimeOffset now)
     {
         if (state.Cluster.Next is not { } next || !state.GetNodesBlockingRotation().IsEmpty)
@@ -211,12 +307,28 @@ public static class TrustRules
     }
 
     // The version is time-based, so a change after a restore is still newer than the nodes' copies.
-    private static TrustState WithNewVersion(TrustState state, ClusterTrust cluster, DateTimeOffset now) =>
-        state with
+    private static TrustState WithNewVersion(TrustState state, ClusterTrust cluster, DateTimeOffset now)
+    {
+        var before = state.Cluster;
+        // Each step leaves room for an excerpt's version.
+        var version = Math.Max(cluster.Version + 2, now.ToUnixTimeMilliseconds());
+        var changesOnlyExecutors =
+            before.ExcerptVersion > 0
+            && cluster with { Nodes = before.Nodes } == before
+            && cluster
+                .Nodes.Where(node => !node.IsOnlyExecutor())
+                .SequenceEqual(before.Nodes.Where(node => !node.IsOnlyExecutor()));
+        return state with
         {
-            Cluster = cluster with { Version = Math.Max(cluster.Version + 1, now.ToUnixTimeMilliseconds()) },
+            Cluster = cluster with
+            {
+                Version = version,
+                ExcerptVersion = changesOnlyExecutors ? before.ExcerptVersion : version - 1,
+            },
         };
+    }
 }
 
+/// <param name="MemberNames">The connected nodes. Only the one that the command names is needed.</param>
 /// <param name="IsStoreShareable">Whether more than one scheduler node can use the store.</param>
 public sealed record TrustContext(DateTimeOffset Now, ImmutableArray<string> MemberNames, bool IsStoreShareable);

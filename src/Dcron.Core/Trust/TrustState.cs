@@ -8,6 +8,12 @@ public sealed record TrustState(
     ImmutableArray<SeenCertificate> Certificates
 )
 {
+    /// <summary>The longest certificate lifetime that was ever configured. It bounds the validity of a certificate that
+    /// its node has not reported.</summary>
+    public TimeSpan LongestLifetime { get; init; }
+
+    public ILookup<string, SeenCertificate> IndexCertificatesByKey() => Certificates.ToLookup(seen => seen.Key);
+
     /// <summary>Null if the node has never started.</summary>
     public SeenCertificate? FindReportedCertificate(TrustedNode node) =>
         Certificates.FirstOrDefault(seen => seen.Key == node.Key);
@@ -18,10 +24,17 @@ public sealed record TrustState(
         if (Cluster.Next is not { } next)
             return [];
         var name = CertificateChains.GetSubjectName(Pem.ReadCertificates(next.Certificate)[0]);
-        return [.. Cluster.GetUnrevokedNodes().Where(node => GetReportedAuthority(node) != name).Select(n => n.Name)];
-
-        string? GetReportedAuthority(TrustedNode node) =>
-            next.Signs ? FindReportedCertificate(node)?.Issuer : FindReportedCertificate(node)?.Trusts;
+        var ready = Certificates
+            .Where(seen => (next.Signs ? seen.Issuer : seen.Trusts) == name)
+            .Select(seen => seen.Key)
+            .ToHashSet();
+        return
+        [
+            .. Cluster
+                .GetUnrevokedNodes()
+                .Where(node => node.RetiredAt is null && !ready.Contains(node.Key))
+                .Select(node => node.Name),
+        ];
     }
 
     /// <summary>An error message if the invitation does not admit this key, or else null.</summary>
@@ -29,15 +42,18 @@ public sealed record TrustState(
     {
         const string remedy = "Create a new one with 'dcron node invite'.";
         if (Invitations.FirstOrDefault(i => i.Id == id && i.Hash == hash) is not { } invitation)
-            return $"Unknown invitation. A node revocation or a CA rotation may have invalidated it. {remedy}";
-        if (invitation.SpentBy is { } spender && spender != key)
-            return $"The invitation was already used by node {Cluster.FindByKey(spender)?.Name}; an invitation admits only one node. {remedy}";
+            return $"Unknown invitation. It may have been revoked, also by a node revocation or a CA rotation. {remedy}";
+        // A node that has joined may repeat its request.
+        if (invitation is { MaxUses: > 0, SpentBy: not null } && Cluster.FindByKey(key) is null)
+            return $"The invitation has already admitted its {invitation.MaxUses} nodes. {remedy}";
+        if (invitation is { MaxUses: 0, SpentBy: { } spender } && spender != key)
+            return $"The invitation was already used by node {Cluster.FindByKey(spender)?.Name}; it admits only one node. {remedy}";
         return now >= invitation.ExpiresAt ? $"The invitation expired at {invitation.ExpiresAt:u}. {remedy}" : null;
     }
 }
 
 /// <param name="Hash">The hash of the token's secret.</param>
-/// <param name="SpentBy">The key of the node that used it. That node may repeat its request if the response was
+/// <param name="SpentBy">The key of the node that used it up. That node may repeat its request if the response was
 /// lost.</param>
 public sealed record Invitation(
     string Id,
@@ -45,7 +61,15 @@ public sealed record Invitation(
     ImmutableArray<string> Roles,
     DateTimeOffset ExpiresAt,
     string? SpentBy = null
-);
+)
+{
+    /// <summary>How many executors it admits. Zero for an ordinary invitation, which admits one node.</summary>
+    public int MaxUses { get; init; }
+
+    public int UseCount { get; init; }
+
+    public bool IsOpen(DateTimeOffset now) => SpentBy is null && now < ExpiresAt;
+}
 
 /// <summary>The certificate that a node last reported.</summary>
 /// <param name="Trusts">The name of the newest CA that the node trusts.</param>
@@ -65,14 +89,25 @@ public sealed record SeenCertificate(string Key, string Serial, string Issuer, D
 public abstract record TrustCommand
 {
     /// <summary>Reads the state without changing it.</summary>
-    public sealed record Show : TrustCommand;
+    /// <param name="Invitation">If set, the answer has only what validates this invitation for the key.</param>
+    public sealed record Show(string Invitation = "", string Key = "") : TrustCommand;
 
     /// <param name="Roles">Empty for all roles that the store allows.</param>
-    public sealed record Invite(string Id, string Hash, ImmutableArray<string> Roles, TimeSpan Lasts) : TrustCommand;
+    public sealed record Invite(string Id, string Hash, ImmutableArray<string> Roles, TimeSpan Lasts) : TrustCommand
+    {
+        /// <inheritdoc cref="Invitation.MaxUses"/>
+        public int MaxUses { get; init; }
+    }
+
+    public sealed record RevokeInvitation(string Id) : TrustCommand;
 
     /// <param name="Replace">Whether to revoke an existing node of that name, provided that it is not a current
     /// member.</param>
-    public sealed record Admit(string Id, string Hash, TrustedNode Node, bool Replace) : TrustCommand;
+    public sealed record Admit(string Id, string Hash, TrustedNode Node, bool Replace) : TrustCommand
+    {
+        /// <summary>Whether the answer may leave out other executors. Releases up to 0.4.0 need all of them.</summary>
+        public bool AcceptsExcerpt { get; init; }
+    }
 
     public sealed record Revoke(string Name) : TrustCommand;
 

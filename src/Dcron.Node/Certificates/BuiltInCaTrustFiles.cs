@@ -1,3 +1,5 @@
+using Dcron.Core.Links;
+
 namespace Dcron.Node.Certificates;
 
 /// <summary>The credentials from the built-in CA that <c>init</c> or <c>join</c> has written. A scheduler node also
@@ -53,12 +55,18 @@ internal sealed class BuiltInCaTrustFiles(
 
     /// <summary>Issues a certificate for a cluster node, with the name and roles registered for its key.</summary>
     /// <param name="withKeys">Whether a scheduler node also gets the CAs' private keys.</param>
+    /// <param name="excerpt">Lists a new executor that this node's own trust list may still lack.</param>
     /// <exception cref="TrustException">The node is unknown or revoked, or this node cannot sign.</exception>
-    public IssuedCertificate IssueCertificate(string key, IEnumerable<string> names, bool withKeys = false)
+    public IssuedCertificate IssueCertificate(
+        string key,
+        IEnumerable<string> names,
+        bool withKeys = false,
+        ClusterTrust? excerpt = null
+    )
     {
         lock (UpdateLock)
         {
-            var cluster = Trust.Current.Cluster;
+            var cluster = excerpt ?? Trust.Current.Cluster;
             var node = cluster.FindByKey(key) ?? throw new TrustException("No node in the cluster has this key");
             if (node.RevokedAt is { } at)
                 throw new TrustException(FormatRevokedMessage(node.Name, at));
@@ -68,7 +76,11 @@ internal sealed class BuiltInCaTrustFiles(
             string?[] given =
                 withKeys && identity.HasRole(NodeRoles.Scheduler) ? [cluster.Authority, cluster.Next?.Certificate] : [];
             var authorities = given.OfType<string>().Select(one => LoadAuthority(one).ToPem());
-            return new IssuedCertificate(Pem.Export([certificate]), cluster, [.. authorities]);
+            var needed =
+                node.IsOnlyExecutor() && cluster.ExcerptVersion > 0
+                    ? new TrustExcerpts(cluster).ForNode(node.Name)
+                    : cluster;
+            return new IssuedCertificate(Pem.Export([certificate]), needed, [.. authorities]);
         }
     }
 

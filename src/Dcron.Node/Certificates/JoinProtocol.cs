@@ -42,7 +42,11 @@ internal sealed record JoinRequest(
     bool Replace,
     string Nonce,
     string Signature
-);
+)
+{
+    /// <summary>Whether the node will run as a linked executor. It then only connects out, and may be behind NAT.</summary>
+    public bool IsLinked { get; init; }
+}
 
 /// <param name="Settings">The new node's settings, as HOCON.</param>
 /// <param name="StoreGrant">Null if the node should not run etcd.</param>

@@ -51,7 +51,12 @@ internal static class JoinVerb
         using var callBack = new ReachabilityCheck(bound);
         var node = NodeDraft.ToTrustedNode(config, key);
         var signature = NodeKeys.Sign(key, token);
-        var request = new JoinRequest(token, node, draft.CertificateHosts, replace, callBack.Nonce, signature);
+        var request = new JoinRequest(token, node, draft.CertificateHosts, replace, callBack.Nonce, signature)
+        {
+            IsLinked =
+                config.Hocon.GetString(ConnectionRules.ConnectionSettingKey) != "member"
+                && ConnectionRules.WhyCannotLink(config.RawSettings) is null,
+        };
         var answer = await SaveKeyAndRequestAsync(key, keyFile, () =>
             signer.PostAsync<JoinAnswer>(JoinProtocol.JoinPath, request, cancel)
         );

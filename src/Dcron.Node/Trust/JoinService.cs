@@ -98,7 +98,10 @@ internal sealed class JoinService(
         var remoting = IsWellFormed(request) ? NodeAddress.Parse(node.Remoting) : null;
         if (remoting is null || !request.Hosts.Contains(remoting.Host))
             throw new RefusalException(ProblemKind.InvalidDocument, malformed);
-        if (await ReachabilityCheck.ProbeAsync(remoting, request.Nonce, clock) is { } unreached)
+        if (
+            !(request.IsLinked && node.IsOnlyExecutor())
+            && await ReachabilityCheck.ProbeAsync(remoting, request.Nonce, clock) is { } unreached
+        )
         {
             throw new RefusalException(
                 ProblemKind.ClusterRefused,
@@ -108,7 +111,10 @@ internal sealed class JoinService(
         }
 
         // Consume the invitation before signing anything.
-        var command = new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace);
+        var command = new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace)
+        {
+            AcceptsExcerpt = true,
+        };
         var admit = () => trustClient.SendCommandAsync(command, cancel);
         var entry = CreateAuditEntry(http, invitation.Id, $"node/{node.Name}") with
         {
@@ -125,8 +131,14 @@ internal sealed class JoinService(
         );
         if (answer.Refusal is { } refusal)
             throw new RefusalException(ProblemKind.ClusterRefused, refusal);
-        folder.ApplyUpdate(answer.Book.Cluster);
-        var issued = folder.IssueCertificate(node.Key, request.Hosts, withKeys: true);
+        if (!answer.IsExcerpt)
+            folder.ApplyUpdate(answer.Book.Cluster);
+        var issued = folder.IssueCertificate(
+            node.Key,
+            request.Hosts,
+            withKeys: true,
+            answer.IsExcerpt ? answer.Book.Cluster : null
+        );
         var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.CreateJoinGrant(Config.Storage) : null;
         return new JoinAnswer(issued, SharedSettings.SelectForNode(node, Config, issued.Cluster).ToHocon(), grant);
     }
@@ -153,7 +165,9 @@ internal sealed class JoinService(
             throw new RefusalException(ProblemKind.TooManyRequests, blocked);
         if (Token.TryParse(text, out var token, out var problem))
         {
-            var book = (await trustClient.SendCommandAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
+            var book = (
+                await trustClient.SendCommandAsync(new TrustCommand.Show(token.Id, key), http.RequestAborted)
+            ).Book;
             problem = book.WhyInvitationIsInvalid(token.Id, token.SecretHash, key, clock.GetUtcNow());
             if (problem is null)
                 return book.Invitations.First(invitation => invitation.Id == token.Id);
@@ -172,7 +186,10 @@ internal sealed class JoinService(
 
     private static bool IsWellFormed(JoinRequest request)
     {
-        if (request.Node is not { RevokedAt: null, Roles.IsEmpty: false, Name: { Length: > 0 and <= 64 } name } node)
+        if (
+            request.Node
+            is not { RevokedAt: null, RetiredAt: null, Roles.IsEmpty: false, Name: { Length: > 0 and <= 64 } name } node
+        )
             return false;
         var hasValidCharacters = name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
         if (!hasValidCharacters || !char.IsAsciiLetterOrDigit(name[0]))

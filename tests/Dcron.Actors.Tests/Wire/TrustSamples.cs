@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
+using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 using static Dcron.Actors.Tests.Wire.SampleValues;
 
@@ -25,6 +26,21 @@ internal static class TrustSamples
             [new("one", "hash", ["api"], BeforeNoon), new("two", "hash", ["api"], BeforeNoon, "key")],
             [new("key", "4A", "first", BeforeNoon, "next")]
         );
+        var changed = new TrustState(
+            new("c1", 9, "", [node with { RetiredAt = BeforeNoon }]) { ExcerptVersion = 6 },
+            [new("one", "hash", ["executor"], BeforeNoon) { MaxUses = 20, UseCount = 3 }],
+            []
+        )
+        {
+            LongestLifetime = TimeSpan.FromDays(90),
+        };
+        var record = new NodeRecord("node-1", new(7), "host1:4053", ["executor"], NodeRoles.DecodeTags(["tag:dc=eu"]))
+        {
+            State = NodeState.Absent,
+            Since = BeforeNoon,
+            Reason = "it has crashed",
+            ForgetAfter = TimeSpan.FromMinutes(5),
+        };
         return
         [
             ("trb", book),
@@ -37,6 +53,21 @@ internal static class TrustSamples
             ("trv", new TrustCommand.Revoke("node-1")),
             ("tro", new TrustCommand.Rotate()),
             ("trp", new TrustCommand.Propose(next, 7)),
+            ("trd", new TrustChange(changed, ["old"], ["two"], ["older"])),
+            ("tra.excerpt", new TrustAnswer(changed, null, []) { IsExcerpt = true }),
+            ("trw", new TrustCommand.RevokeInvitation("one")),
+            ("nre", new NodeRecordEntry([record], ["node-2"])),
+            ("nrt", new RetireNode("node-1", "sold", IsLeaving: true)),
+            ("nra", new RetireAnswer(record)),
+            ("nra.unknown", new RetireAnswer(null)),
+            (
+                "sn.offline",
+                new SchedulerShown("a", "", 1, BeforeNoon, 8)
+                {
+                    OfflineNodes = [record with { Drain = new("node-1", "disk", "ada", BeforeNoon) }],
+                }
+            ),
+            ("sn.none-offline", new SchedulerShown("a", "", 1, BeforeNoon, 8) { OfflineNodes = [] }),
         ];
     }
 }

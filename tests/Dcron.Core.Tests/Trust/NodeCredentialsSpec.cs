@@ -127,10 +127,23 @@ public sealed class NodeCredentialsSpec
 
     [Theory]
     [InlineData(-2, true)]
-    [InlineData(59, false)]
+    [InlineData(44, false)]
     [InlineData(61, true)]
     public void A_certificate_is_due_for_renewal_in_the_last_third_of_its_lifetime(int day, bool due) =>
         Assert.Equal(due, CertificateAuthority.NeedsRenewal(Worker, Now.AddDays(day)));
+
+    [Fact]
+    public void Certificates_that_were_issued_together_renew_on_different_days()
+    {
+        var days = Enumerable
+            .Range(0, 50)
+            .Select(_ => Issue(ClusterCa, "a", "executor"))
+            .Select(issued =>
+                Enumerable.Range(0, 90).First(day => CertificateAuthority.NeedsRenewal(issued, Now.AddDays(day)))
+            );
+
+        Assert.InRange(days.Distinct().Count(), 5, 17);
+    }
 
     [Fact]
     public void Data_sealed_for_one_key_cannot_be_opened_with_another()

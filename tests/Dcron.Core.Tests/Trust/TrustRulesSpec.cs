@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 
@@ -122,6 +123,111 @@ public sealed class TrustRulesSpec
         Assert.Equal((true, "all"), (state.Cluster.WantsAuthority, state.Invitations.Single().Id));
     }
 
+    [Fact]
+    public void An_invitation_with_several_uses_admits_that_many_new_executors()
+    {
+        var invite = new TrustCommand.Invite("id", "hash", ["executor"], TimeSpan.FromHours(1)) { MaxUses = 2 };
+        Execute(new TrustCommand.RevokeInvitation("id"));
+        Assert.Matches("Unknown invitation", Admit(NewNode));
+        Assert.Matches("only nodes with the executor role", Execute(invite with { Roles = [] }));
+        Execute(invite);
+
+        Assert.Matches("not api", Admit(NewNode with { Roles = ["executor", "api"] }));
+        Assert.Matches("replaces no node", Admit(NewNode with { Name = "c" }, replace: true));
+        Assert.Null(Admit(NewNode));
+        Assert.Null(Admit(NewNode));
+        Assert.Null(Admit(NewNode with { Name = "second", Key = "2" }));
+        Assert.Matches("admitted its 2 nodes", Admit(NewNode with { Name = "third", Key = "3" }));
+        Assert.Null(Admit(NewNode));
+    }
+
+    [Fact]
+    public void A_retired_node_blocks_no_rotation_unless_it_returns()
+    {
+        Report(C, "old", "old");
+        Execute(new TrustCommand.Rotate());
+        Propose(state.Cluster.Version);
+        Report(A, "old", NextCaName);
+        Report(B, "old", NextCaName);
+
+        SetStateOfC(NodeState.Absent);
+        Assert.False(state.Cluster.Next!.Signs);
+        SetStateOfC(NodeState.Retired);
+        Assert.True(state.Cluster.Next!.Signs);
+        SetStateOfC(NodeState.Connected);
+        Assert.Contains("c", state.GetNodesBlockingRotation());
+    }
+
+    [Fact]
+    public void A_new_machine_may_take_the_name_of_a_retired_executor()
+    {
+        Report(C, "old", "old");
+        SetStateOfC(NodeState.Retired);
+
+        Assert.Null(Admit(NewNode with { Name = "c" }));
+        SetStateOfC(NodeState.Retired);
+
+        Assert.NotNull(state.Cluster.FindByKey(C.Key)!.RevokedAt);
+        Assert.Null(state.Cluster.FindByName("c")!.RetiredAt);
+        Assert.False(state.Cluster.CreateRevocationLookup()("c"));
+    }
+
+    [Theory]
+    [InlineData("revoked", "old", 90, false)]
+    [InlineData("revoked", "old", 92, true)]
+    [InlineData("retired", "old", 92, true)]
+    [InlineData("absent", "old", 999, false)]
+    [InlineData("revoked", "", 999, false)]
+    public void Drops_a_key_only_when_none_of_its_certificates_can_be_valid(
+        string fate,
+        string authority,
+        int days,
+        bool isDropped
+    )
+    {
+        state = TrustRules.DropExpired(
+            state with
+            {
+                Cluster = state.Cluster with { Authority = authority },
+            },
+            TimeSpan.FromDays(90),
+            Now
+        );
+        Report(C, "old", "old");
+        if (fate == "revoked")
+            Execute(new TrustCommand.Revoke("c"));
+        SetStateOfC(fate == "absent" ? NodeState.Absent : NodeState.Retired);
+
+        // The lifetime was lowered in the meantime.
+        var next = TrustRules.DropExpired(state, TimeSpan.FromDays(1), Now.AddDays(days));
+        state = TrustChange.Between(state, next)!.ApplyTo(state);
+
+        Assert.Equal((isDropped, isDropped), (state.Cluster.FindByKey(C.Key) is null, state.Certificates.IsEmpty));
+        Assert.Empty(state.Invitations);
+    }
+
+    [Fact]
+    public void A_linked_executor_hears_of_no_other_executor()
+    {
+        Admit(NewNode);
+        var before = new TrustExcerpts(state.Cluster);
+        Report(C with { Name = "d", Key = "key d" }, "old", "old");
+        Execute(new TrustCommand.Revoke("c"));
+        var after = new TrustExcerpts(state.Cluster);
+
+        Assert.Equal(before.GetVersion("new"), after.GetVersion("new"));
+        Assert.Equal([A, B, NewNode], after.ForNode("new").Nodes);
+        Assert.InRange(after.GetVersion("c"), before.Version + 1, after.Version - 1);
+        Execute(new TrustCommand.Revoke("b"));
+        Assert.True(new TrustExcerpts(state.Cluster).GetVersion("new") > after.Version);
+    }
+
+    private void SetStateOfC(NodeState next)
+    {
+        var record = new NodeRecord("c", default, "", C.Roles, NodeRoles.DecodeTags([])) { State = next };
+        state = TrustRules.ApplyNodeRecords(state, new Dictionary<string, NodeRecord> { ["c"] = record }, Now);
+    }
+
     private string? Admit(TrustedNode node, bool replace = false) =>
         Execute(new TrustCommand.Admit("id", "hash", node, replace));
 
@@ -145,7 +251,7 @@ public sealed class TrustRulesSpec
         var (next, refusal) = TrustRules.ApplyCommand(state, command, context);
         if (refusal is not null)
             Assert.Same(state, next);
-        state = next;
+        state = TrustChange.Between(state, next)?.ApplyTo(state) ?? next;
         return refusal;
     }
 }

@@ -18,7 +18,13 @@ internal sealed class FakeTrust : ITrustClient
                 Pem.Export([CertificateAuthority.Create("Test", FakeClient.Now).Certificate]),
                 [CreateNode("a"), CreateNode("b")]
             ),
-            [],
+            [
+                new("k3Xb7Qm2Tz9w", "hash", [NodeRoles.Executor], FakeClient.Now.AddDays(1))
+                {
+                    MaxUses = 20,
+                    UseCount = 3,
+                },
+            ],
             [new SeenCertificate("a", "4A", "Test", FakeClient.Now.AddDays(90), "Test")]
         )
     );

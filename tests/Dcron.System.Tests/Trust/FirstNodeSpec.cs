@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.RegularExpressions;
 using Dcron.Actors.Trust;
 using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
@@ -67,6 +68,9 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
     [Theory]
     [InlineData("node invite --roles scheduler", "SQLite.*dcron store copy")]
     [InlineData("node invite --roles boss --for 31d", "(?s)roles: must be.*for: must be")]
+    [InlineData("node invite --uses 2 --roles executor,api", "roles: must be executor")]
+    [InlineData("node invite --uses 0", "uses: must be")]
+    [InlineData("node revoke-invitation nothing", "No open invitation")]
     [InlineData("node revoke first", "Send the request to another node")]
     [InlineData("node revoke nobody", "dcron node certificates")]
     public async Task Rejected_invite_and_revoke_commands_print_the_reason(string line, string said) =>
@@ -314,6 +318,40 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
         await folder.RefreshAsync(CancellationToken.None);
 
         Assert.NotNull(folder.Trust.Current.Cluster.FindByName("later"));
+    }
+
+    [Fact]
+    public async Task Executors_behind_NAT_join_with_one_invitation_and_retire_in_each_way()
+    {
+        var made = await first.JsonAsync("node invite --uses 3");
+        var (id, token) = (made.GetProperty("id").GetString(), made.GetProperty("token").GetString()!);
+        await using TestMachine web = new("web"),
+            pod = new("pod");
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var unreachable = $"akka.remote.dot-netty.tcp.public-port={((IPEndPoint)closed.LocalEndPoint!).Port}";
+        AssertSucceeded(await web.JoinAsync(first.Address, token, "--set", unreachable));
+        AssertSucceeded(await pod.JoinAsync(first.Address, token, "--set", "dcron.node.forget-after=1s"));
+        await UntilPrintsAsync("node invitations", $@"{id}\s+executor\s+2\s+3");
+        AssertSucceeded(await first.DcronAsync($"node revoke-invitation {id}"));
+        AssertRejected(await JoinAsync(token), NodeExitCode.Refused, "may have been revoked");
+
+        await Task.WhenAll(web.StartAsync(), pod.StartAsync());
+        await Task.WhenAll(web.StopAsync(), pod.StopAsync());
+        await UntilPrintsAsync("status", "1 of 2 up.*web is absent since .*: it was shut down");
+        AssertSucceeded(await first.DcronAsync("node retire web"));
+        await UntilPrintsAsync("status", "1 of 1 up");
+
+        await Task.WhenAll(web.StartAsync(), pod.StartAsync());
+        await UntilPrintsAsync("status", "3 of 3 up");
+        AssertSucceeded(await first.DcronAsync("cluster leave web --reason sold"));
+        AssertSucceeded(await first.DcronAsync("node revoke pod"));
+        await UntilPrintsAsync("node list --status retired -o json", "pod.*web.*sold");
+
+        Task UntilPrintsAsync(string line, string pattern) =>
+            first.UntilAsync($"prints {pattern}", async () =>
+                Regex.IsMatch((await first.DcronAsync(line)).Out, pattern, RegexOptions.Singleline, Patience)
+            );
     }
 
     public ValueTask DisposeAsync() => newcomer.DisposeAsync();

@@ -8,15 +8,18 @@ namespace Dcron.Actors.Links.Gateway;
 internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
 {
     private TrustExcerpts? excerpts;
+    private TrustExcerpts? lastPushed;
 
     public void OnTrustReport(LinkConnection line, TrustReport report)
     {
         if (trust is null)
             return;
-        if (report.Version < trust.Current.Cluster.Version)
-            line.Send(GetExcerpts(trust).ForNode(report.Node));
+        var current = GetExcerpts(trust);
+        if (report.Version < current.GetVersion(line.Peer.Tls!.PeerIdentity.Name))
+            SendTrustExcerpt(line);
         else
-            scheduler.Tell(report, ActorRefs.NoSender);
+            // The executor has all that concerns it of this version.
+            scheduler.Tell(report with { Version = Math.Max(report.Version, current.Version) }, ActorRefs.NoSender);
     }
 
     // Runs outside the actor, because checking thousands of certificates would delay lease renewals.
@@ -24,12 +27,19 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
     {
         var open = connections.ToList();
         var told = GetExcerpts(trust!);
+        var before = lastPushed;
+        lastPushed = told;
+        // An external CA may have certified a revoked key under several names.
+        var checksAll = !trust!.Current.Cluster.HasBuiltInAuthority();
         _ = Task.Run(() =>
         {
             foreach (var line in open)
             {
-                line.Send(told.ForNode(line.Peer.Tls!.PeerIdentity.Name));
-                if (line.Peer.Tls.IsPeerTrusted)
+                var name = line.Peer.Tls!.PeerIdentity.Name;
+                var isAffected = told.GetVersion(name) != before?.GetVersion(name);
+                if (isAffected)
+                    line.Send(told.ForNode(name));
+                if (!(isAffected || checksAll) || line.Peer.Tls.IsPeerTrusted)
                     continue;
                 var lost = new ExecutorConnections.ConnectionLost(line, "its certificate is no longer trusted");
                 gateway.Tell(lost, ActorRefs.NoSender);

@@ -1,0 +1,89 @@
+using Akka.Actor;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Trust;
+using Dcron.Actors.Upgrades;
+using Dcron.Actors.Wire;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>What joins and revocations cost in the journal and in messages.</summary>
+public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(output), IStoreFormatMarker
+{
+    private volatile StoreFormat format = StoreFormat.V4;
+    private IActorRef scheduler = ActorRefs.Nobody;
+
+    Task<StoreFormat> IStoreFormatMarker.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
+
+    Task IStoreFormatMarker.RaiseFormatAsync(StoreFormat format, CancellationToken cancel) =>
+        Task.FromResult(this.format = format);
+
+    [Fact]
+    public async Task A_join_in_a_large_cluster_stores_and_returns_only_its_own_record()
+    {
+        await StartAsync("setting:formats-5=on");
+        for (var i = 0; i < 20; i++)
+            await InviteAndAdmitAsync(i);
+        Assert.Equal(StoreFormat.V4, format);
+        Assert.Null((await SendAsync(Invite("many") with { MaxUses = 2 })).Refusal);
+        Assert.Equal(StoreFormat.V5, format);
+        for (var i = 20; i < 1000; i++)
+            await InviteAndAdmitAsync(i);
+
+        Assert.InRange(SizeOf(await InviteAndAdmitAsync(1000)), 1, 2000);
+        Assert.InRange(SizeOf(Journal.Entries("trust")[^1]), 1, 200);
+
+        var before = (await SendAsync(new TrustCommand.Revoke("web7"))).Book;
+        await StopAsync(scheduler);
+        Assert.NotNull((await StoredTrust.ReadAsync(Sys))!.FindByKey("key7")!.RevokedAt);
+        scheduler = StartScheduler();
+        Assert.Equal(before.ToProto(), (await SendAsync(new TrustCommand.Show())).Book.ToProto());
+    }
+
+    [Fact]
+    public async Task Stays_readable_for_a_member_of_an_earlier_release()
+    {
+        await StartAsync("name:old");
+        for (var i = 0; i < 50; i++)
+            await InviteAndAdmitAsync(i);
+
+        Assert.Contains("held back by old", (await SendAsync(Invite("many") with { MaxUses = 2 })).Refusal);
+        Assert.Equal(50, Assert.IsType<TrustState>(Journal.Entries("trust")[^1]).Cluster.Nodes.Length);
+    }
+
+    private static int SizeOf(object message) => WireTable.ByType[message.GetType()].Serialize(message).Length;
+
+    private static TrustCommand.Invite Invite(string id) => new(id, "hash", ["executor"], TimeSpan.FromHours(1));
+
+    private Task<TrustAnswer> SendAsync(TrustCommand command) => scheduler.Ask<TrustAnswer>(command, Patience);
+
+    private async Task<TrustAnswer> InviteAndAdmitAsync(int number)
+    {
+        await SendAsync(Invite($"{number}"));
+        var node = new TrustedNode($"web{number}", $"key{number}", ["executor"], "host:4053", "");
+        var answer = await SendAsync(
+            new TrustCommand.Admit($"{number}", "hash", node, Replace: false) { AcceptsExcerpt = true }
+        );
+        Assert.Null(answer.Refusal);
+        return answer;
+    }
+
+    private async Task StartAsync(string role)
+    {
+        var lifetime = CertificateAuthority.DefaultNodeCertificateLifetime;
+        var authority = CertificateAuthority.Create("test", Clock.GetUtcNow());
+        var own = Pem.ReadCertificateWithKey(
+            authority.IssuePem(new("c1", "n1", NodeRoles.All), [], Clock.GetUtcNow(), lifetime)
+        );
+        var credentials = NodeCredentials.ForBuiltInAuthority(
+            own,
+            new("c1", 1, Pem.Export([authority.Certificate]), [])
+        );
+        Features.Add(TrustActor.CreateFeature(new(credentials, Clock), lifetime));
+        Options = new(new FormatGate(this, () => [new HashSet<string> { role }], NullLogger.Instance, Clock));
+        await JoinAsync();
+        scheduler = StartScheduler();
+    }
+}
