@@ -41,6 +41,9 @@ spec:
               value: executor
             - name: DCRON__NODE__CONNECTION
               value: link
+            # A replaced pod never returns under its name, so it retires without an alert.
+            - name: DCRON__NODE__FORGET_AFTER
+              value: 5m
             # No node connects to it by name, and its certificate has no other address.
             - name: AKKA__REMOTE__DOT_NETTY__TCP__PUBLIC_HOSTNAME
               value: localhost

@@ -128,5 +128,8 @@ public static class LinkHosting
             tags,
             typeof(LinkHosting).Assembly.GetName().Version!.ToString(fieldCount: 3),
             settings.LeaseDuration
-        );
+        )
+        {
+            ForgetAfter = settings.ForgetAfter,
+        };
 }

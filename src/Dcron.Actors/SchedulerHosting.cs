@@ -46,8 +46,15 @@ public static class SchedulerHosting
     ) => settings.AcceptsLinkedExecutors ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
 
     /// <param name="trust">Null if the cluster has no certificates.</param>
-    public static AkkaConfigurationBuilder WithTrust(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
-        trust is null ? builder : builder.WithFeature(TrustActor.CreateFeature(trust));
+    public static AkkaConfigurationBuilder WithTrust(
+        this AkkaConfigurationBuilder builder,
+        NodeTrust? trust,
+        TimeSpan certificateLifetime
+    ) => trust is null ? builder : builder.WithFeature(TrustActor.CreateFeature(trust, certificateLifetime));
+
+    /// <param name="trust">Null if the cluster has no certificates.</param>
+    public static AkkaConfigurationBuilder WithNodeRecords(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
+        builder.WithFeature(NodeRecordActor.CreateFeature(() => trust?.Current.Cluster));
 
     public static AkkaConfigurationBuilder WithAlerts(
         this AkkaConfigurationBuilder builder,

@@ -77,6 +77,22 @@ public sealed class FindingsApiSpec : ApiSpec
             0,
             "nodes +warning +downed after a failure and still missing: c. Run"
         ),
+        ["downed and retired"] = (
+            WithDownedNode(ListChange.CrashedReason, hoursAgo: 1) + (client => client.NodeRecords = []),
+            0,
+            "nodes +ok "
+        ),
+        ["absent"] = (
+            client => client.NodeRecords = [FakeClient.CreateAbsentNode("c")],
+            0,
+            "(?s)2 of 3 nodes are up.*nodes +warning +c is absent since .*: it has crashed"
+        ),
+        ["disposable"] = (
+            client =>
+                client.NodeRecords = [FakeClient.CreateAbsentNode("c") with { ForgetAfter = TimeSpan.FromDays(1) }],
+            0,
+            "nodes +ok +2 of 3"
+        ),
         ["downed long ago"] = (WithDownedNode(ListChange.LostContactReason, hoursAgo: 25), 0, "nodes +ok "),
         ["downed by an operator"] = (WithDownedNode("ada downed it", hoursAgo: 1), 0, "nodes +ok "),
         ["history"] = (

@@ -1,5 +1,6 @@
 using Dcron.Core.Executions;
 using Dcron.Core.Health;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -131,4 +132,31 @@ public sealed class NodesApiSpec : ApiSpec
     [InlineData("", """{"until": "tomorrow"}""", "until", "invalid-document")]
     public async Task Rejects_an_invalid_drain_request(string query, string body, string field, string kind) =>
         (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain" + query, body)).AssertField(field, kind);
+
+    [Fact]
+    public async Task An_absent_node_is_shown_until_it_is_retired_but_listed_only_on_request()
+    {
+        Client.NodeRecords = [FakeClient.CreateAbsentNode("gone")];
+
+        Assert.DoesNotContain("gone", (await Host.GetAsync("/api/nodes")).Text);
+        foreach (var path in new[] { "nodes?status=absent", "nodes/gone", "cluster" })
+            Assert.Matches(
+                "gone.*absent.*2026-11-24T06:00:00Z.*it has crashed",
+                (await Host.GetAsync($"/api/{path}")).Text
+            );
+
+        Assert.Equal(200, (await Host.SendAsync(HttpMethod.Post, "/api/nodes/gone/retire")).Status);
+        Assert.DoesNotContain("gone", (await Host.GetAsync("/api/cluster")).Text);
+        Assert.Contains("gone", (await Host.GetAsync("/api/nodes?status=retired")).Text);
+    }
+
+    [Fact]
+    public async Task Retiring_needs_an_absent_node_and_a_scheduler_with_node_records()
+    {
+        (await Host.SendAsync(HttpMethod.Post, "/api/nodes/z/retire")).AssertProblem(409, "cluster-refused");
+        Client.NodeRecords = [FakeClient.CreateAbsentNode("a") with { State = NodeState.Connected }];
+
+        (await Host.SendAsync(HttpMethod.Post, "/api/nodes/z/retire")).AssertProblem(404, "node-not-found");
+        Assert.Contains("dcron cluster leave a", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/retire")).Text);
+    }
 }

@@ -75,6 +75,9 @@ internal sealed class AlertActor(
         {
             for (var index = 0; index < factsReader.PartitionCount; index++)
                 factsReader.PublishAllFiringAlerts(index, state.StatesBySubject);
+            term.Scheduler.Tell(
+                new ImportNodes([.. ClusterAlerts.ListNodes(state.StatesBySubject.Values, Clock.Now())])
+            );
             Timer.WakeAt(Clock.Now());
         });
 

@@ -498,6 +498,7 @@ public sealed class DcronClient(
             Terms = [.. shown.Terms.Select(t => new TermView(t.Term, t.Node, t.At))],
             Journals = shown.Journals,
             List = shown.Members,
+            OfflineNodes = shown.OfflineNodes,
         };
     }
 
@@ -552,9 +553,23 @@ public sealed class DcronClient(
         }
     }
 
-    public async Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
-        await TryAskNodeAsync<Departing>(peers.FindNodeDirectory(node), new LeaveCluster(rejoin, why), cancel)
+    public async Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel)
+    {
+        // The retirement comes first, because the node may be this one or the active scheduler. Leaving also works
+        // without a scheduler that keeps node records, and the node is then absent.
+        if (
+            !rejoin
+            && (await ListNodesAsync(cancel)).Any(one => one.Name == node && one.Status == NodeStatus.Up)
+            && await TryAskNodeAsync<SchedulerShown>(scheduler, new ShowScheduler(), cancel)
+                is { OfflineNodes: not null }
+        )
+            await TryAskNodeAsync<RetireAnswer>(scheduler, new RetireNode(node, why, IsLeaving: true), cancel);
+        return await TryAskNodeAsync<Departing>(peers.FindNodeDirectory(node), new LeaveCluster(rejoin, why), cancel)
             is not null;
+    }
+
+    public Task<RetireAnswer> RetireNodeAsync(string node, string why, CancellationToken cancel) =>
+        requests.AskSchedulerAsync<RetireAnswer>(new RetireNode(node, why), cancel);
 
     public async Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {

@@ -134,6 +134,9 @@ public interface IDcronClient
     /// </summary>
     Task<bool> RequestNodeLeaveAsync(string node, bool rejoin, string why, CancellationToken cancel);
 
+    /// <summary>Retires the node if it is absent. A scheduler without node records does not respond.</summary>
+    Task<RetireAnswer> RetireNodeAsync(string node, string why, CancellationToken cancel);
+
     /// <summary>Downs the given nodes. Their running attempts are lost, and their planned attempts move to other
     /// nodes.</summary>
     Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel);

@@ -39,6 +39,8 @@ internal abstract class ClusterStateActor(
     /// <summary>Called after recovery, once the actors of earlier terms are fenced off from the journal.</summary>
     protected abstract void OnTermEntered();
 
+    protected virtual void OnFactsChanged(SchedulerFacts before) { }
+
     /// <summary>Returns false if the message is not handled.</summary>
     protected abstract bool TryHandleMessage(object message);
 
@@ -68,7 +70,9 @@ internal abstract class ClusterStateActor(
                 OnTermEntered();
                 break;
             case SchedulerFacts m:
+                var before = Facts;
                 facts = m;
+                OnFactsChanged(before);
                 break;
             case var _ when schedulerFactsSource is not null && facts is null:
                 Stash.Stash();

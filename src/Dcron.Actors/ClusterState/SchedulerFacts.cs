@@ -10,4 +10,11 @@ internal sealed record SubscribeToFacts;
 /// <param name="Members">The membership table, or null if the cluster has none.</param>
 /// <param name="InitialPause">The pause that a store rollback asks for, until every partition has recorded it.</param>
 internal sealed record SchedulerFacts(MemberList? Members, ExecutorRegistry Executors, SetPause? InitialPause)
-    : IDeadLetterSuppression;
+    : IDeadLetterSuppression
+{
+    /// <summary>The linked executors that the registry's latest change removed. Null until the registry is read.</summary>
+    public ImmutableArray<Absence>? DepartedExecutors { get; init; }
+
+    /// <summary>Null until the node records are read.</summary>
+    public ImmutableDictionary<string, NodeRecord>? Nodes { get; init; }
+}

@@ -12,6 +12,7 @@ namespace Dcron.Actors.Links;
 internal sealed class ExecutorRegistryActor : ClusterStateActor
 {
     private const int EventsPerSnapshot = 50;
+    private const int NodesPerSnapshotInterval = 1000;
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly Dictionary<Incarnation, IActorRef> gateways = [];
@@ -155,7 +156,9 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
 
     private void SaveSnapshotIfDue()
     {
-        if (LastSequenceNr % EventsPerSnapshot == 0 && registration.Registry.Version > 0)
+        // The interval grows with the snapshot, so that a change costs the same in a cluster of any size.
+        var interval = EventsPerSnapshot * (1 + registration.Registry.Nodes.Count / NodesPerSnapshotInterval);
+        if (LastSequenceNr % interval == 0 && registration.Registry.Version > 0)
             SaveStateSnapshot(registration.Registry.ToSnapshotChange());
     }
 }

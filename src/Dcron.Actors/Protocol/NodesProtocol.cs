@@ -29,3 +29,21 @@ public sealed record Departing;
 /// to a node that can write it. Answered by <see cref="Departing"/>. Also sent to the scheduler, without a reply, so
 /// that it stops awaiting their attempts.</summary>
 internal sealed record DownNodes(IReadOnlyCollection<string> Nodes, string Why);
+
+/// <summary>Client to scheduler; answered by <see cref="RetireAnswer"/>.</summary>
+/// <param name="IsLeaving">The node is about to shut down, and retires then. Otherwise it must be absent.</param>
+public sealed record RetireNode(string Node, string Why, bool IsLeaving = false);
+
+/// <param name="Record">The node's record after the request. Null if the node is unknown.</param>
+public sealed record RetireAnswer(NodeRecord? Record);
+
+/// <summary>Node record actor to its scheduler, and on to the partitions: these records are durable.</summary>
+internal sealed record NodeRecordsChanged(
+    ImmutableDictionary<string, NodeRecord> All,
+    ImmutableArray<NodeRecord> Changed
+) : INoSerializationVerificationNeeded;
+
+/// <summary>Alert actor to the node record actor. Releases up to 0.4.0 listed the expected nodes in the alert state,
+/// and those that are offline during the upgrade need a record too.</summary>
+internal sealed record ImportNodes(ImmutableArray<(string Name, DateTimeOffset Since)> Nodes)
+    : INoSerializationVerificationNeeded;

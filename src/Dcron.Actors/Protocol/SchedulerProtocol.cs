@@ -175,6 +175,9 @@ public sealed record SchedulerShown(
 
     public ImmutableArray<SchedulerProblem> Problems { get; init; } = [];
 
+    /// <inheritdoc cref="ClusterView.OfflineNodes"/>
+    public ImmutableArray<NodeRecord>? OfflineNodes { get; init; }
+
     /// <inheritdoc cref="ClusterView.AwaitsAlertEvaluation"/>
     public bool AwaitsAlertEvaluation { get; init; }
 

@@ -25,6 +25,10 @@ internal sealed class ExecutorLinks(
 
     public ExecutorRegistry Registry => registry ?? ExecutorRegistry.Empty;
 
+    /// <inheritdoc cref="ClusterState.SchedulerFacts.DepartedExecutors"/>
+    public ImmutableArray<Absence>? DepartedExecutors { get; private set; } =
+        settings.AcceptsLinkedExecutors ? null : [];
+
     /// <summary>Null if the cluster has none.</summary>
     public MemberList? MembershipTable { get; set; }
 
@@ -154,6 +158,7 @@ internal sealed class ExecutorLinks(
         if (registry is null)
             partitions.TellAll(BuildNodesAwaited(persisted.Registry));
         registry = persisted.Registry;
+        DepartedExecutors = persisted.DepartedExecutors;
     }
 
     public void HandleLinkRouted(LinkRouted routed)

@@ -36,6 +36,7 @@ internal sealed class SchedulerActor : JournaledActor
     private readonly HashSet<int> runningPartitionIndexes = [];
     private readonly StoreMemory storeMemory = StoreMemory.For(Context.System);
     private WitnessWait? witnessWait;
+    private ImmutableDictionary<string, NodeRecord>? nodeRecords;
     private TimeSpan? termWriteDuration;
 
     public SchedulerActor(
@@ -70,7 +71,11 @@ internal sealed class SchedulerActor : JournaledActor
     private DateTimeOffset TermStartedAt => state.RecentTerms[^1].At;
 
     private SchedulerFacts FactsForFeatures =>
-        new(executors.MembershipTable, executors.Registry, rollbackRecovery.InitialPause);
+        new(executors.MembershipTable, executors.Registry, rollbackRecovery.InitialPause)
+        {
+            DepartedExecutors = executors.DepartedExecutors,
+            Nodes = nodeRecords,
+        };
 
     protected override void PostStop()
     {
@@ -226,6 +231,7 @@ internal sealed class SchedulerActor : JournaledActor
             Incident = state.Store?.Incident,
             ClockLeads = ClockLeads.For(Context.System),
             StartCount = new(),
+            AwaitsNodeRecords = featureRouter.AnyFeatureAccepts(new ImportNodes([])),
             ShouldReportFailures = () => featureRouter.AnyFeatureAccepts(new JobsToEvaluate([])),
         };
         var current = settings with { ConcurrencyLimits = slotAllocator.Limits };
@@ -422,6 +428,11 @@ internal sealed class SchedulerActor : JournaledActor
                 featureRouter.Publish(FactsForFeatures);
                 SetTimer();
                 break;
+            case NodeRecordsChanged m:
+                nodeRecords = m.All;
+                partitions.TellAll(m);
+                featureRouter.Publish(FactsForFeatures);
+                break;
             case LinkRouted m:
                 executors.HandleLinkRouted(m);
                 break;
@@ -544,6 +555,8 @@ internal sealed class SchedulerActor : JournaledActor
         runningPartitionIndexes.Add(up.Index);
         partition.Tell(new LimitsChanged(slotAllocator.Limits));
         partition.Tell(state.Drains);
+        if (nodeRecords is not null)
+            partition.Tell(new NodeRecordsChanged(nodeRecords, [.. nodeRecords.Values]));
         if (dependencies.HandlePartitionUp(up, partitions.Count))
             SaveStateSnapshot();
         dependencies.PublishChanges(partitions);
@@ -575,6 +588,7 @@ internal sealed class SchedulerActor : JournaledActor
             clusterStartDetector.RecordEarlierTerm(ready.PreviousTerm);
         executors.RecordExecutorReady(ready.Node.Incarnation);
         witnessWait?.RecordReport(ready);
+        featureRouter.TryForward(ready);
         EndWitnessWaitIfDue();
         clusterStartDetector.RecordNodeUp();
         CheckClusterStart();
@@ -630,7 +644,8 @@ internal sealed class SchedulerActor : JournaledActor
             Stalls = [],
             Journals = [journal, .. journalsByPartition.Values],
         };
-        return featureRouter.AddFeatureStatuses(status);
+        status = featureRouter.AddFeatureStatuses(status);
+        return status.OfflineNodes is { } offline ? status with { OfflineNodes = state.Drains.AddTo(offline) } : status;
     }
 
     private sealed record JobListCompleted(object Answer, IActorRef Asker);

@@ -5,6 +5,9 @@ public sealed record DcronSettings
 {
     public required string NodeName { get; init; }
     public required TimeSpan DrainTimeout { get; init; }
+
+    /// <summary>Zero for <c>off</c>.</summary>
+    public TimeSpan ForgetAfter { get; init; }
     public required int PartitionCount { get; init; }
     public required TimeSpan ArmAhead { get; init; }
     public required TimeSpan NoEligibleNodeGrace { get; init; }
@@ -94,6 +97,10 @@ public sealed record DcronSettings
         {
             NodeName = config.GetString("dcron.node.name"),
             DrainTimeout = config.GetTimeSpan("dcron.node.drain-timeout"),
+            ForgetAfter =
+                config.GetString(NodeRoles.ForgetAfterKey) == "off"
+                    ? TimeSpan.Zero
+                    : config.GetTimeSpan(NodeRoles.ForgetAfterKey),
             PartitionCount = config.GetInt("dcron.scheduler.partitions"),
             ArmAhead = config.GetTimeSpan("dcron.scheduler.arm-ahead"),
             NoEligibleNodeGrace = config.GetTimeSpan("dcron.scheduler.no-node-grace"),

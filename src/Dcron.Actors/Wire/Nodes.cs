@@ -179,4 +179,29 @@ internal static partial class WireMapper
     public static partial Stall ToCore(this Proto.Stall proto);
 
     public static partial SchedulerProblem ToCore(this Proto.SchedulerProblem proto);
+
+    public static partial Proto.NodeRecord ToProto(this NodeRecord model);
+
+    public static partial NodeRecord ToCore(this Proto.NodeRecord proto);
+
+    public static partial Proto.NodeRecordEntry ToProto(this NodeRecordEntry model);
+
+    public static partial NodeRecordEntry ToCore(this Proto.NodeRecordEntry proto);
+
+    public static partial Proto.RetireNode ToProto(this RetireNode model);
+
+    public static partial RetireNode ToCore(this Proto.RetireNode proto);
+
+    public static partial Proto.RetireAnswer ToProto(this RetireAnswer model);
+
+    public static partial RetireAnswer ToCore(this Proto.RetireAnswer proto);
+
+    private static Proto.NodeRecords ToProto(ImmutableArray<NodeRecord> records) =>
+        new() { Items = { records.ToProtoItems(ToProto) } };
+
+    private static ImmutableArray<NodeRecord> ToCore(Proto.NodeRecords records) => records.Items.ToCoreItems(ToCore);
+
+    private static int Convert(NodeState word) => (int)RequireDefined(word);
+
+    private static NodeState ToNodeState(int number) => RequireDefined((NodeState)number);
 }

@@ -13,6 +13,7 @@ internal static partial class WireMapper
 
     [MapperIgnoreTarget(nameof(ClusterView.Stalls)), MapperIgnoreTarget(nameof(ClusterView.Problems))]
     [MapperIgnoreTarget(nameof(ClusterView.AwaitsAlertEvaluation))]
+    [MapperIgnoreTarget(nameof(ClusterView.OfflineNodes))]
     public static partial ClusterView ToCore(this Proto.ClusterView proto);
 
     public static Proto.JobView ToProto(this JobView view)
@@ -194,6 +195,7 @@ internal static partial class WireMapper
         };
 
     [UserMapping(Default = false)]
+    [MapperIgnoreTarget(nameof(NodeView.Offline))]
     private static partial NodeView MapFieldsByName(Proto.NodeView proto);
 
     private static Proto.OpenAttemptView ToProto(AttemptView view, JobId job)

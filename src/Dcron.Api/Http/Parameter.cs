@@ -32,6 +32,7 @@ public sealed record Parameter(string Name, string Location, string Description,
         ["executions"] = InPath("id", "The execution `id`, as shown in execution lists.", "backup.20261124T070000Z"),
         ["nodes"] = InPath("name", "The node's name.", "a"),
         ["tokens"] = InPath("id", "The `id` of a token, or the name of an API token.", "dashboard"),
+        ["invitations"] = InPath("id", "The invitation `id`, as shown in the list of invitations.", "k3Xb7Qm2Tz9w"),
         ["silences"] = InPath("id", "The silence `id`, as shown in the list of silences.", "3f9a1c7e52d0"),
         ["pauses"] = InPath("id", "The pause `id`, as shown in the list of pauses.", "all"),
     };

@@ -18,7 +18,7 @@ internal static class MembershipApi
             .Describe(
                 "leaveCluster",
                 """
-                Shuts a node down gracefully and removes it from the cluster, like SIGTERM. Returns once the shutdown has started. The process exits
+                Shuts a node down gracefully and retires it. Returns once the shutdown has started. The process exits
                 with code 0, and its service manager decides whether to restart it. Rejected for the last scheduler node that is up, and for an
                 unreachable node.
                 """

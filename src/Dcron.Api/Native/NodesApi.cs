@@ -22,7 +22,8 @@ internal static class NodesApi
         Parameter.Choice("role", "Filter by role.", NodeRoles.All),
         Parameter.Choice(
             "status",
-            "Filter by status. `warned`: the node has a `warning`. `busy`: it has running attempts.",
+            "Filter by status. `warned`: the node has a `warning`. `busy`: it has running attempts. "
+                + "`absent` and recently `retired` nodes are listed only with that filter, which needs an active scheduler.",
             NodeQuery.Statuses
         ),
     ];
@@ -64,6 +65,16 @@ internal static class NodesApi
             .WithOptionalBody("OperationReason")
             .Returns(200, "NodeDrained")
             .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
+        api.MapPost("/nodes/{name}/retire", RetireAsync)
+            .Needs(Right.Administer)
+            .Describe(
+                "retireNode",
+                "Retires an absent node. Its alerts end, its crontab lines move to the trash, and neither jobs nor a CA rotation wait for it. "
+                    + "Its certificate stays valid. Rejected for a node that is still in the cluster."
+            )
+            .WithOptionalBody("OperationReason")
+            .Returns(200, "NodesNamed")
+            .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
         api.MapPost("/nodes/{name}/undrain", DrainsApi.UndrainAsync)
             .Needs(Right.Administer)
             .Describe(
@@ -74,24 +85,24 @@ internal static class NodesApi
             .ReturnsProblems(ProblemKind.NodeNotFound);
     }
 
-    private static async Task<IResult> ListAsync(HttpContext http, IDcronClient client)
+    private static async Task<IResult> ListAsync(HttpContext http, NodeService nodes)
     {
         var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status");
         var wanted = ReadNodeQuery(query, http.Request);
         if (query.ValidationError is { } refusal)
             return refusal;
-        var found = wanted.Filter(await client.ListNodesAsync(http.RequestAborted));
+        var found = await nodes.ListAsync(wanted, http.RequestAborted);
         return JsonReply.CreateList(found.Select(node => node.ToResponse()));
     }
 
-    private static async Task<IResult> GroupByTagAsync(HttpContext http, IDcronClient client)
+    private static async Task<IResult> GroupByTagAsync(HttpContext http, NodeService nodes)
     {
         var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status", "by");
         var wanted = ReadNodeQuery(query, http.Request);
         var by = query.GetRequiredText("by", "dc");
         if (query.ValidationError is { } refusal)
             return refusal;
-        var found = wanted.Filter(await client.ListNodesAsync(http.RequestAborted));
+        var found = await nodes.ListAsync(wanted, http.RequestAborted);
         return JsonReply.CreateList(NodeGroup.GroupByTag(by, found).Select(group => group.ToResponse()));
     }
 
@@ -103,17 +114,21 @@ internal static class NodesApi
             query.GetChoice("status", NodeQuery.Statuses)
         );
 
-    private static async Task<IResult> ShowAsync(
-        HttpContext http,
-        string name,
-        IDcronClient client,
-        IJobProjection jobs
-    )
+    private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, NodeService nodes)
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
-        var node = (await client.ListNodesAsync(http.RequestAborted)).GetNodeByName(name, jobs);
-        var attempts = await client.GetNodeAttemptsAsync(name, http.RequestAborted);
+        var node = await nodes.GetAsync(name, http.RequestAborted);
+        var attempts = node.Offline is null ? await client.GetNodeAttemptsAsync(name, http.RequestAborted) : null;
         return JsonReply.Create(node.ToResponse(attempts));
+    }
+
+    private static async Task<IResult> RetireAsync(HttpContext http, string name, NodeService nodes)
+    {
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
+            return refusal;
+        var (note, _) = await NoteBody.ReadAsync(http.Request, ["reason", "by"]);
+        await nodes.RetireAsync(name, note, http.RequestAborted);
+        return JsonReply.Create(new NodesNamedResponse([name]));
     }
 }

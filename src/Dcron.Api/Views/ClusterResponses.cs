@@ -25,6 +25,8 @@ internal static class ClusterResponses
             MaxRequests = node.MaxRequests > 0 ? node.MaxRequests : null,
             RunningRequests = node.MaxRequests > 0 ? node.RunningRequests : null,
             Linked = node.IsLinked,
+            Since = node.Offline?.Since,
+            Reason = node.Offline?.Reason,
             InheritsAllVariables = node.InheritsAllVariables,
             CouldAdopt = node.CouldAdopt,
             Problems = node.Problems.IsEmpty ? null : node.Problems,
@@ -108,6 +110,9 @@ internal static class ClusterResponses
         )
         {
             Awaited = awaited.Count == 0 ? null : [.. awaitedNodes],
+            Absent = cluster.GetAbsentNodes() is [_, ..] absent
+                ? absent.ConvertAll(node => node.ToView().ToResponse())
+                : null,
         };
     }
 

@@ -199,6 +199,13 @@ public sealed class GuardedClient(
         return ApplyOrSimulateAsync(Right.Administer, change, leave, simulate: null, cancel);
     }
 
+    public Task<RetireAnswer> RetireNodeAsync(string node, string why, CancellationToken cancel)
+    {
+        var change = new Change("node.retire", $"node/{node}", why);
+        var retire = () => unguardedClient.RetireNodeAsync(node, why, cancel);
+        return ApplyOrSimulateAsync(Right.Administer, change, retire, simulate: null, cancel);
+    }
+
     public Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {
         var change = new Change("node.down", $"node/{string.Join(',', nodes)}", why);

@@ -18,6 +18,17 @@ public static class Lookups
         throw new RefusalException(ProblemKind.NodeNotFound, detail);
     }
 
+    /// <summary>Checks that the active scheduler supports a command, because an earlier release would not reply.</summary>
+    /// <exception cref="RefusalException">It does not.</exception>
+    public static async Task RequireNodeRecordsAsync(this IDcronClient client, CancellationToken cancel)
+    {
+        if (await client.GetClusterStatusAsync(cancel) is { OfflineNodes: null } cluster)
+            throw new RefusalException(
+                ProblemKind.ClusterRefused,
+                $"The active scheduler on {cluster.SchedulerNode} is still starting, or runs a release before 0.5.0. Try again, or upgrade it."
+            );
+    }
+
     public static async Task<CalendarCatalogue> ReadCalendarsAsync(this IDcronClient client, CancellationToken cancel)
     {
         var calendars = await client.ListCalendarsAsync(cancel);

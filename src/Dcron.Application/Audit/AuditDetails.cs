@@ -25,6 +25,8 @@ internal static class AuditDetails
             JobCommand.Backfill backfill =>
                 $"{backfill.DueTimes.Length} due times from {Instants.Format(backfill.From)} to {Instants.Format(backfill.To)}",
             DrainNode drain => drain.Reason,
+            TrustCommand.Invite { MaxUses: > 0 } invite =>
+                $"up to {invite.MaxUses} executors within {DurationText.Format(invite.Lasts)}",
             _ => "",
         };
 
@@ -53,6 +55,10 @@ internal static class AuditDetails
             StoreAccepted { Incident: "" } => WithChangeOutcome(entry, JobChange.None),
             StoreAccepted accepted => Done(entry, accepted.Incident),
             DrainAnswer drain => WithChangeOutcome(entry, drain.Change),
+            RetireAnswer retired when retired.Record?.State != NodeState.Retired => Failed(
+                entry,
+                "no absent node has this name"
+            ),
             TrustAnswer { Refusal: { } why } => Failed(entry, why),
             TokenAnswer { Refusal: { } why, Fault: TokenFault.Denied } => entry.WithOutcome(AuditOutcome.Denied, why),
             TokenAnswer { Refusal: { } why } => Failed(entry, why),

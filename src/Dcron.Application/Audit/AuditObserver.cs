@@ -48,7 +48,14 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Ser
     // These actions proceed without the audit log: they repair a cluster without a scheduler, lock out an intruder, or
     // save the data of a full store.
     private static bool IsEmergencyAction(string action) =>
-        action is "node.join" or "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
+        action
+            is "node.join"
+                or "node.down"
+                or "node.leave"
+                or "node.revoke"
+                or "invitation.revoke"
+                or "token.revoke"
+                or "backup.create";
 
     private async Task<AuditEntry> AddDocumentsAsync(AuditEntry entry, Change change, CancellationToken cancel)
     {

@@ -23,10 +23,10 @@ internal static class ClusterChecks
         return new(code, why, remedy) { CheckName = check };
     }
 
-    public static Finding CheckMembership(ImmutableArray<NodeView> nodes)
+    public static Finding CheckMembership(ImmutableArray<NodeView> nodes, int absent = 0)
     {
         var up = nodes.Count(node => node.Status == NodeStatus.Up);
-        var detail = $"{up} of {nodes.Length} nodes are up";
+        var detail = $"{up} of {nodes.Length + absent} nodes are up";
         return up == 0 ? CreateNoResponseFinding("cluster", detail) with { Code = FindingCode.NotJoined }
             : nodes.Any(NodeChecks.IsUnreachableOrDown) ? new Finding(FindingCode.NodesAway, detail)
             : Finding.Ok("cluster", detail);

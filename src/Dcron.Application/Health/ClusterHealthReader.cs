@@ -33,8 +33,14 @@ public sealed class ClusterHealthReader(
         if (store?.LatestStatus is { } status)
             found.Add(ClusterChecks.CheckStoreHealth(status));
         var shown = cluster.IsCompletedSuccessfully ? await cluster : null;
+        // The check ran without the scheduler, which alone knows the absent nodes.
+        if (nodes.IsCompletedSuccessfully && shown?.GetAbsentNodes() is { Count: > 0 } absent)
+            found[found.FindIndex(one => one.CheckName == "cluster")] = ClusterChecks.CheckMembership(
+                await nodes,
+                absent.Count
+            );
         if (!isProbe)
-            run.Add("nodes", async () => NodeChecks.CheckNodes(await nodes, shown?.List, clock.GetUtcNow()));
+            run.Add("nodes", async () => NodeChecks.CheckNodes(await nodes, shown, clock.GetUtcNow()));
         found.AddRange(await run.CollectAsync());
         if (shown is not null && !isProbe)
             found.AddRange([.. ClusterChecks.CheckSchedulerProblems(shown), .. ClusterChecks.CheckPauses(shown)]);

@@ -68,7 +68,11 @@ public sealed class HealthReader(
                 throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Format(since)}");
             var all = allJobs.CurrentWithoutRefresh;
             bool Exists(JobId job) => isPartial || all.Find(job) is not null;
-            var jobs = JobChecks.CheckJobs(model.Jobs, new(cluster.Members, Exists, clock.GetUtcNow()), Exists);
+            var jobs = JobChecks.CheckJobs(
+                model.Jobs,
+                new(cluster.Members, Exists, clock.GetUtcNow(), cluster.OfflineNodes),
+                Exists
+            );
             var awaited = ClusterChecks.CheckNodesAwaitingRestart(model.AwaitedNodes, cluster.Members);
             return JobChecks
                 .WithOkFindings([.. found, .. awaited, .. jobs], isPartial ? 0 : int.MaxValue)

@@ -6,8 +6,11 @@ namespace Dcron.Application.Health;
 /// <summary>Pure functions that compute findings about nodes.</summary>
 internal static class NodeChecks
 {
-    // The warning expires, because a node that was replaced under another name never returns.
+    // An older failure is reported like any other absence.
     private const int DownedWarningHours = 24;
+
+    // A restart does not degrade the cluster.
+    private static readonly TimeSpan RestartPeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>Checks the crontabs of the responding node.</summary>
     /// <param name="hidesCause">Set for label-restricted callers, because crontab problems name every team's
@@ -38,13 +41,19 @@ internal static class NodeChecks
 
     public static bool IsUnreachableOrDown(NodeView node) => node.Status is NodeStatus.Unreachable or NodeStatus.Down;
 
-    /// <param name="list">The membership table. Null if the cluster has none, or no scheduler responds.</param>
-    public static IEnumerable<Finding> CheckNodes(ImmutableArray<NodeView> all, MemberList? list, DateTimeOffset now)
+    /// <param name="cluster">Null if no scheduler responds.</param>
+    public static IEnumerable<Finding> CheckNodes(
+        ImmutableArray<NodeView> all,
+        ClusterView? cluster,
+        DateTimeOffset now
+    )
     {
         List<NodeView> nodes = [.. all];
+        var absent = cluster?.GetAbsentNodes() ?? [];
         var members = CheckReachabilityAndExecutors(nodes)
-            ?? CheckDownedNodes(nodes, list, now)
-            ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count} reachable");
+            ?? CheckDownedNodes(nodes, cluster, now)
+            ?? CheckAbsentNodes(absent, now)
+            ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count + absent.Count} reachable");
         return
         [
             members,
@@ -63,11 +72,25 @@ internal static class NodeChecks
         return nodes.Exists(IsExecutor) ? null : ClusterFindings.NoExecutor;
     }
 
-    // A failed node disappears from the members once it is downed, so only the membership table shows that it is
-    // missing.
-    private static Finding? CheckDownedNodes(List<NodeView> nodes, MemberList? list, DateTimeOffset now)
+    private static Finding? CheckAbsentNodes(List<NodeRecord> absent, DateTimeOffset now)
     {
-        var changes = (list?.Changes ?? []).SelectMany(
+        var missing = absent.FindAll(node => node.IsMissing && now - node.Since >= RestartPeriod);
+        if (missing.Count == 0)
+            return null;
+        var names = missing.ConvertAll(node => node.Name);
+        var cause = missing is [var one]
+            ? $"{one.Name} is absent since {Instants.Format(one.Since)}: {one.Reason}"
+            : $"{NameList.Summarize(names)} are absent";
+        const string remedy = "Start dcrond there, or run 'dcron node retire' for a node that is gone for good.";
+        return new Finding(FindingCode.NodeAbsent, cause, remedy) { Since = missing.Min(node => node.Since) }.ForNodes(
+            names
+        );
+    }
+
+    // A member's failure is reported at once, even under a scheduler without node records.
+    private static Finding? CheckDownedNodes(List<NodeView> nodes, ClusterView? cluster, DateTimeOffset now)
+    {
+        var changes = (cluster?.List?.Changes ?? []).SelectMany(
             change => change.Nodes,
             (change, node) => (node.Name, Change: change)
         );
@@ -79,6 +102,7 @@ internal static class NodeChecks
                 last is { Kind: ListChangeKind.TakenOut, Why: ListChange.CrashedReason or ListChange.LostContactReason }
             where
                 now - last.At < TimeSpan.FromHours(DownedWarningHours) && !nodes.Exists(node => node.Name == ofNode.Key)
+            where cluster?.OfflineNodes?.Any(node => node.Name == ofNode.Key && node.IsMissing) != false
             select ofNode.Key,
         ];
         if (missing.Count == 0)
@@ -86,7 +110,7 @@ internal static class NodeChecks
         var cause = $"downed after a failure and still missing: {NameList.Summarize(missing)}";
         var remedy =
             "Run 'dcron cluster status' for the cause, then restart dcrond there. "
-            + $"Otherwise, this warning expires after {DownedWarningHours} hours.";
+            + "If it is gone for good, run 'dcron node retire'.";
         return new Finding(FindingCode.NodeDowned, cause, remedy).ForNodes(missing);
     }
 

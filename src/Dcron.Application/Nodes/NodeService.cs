@@ -6,8 +6,8 @@ using Dcron.Application.Errors;
 namespace Dcron.Application.Nodes;
 
 /// <summary>
-/// Joins, removes, downs and drains nodes, and hands over the scheduler. Operations that would harm the cluster must be
-/// forced.
+/// Lists, joins, retires, downs and drains nodes, and hands over the scheduler. Operations that would harm the cluster
+/// must be forced.
 /// </summary>
 /// <param name="system">Null if this process has no actor system.</param>
 public sealed class NodeService(
@@ -61,6 +61,47 @@ public sealed class NodeService(
             $"Node '{name}' is not responding, so it cannot leave gracefully. "
                 + $"If it is dead, mark it as down with dcron cluster down {name} or POST /api/cluster/down."
         );
+    }
+
+    /// <summary>Offline nodes are listed only if the query asks for them.</summary>
+    public async Task<List<NodeView>> ListAsync(NodeQuery query, CancellationToken cancel) =>
+        query.Filter(
+            query.SelectsOfflineNodes
+                ? (await client.GetClusterStatusAsync(cancel)).GetOfflineNodes().Select(node => node.ToView())
+                : await client.ListNodesAsync(cancel)
+        );
+
+    /// <summary>Finds a connected or absent node.</summary>
+    public async Task<NodeView> GetAsync(string name, CancellationToken cancel)
+    {
+        var nodes = await client.ListNodesAsync(cancel);
+        try
+        {
+            if (nodes.All(node => node.Name != name))
+                nodes = nodes.AddRange(
+                    (await client.GetClusterStatusAsync(cancel)).GetAbsentNodes().Select(node => node.ToView())
+                );
+        }
+        catch (SchedulerUnavailableException)
+        {
+            // Reading a node works without a scheduler, although only the connected nodes are known then.
+        }
+        return nodes.GetNodeByName(name, jobs);
+    }
+
+    public async Task RetireAsync(string name, OperatorNote note, CancellationToken cancel)
+    {
+        var why = ValidateAndFormatNote(note);
+        await client.RequireNodeRecordsAsync(cancel);
+        if ((await client.RetireNodeAsync(name, why, cancel)).Record is not { } record)
+            throw new RefusalException(
+                ProblemKind.NodeNotFound,
+                $"Node '{Excerpt.TruncateForErrorMessage(name)}' is not known. Run 'dcron node list --status absent' to list the absent nodes."
+            );
+        if (record.State != NodeState.Retired)
+            throw Refusal(
+                $"Node '{name}' is still in the cluster. Run 'dcron cluster leave {name}' to shut it down and retire it."
+            );
     }
 
     /// <param name="name">If null, all unreachable nodes are downed.</param>

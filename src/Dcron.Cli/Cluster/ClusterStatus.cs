@@ -1,5 +1,6 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Events;
+using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
 using Dcron.Core.Health;
 
@@ -59,7 +60,9 @@ internal static class ClusterStatus
             piped: "before",
             string.Join(", ", previous.Select(one => $"{one.Node} (term {one.Term})"))
         );
-        facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count} up");
+        var absent = cluster.Absent ?? [];
+        facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count + absent.Count} up");
+        facts.Add("absent", string.Join('\n', NodeCommands.DescribeOffline(absent)));
         facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(SummarizeStall)));
         facts.Add("not up", piped: "away", string.Join('\n', away.Select(node => $"{node.Name} is {node.Status}")));
         facts.Add("downed", piped: "taken out", string.Join('\n', DescribeDownedNodes(cluster)));

@@ -22,7 +22,7 @@ internal static class MembershipCommands
         CreateNodeVerb(
             options,
             "leave",
-            "Shuts down a node gracefully so that it leaves the cluster, as SIGTERM does. Its service manager may restart it.",
+            "Shuts down a node gracefully and retires it. It rejoins if its service manager restarts it.",
             "dcron cluster leave worker-3 --reason 'decommissioned'",
             "Shut down {0} and remove it from the cluster?",
             "is leaving",

@@ -8,12 +8,15 @@ internal static class NodeCommands
     public static Command Build(GlobalOptions options) =>
         CommandGroup.Create(
             "node",
-            "Lists, inspects, drains, invites and revokes nodes.",
+            "Lists, inspects, drains, invites, retires and revokes nodes.",
             NodeListVerb.Build(options),
             NodeShow.Build(options),
             NodeDrains.BuildDrainVerb(options),
             NodeDrains.BuildUndrainVerb(options),
-            NodeCertificates.BuildInviteVerb(options),
+            NodeRetire.Build(options),
+            NodeInvitations.BuildInviteVerb(options),
+            NodeInvitations.BuildListVerb(options),
+            NodeInvitations.BuildRevokeVerb(options),
             NodeCertificates.BuildListVerb(options),
             NodeCertificates.BuildRevokeVerb(options),
             NodeCertificates.BuildRotateCaVerb(options)
@@ -38,6 +41,16 @@ internal static class NodeCommands
         }
 
         return grid;
+    }
+
+    /// <summary>One line for each of the first absent or retired nodes.</summary>
+    public static IEnumerable<string> DescribeOffline(IReadOnlyList<NodeResponse> nodes)
+    {
+        const int MaxLines = 10;
+        foreach (var node in nodes.Take(MaxLines))
+            yield return $"{node.Name} is {node.Status} since {node.Since?.ToDisplayText()}: {node.Reason}";
+        if (nodes.Count > MaxLines)
+            yield return $"and {nodes.Count - MaxLines} more: dcron node list --status {nodes[0].Status} --output json";
     }
 
     private static string FormatStatus(NodeResponse node) =>

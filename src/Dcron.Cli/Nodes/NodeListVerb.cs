@@ -1,5 +1,6 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Nodes;
@@ -9,6 +10,7 @@ internal static class NodeListVerb
     private const int MaxPrintedWarnings = 10;
 
     private const int MaxNodesWithoutFilterHint = 100;
+    private static readonly TimeSpan AbsentNodesTimeout = TimeSpan.FromSeconds(3);
 
     public static Verb Build(GlobalOptions options)
     {
@@ -57,7 +59,14 @@ internal static class NodeListVerb
         if (by is null)
         {
             var nodes = await session.Api.ListNodesAsync(filter, cancel);
-            session.PrintArray(nodes, nodes.Select(node => node.Value.Name), all => PrintNodes(session.Terminal, all));
+            // Scripts expect only connected nodes.
+            var absent =
+                session.Terminal.OutIsTerminal && filter.Status is null
+                    ? await TryListAbsentAsync(session, filter, cancel)
+                    : [];
+            session.PrintArray(nodes, nodes.Select(node => node.Value.Name), all =>
+                PrintNodes(session.Terminal, [.. all, .. absent])
+            );
             return false;
         }
 
@@ -68,9 +77,33 @@ internal static class NodeListVerb
         return false;
     }
 
+    // The list also works without an active scheduler, and with a release that rejects this filter.
+    private static async Task<IEnumerable<NodeResponse>> TryListAbsentAsync(
+        Session session,
+        NodeFilter filter,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            var found = await session
+                .Api.ListNodesAsync(filter with { Status = "absent" }, cancel)
+                .WaitAsync(AbsentNodesTimeout, TimeProvider.System, cancel);
+            return found.Select(node => node.Value);
+        }
+        catch (Exception e) when (e is Failure or TimeoutException)
+        {
+            if (e is not Failure { HttpStatus: 400 })
+                session.Terminal.PrintNote("Absent nodes are not listed, because no scheduler responded.");
+            return [];
+        }
+    }
+
     private static void PrintNodes(Terminal terminal, List<NodeResponse> nodes)
     {
         NodeCommands.CreateGrid(nodes).Print(terminal);
+        foreach (var line in NodeCommands.DescribeOffline(nodes.FindAll(node => node.Since is not null)))
+            terminal.PrintNote(line);
         var warned = nodes.FindAll(node => node.Warning is { Length: > 0 });
         foreach (var node in warned.Take(MaxPrintedWarnings))
             terminal.PrintNote($"Warning: node {node.Name}: {node.Warning}.");

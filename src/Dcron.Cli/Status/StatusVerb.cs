@@ -1,5 +1,6 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Doctor;
+using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 
@@ -86,9 +87,11 @@ internal static class StatusVerb
             var active = $"term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.ToDisplayText()}";
             facts.Add("scheduler", $"{cluster.Scheduler.Node} ({active})");
             var away = cluster.Awaited ?? [];
-            var removed = away.Select(node => node.Node).Except(cluster.Members.Select(member => member.Name)).Count();
+            List<NodeResponse> nodes = [.. cluster.Members, .. cluster.Absent ?? []];
+            var removed = away.Select(node => node.Node).Except(nodes.Select(node => node.Name)).Count();
             var moreOffline = removed == 0 ? "" : $", {removed} more offline";
-            facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up{moreOffline}");
+            facts.Add("nodes", $"{report.NodesUp} of {nodes.Count} up{moreOffline}");
+            facts.Add("absent", string.Join('\n', NodeCommands.DescribeOffline(cluster.Absent ?? [])));
             var running = cluster.Members.Sum(node => node.Running ?? 0);
             var queued = cluster.Members.Sum(node => node.Queued ?? 0);
             var limited = report.WaitingExecutionCount;
@@ -122,6 +125,8 @@ internal static class StatusVerb
             json.WriteString("scheduler", cluster.Scheduler.Node);
             json.WriteNumber("nodes", cluster.Members.Count);
             json.WriteNumber("nodesUp", report.NodesUp);
+            if (cluster.Absent is { Count: > 0 } absent)
+                json.WriteNumber("nodesAbsent", absent.Count);
         }
 
         if (report.FiringAlertCount is { } firing)

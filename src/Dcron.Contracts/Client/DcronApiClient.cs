@@ -631,15 +631,31 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
     public Task<Response<InvitationResponse>> InviteNodeAsync(
         string? roles,
         string? lifetime,
+        int? uses = null,
         CancellationToken cancel = default
     )
     {
-        var body = RequestBody.FromMembers(("roles", roles), ("for", lifetime));
+        var body = RequestBody.FromMembers(("roles", roles), ("for", lifetime), ("uses", uses));
         return PostAsync<InvitationResponse>("api/invitations", body, cancel);
     }
 
     public Task<Response<CertificatesResponse>> GetCertificatesAsync(CancellationToken cancel = default) =>
         GetAsync<CertificatesResponse>("api/certificates", cancel);
+
+    public Task<IReadOnlyList<Response<OpenInvitationResponse>>> ListInvitationsAsync(
+        CancellationToken cancel = default
+    ) => GetItemsAsync<OpenInvitationResponse>("api/invitations", cancel);
+
+    public Task<Response<OpenInvitationResponse>> RevokeInvitationAsync(
+        string id,
+        CancellationToken cancel = default
+    ) => DeleteAsync<OpenInvitationResponse>(BuildResourcePath("invitations", id), cancel);
+
+    public Task<Response<NodesNamedResponse>> RetireNodeAsync(
+        string name,
+        OperationReason? reason,
+        CancellationToken cancel = default
+    ) => PostAsync<NodesNamedResponse>(BuildResourcePath("nodes", name) + "/retire", CreateReasonBody(reason), cancel);
 
     public Task<Response<RevocationResponse>> RevokeNodeAsync(string name, CancellationToken cancel = default) =>
         PostAsync<RevocationResponse>(BuildResourcePath("nodes", name) + "/revoke", null, cancel);

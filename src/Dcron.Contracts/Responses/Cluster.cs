@@ -32,6 +32,9 @@ public sealed record ClusterResponse(
         Description("Offline nodes whose commands may still be running. Counts only jobs that the caller can view.")
     ]
     public IReadOnlyList<ClusterAwaitedNode>? Awaited { get; init; }
+
+    [OmitEmpty, Description("Nodes that are neither connected nor retired. They are not among `members`.")]
+    public IReadOnlyList<NodeResponse>? Absent { get; init; }
 }
 
 public sealed record ClusterAwaitedNode(

@@ -10,7 +10,8 @@ public record NodeResponse(
     string Address,
     IReadOnlyList<string> Roles,
     IReadOnlyDictionary<string, string> Tags,
-    [AllowedValues("joining", "up", "leaving", "exiting", "down", "removed", "unreachable")] string Status,
+    [AllowedValues("joining", "up", "leaving", "exiting", "down", "removed", "unreachable", "absent", "retired")]
+        string Status,
     [Description("Armed attempts, which the node will start on its own.")] int? Armed,
     int? Running,
     int? Queued,
@@ -67,6 +68,12 @@ public record NodeResponse(
         )
     ]
     public IReadOnlyDictionary<string, string>? Problems { get; init; }
+
+    [OmitEmpty, Description("Since when the node is `absent` or `retired`.")]
+    public DateTimeOffset? Since { get; init; }
+
+    [OmitEmpty, Description("Why the node is `absent` or `retired`.")]
+    public string? Reason { get; init; }
 }
 
 [Schema("Node")]
@@ -128,14 +135,25 @@ public sealed record NodeUndrainedResponse(string Node, [AllowedValues("deleted"
 
 public sealed record NodesNamedResponse(IReadOnlyList<string> Nodes);
 
-[Description("An invitation that lets one machine join the cluster.")]
+[Description("An invitation that lets machines join the cluster.")]
 public sealed record InvitationResponse(
-    [Description("The command to run on that machine.")] string Command,
+    [Description("The command to run on each machine.")] string Command,
     [Description("The address of a node that accepts joins, as host:port.")] string Address,
     string Token,
     IReadOnlyList<string> Roles,
     DateTimeOffset ExpiresAt,
-    [Description("Human-readable notes.")] IReadOnlyList<string> Notes
+    [Description("Human-readable notes.")] IReadOnlyList<string> Notes,
+    [Description("Identifies the invitation in lists and in the audit log. It is not secret.")] string Id,
+    [Description("How many nodes it admits.")] int Uses
+);
+
+[Description("An invitation, without its token.")]
+public sealed record OpenInvitationResponse(
+    string Id,
+    IReadOnlyList<string> Roles,
+    DateTimeOffset ExpiresAt,
+    [Description("How many nodes it admits in all.")] int Uses,
+    [Description("How many nodes have joined with it.")] int Used
 );
 
 [Description("A node whose certificate is revoked.")]

@@ -39,6 +39,7 @@ namespace Dcron.Contracts.Responses;
 [
     JsonSerializable(typeof(NodesNamedResponse)),
     JsonSerializable(typeof(InvitationResponse)),
+    JsonSerializable(typeof(ListResponse<OpenInvitationResponse>)),
     JsonSerializable(typeof(RevocationResponse))
 ]
 [

@@ -10,8 +10,7 @@ public sealed class ClusterAlerts
 {
     internal const string NodeKeyPrefix = "node/";
 
-    private static readonly TimeSpan DownNodeRetention = TimeSpan.FromDays(7),
-        SettlePeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SettlePeriod = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, DateTimeOffset> absentSince = [];
     private Dictionary<(AlertKind?, string, string), DateTimeOffset> presentSince = [];
@@ -39,9 +38,12 @@ public sealed class ClusterAlerts
             .. stalls.Stalls.Select(ClusterFindings.FromStall).Where(one => !isStoreDown || one.Code != stuck),
             .. health.Problems.Where(one => one.Code.Alert == AlertKind.Degraded && !HasJobAlert(one)),
         ];
-        var nodes = health.Cluster is null
-            ? new()
-            : TrackNodes(watches, health.Cluster.Members, findings, nodeGrace, now);
+        var present = (health.Cluster?.Members ?? []).Where(IsPresent).Select(node => node.Name).ToHashSet();
+        var offline = (health.Cluster?.OfflineNodes ?? [])
+            .Where(node => !present.Contains(node.Name))
+            .ToDictionary(node => node.Name);
+        findings.AddRange(FindMissingNodes(health.Cluster?.Members ?? [], present, offline));
+        var nodes = ForgetNodes(watches, present, offline, now);
         return AlertEntry.Merge([
             nodes,
             Evaluate(watches.RemoveRange(nodes.Forgotten), findings, "", GetGrace, CanEnd, now),
@@ -49,10 +51,13 @@ public sealed class ClusterAlerts
 
         // A missing node cannot report whether its problem remains.
         bool CanEnd(Alert alert) =>
-            alert.Kind == AlertKind.Stalled
-                ? stalls.IsDetectorWarmedUp
-                : health.Cluster is not null
-                    && !findings.Exists(one => one.Code == FindingCode.NodeMissing && one.NodeName == alert.Node);
+            alert.Kind switch
+            {
+                AlertKind.Stalled => stalls.IsDetectorWarmedUp,
+                AlertKind.NodeGone => present.Contains(alert.Subject),
+                _ => health.Cluster is not null
+                    && !findings.Exists(one => one.Code == FindingCode.NodeMissing && one.NodeName == alert.Node),
+            };
 
         TimeSpan GetGrace(Finding finding) =>
             finding.Code switch
@@ -132,7 +137,7 @@ public sealed class ClusterAlerts
             absentSince.Remove(watch.Key);
             var tracker = new IncidentTracker(watch, now);
             tracker.End(_ => true, now);
-            found.Add(kind == AlertKind.NodeGone ? tracker.Changes : tracker.ForgetSubject());
+            found.Add(tracker.ForgetSubject());
         }
 
         return AlertEntry.Merge(found);
@@ -155,39 +160,58 @@ public sealed class ClusterAlerts
             ? $"{finding.Code.StopsHeartbeat}"
             : finding.Code.Name + string.Concat(finding.Detail.Split(':', ' ').Where(word => !word.All(char.IsDigit)));
 
-    // Every known node is expected to stay up, unless it is drained before it leaves.
-    private static AlertEntry TrackNodes(
+    /// <summary>The nodes that have an alert state, each with the start of its alert if it has one.</summary>
+    public static IEnumerable<(string Name, DateTimeOffset Since)> ListNodes(
+        IEnumerable<Watch> watches,
+        DateTimeOffset now
+    ) =>
+        from watch in watches
+        where watch.Key.StartsWith(NodeKeyPrefix, StringComparison.Ordinal)
+        select (watch.Key[NodeKeyPrefix.Length..], watch.Open is [var gone] ? gone.At : now);
+
+    private static bool IsPresent(NodeView node) => node.Status is not (NodeStatus.Unreachable or NodeStatus.Down);
+
+    private static IEnumerable<Finding> FindMissingNodes(
+        ImmutableArray<NodeView> members,
+        HashSet<string> present,
+        Dictionary<string, NodeRecord> offline
+    )
+    {
+        var unreachable = members
+            .Where(node => node.Drain is null && !present.Contains(node.Name) && !offline.ContainsKey(node.Name))
+            .Select(node => (node.Name, Reason: "it is unreachable"));
+        // The detail is constant, so that downing an unreachable node does not notify again.
+        return from node in offline
+                .Values.Where(node => node.IsMissing)
+                .Select(node => (node.Name, node.Reason))
+                .Union(unreachable)
+            let remedy = $"Start it, or run 'dcron node retire {node.Name}' if it is gone for good."
+            select new Finding(FindingCode.NodeMissing, node.Reason, remedy) { Detail = "down" }.ForNodes(node.Name);
+    }
+
+    // A state without alerts is from an earlier release, and stays until the node returns or retires.
+    private static AlertEntry ForgetNodes(
         ImmutableDictionary<string, Watch> watches,
-        ImmutableArray<NodeView> nodes,
-        List<Finding> missing,
-        TimeSpan grace,
+        HashSet<string> present,
+        Dictionary<string, NodeRecord> offline,
         DateTimeOffset now
     )
     {
-        var there = nodes
-            .Where(node => node.Status is not (NodeStatus.Unreachable or NodeStatus.Down))
-            .DistinctBy(node => node.Name)
-            .ToDictionary(node => NodeKeyPrefix + node.Name);
-        var added = there.Where(node => node.Value.Drain is null && !watches.ContainsKey(node.Key));
-        List<AlertEntry> found = [new() { Watches = [.. added.Select(node => new Watch(node.Key, now, []))] }];
-        var cause = $"unreachable for {DurationText.FormatElapsed(grace)}, and it was not drained first";
-        foreach (var watch in watches.Values.Where(w => w.Key.StartsWith(NodeKeyPrefix, StringComparison.Ordinal)))
+        List<AlertEntry> found = [];
+        foreach (var (name, _) in ListNodes(watches.Values, now))
         {
-            var node = there.GetValueOrDefault(watch.Key);
-            if (
-                watch.Open is [var gone]
-                    ? now - gone.At > DownNodeRetention
-                    : watch.HasAlerts || node?.Drain is not null
-            )
-            {
-                var tracker = new IncidentTracker(watch, now);
-                tracker.Withdraw(_ => true, $"the node has been down for {DownNodeRetention.Days} days");
-                found.Add(tracker.ForgetSubject());
-            }
-            else if (node is null)
-                missing.Add(new Finding(FindingCode.NodeMissing, cause).ForNodes(watch.Key[NodeKeyPrefix.Length..]));
+            var tracker = new IncidentTracker(watches[NodeKeyPrefix + name], now);
+            if (offline.GetValueOrDefault(name) is { IsMissing: false } node)
+                tracker.Withdraw(
+                    _ => true,
+                    node.State == NodeState.Retired
+                        ? $"the node is retired: {node.Reason}"
+                        : "the node's absence is expected"
+                );
+            else if (tracker.State.HasAlerts || !present.Contains(name))
+                continue;
+            found.Add(tracker.ForgetSubject());
         }
-
         return AlertEntry.Merge(found);
     }
 }

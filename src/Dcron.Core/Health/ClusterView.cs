@@ -37,6 +37,18 @@ public sealed record ClusterView(
 
     /// <summary>Null if the cluster has no membership table.</summary>
     public MemberList? List { get; init; }
+
+    /// <summary>The absent and the recently retired nodes. Null if the active scheduler has not read the node records
+    /// yet, or its release keeps none.</summary>
+    public ImmutableArray<NodeRecord>? OfflineNodes { get; init; }
+
+    /// <summary>The offline nodes, without those that have just returned or are still being removed.</summary>
+    public IEnumerable<NodeRecord> GetOfflineNodes() =>
+        OfflineNodes is { IsEmpty: false } offline
+            ? offline.ExceptBy(Members.Select(node => node.Name), node => node.Name)
+            : [];
+
+    public List<NodeRecord> GetAbsentNodes() => [.. GetOfflineNodes().Where(node => node.State == NodeState.Absent)];
 }
 
 /// <summary>A problem that only the active scheduler can see.</summary>

@@ -27,6 +27,9 @@ public sealed record LinkedNode(
     /// <summary>The version of the membership table at admission, or 0 if there was none.</summary>
     public long ListNumber { get; init; }
 
+    /// <inheritdoc cref="NodeRecord.ForgetAfter"/>
+    public TimeSpan ForgetAfter { get; init; }
+
     /// <summary>An upper bound of its serialized size.</summary>
     public int EstimateSize() => 80 + Name.Length + Address.Length + Version.Length + EstimateTagsSize(Tags);
 

@@ -12,6 +12,7 @@ public static class AgreedSettings
     ) =>
         [
             .. from said in nodes.SelectMany(n => n.Settings.Select(s => (n.Node, s.Key, s.Value)))
+            where said.Key != NodeRoles.ForgetAfterKey
             group said by said.Key into setting
             let values = setting
                 .GroupBy(s => s.Value, s => s.Node)

@@ -17,4 +17,15 @@ public sealed record Drains(long Term, ImmutableArray<Drain> Nodes)
     public Drains With(Drain drain) => this with { Nodes = [.. Nodes.Where(d => d.Node != drain.Node), drain] };
 
     public Drains Without(string node) => this with { Nodes = Nodes.RemoveAll(d => d.Node == node) };
+
+    public ImmutableArray<NodeRecord> AddTo(ImmutableArray<NodeRecord> records)
+    {
+        var byNode = Nodes.ToDictionary(drain => drain.Node);
+        return
+        [
+            .. records.Select(node =>
+                byNode.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node
+            ),
+        ];
+    }
 }

@@ -18,7 +18,12 @@ public sealed record NodeQuery(string? SearchText, IReadOnlyList<string> Tags, s
         "leaving",
         "linked",
         "member",
+        "absent",
+        "retired",
     ];
+
+    /// <summary>Whether the filter asks for nodes that only the active scheduler knows.</summary>
+    public bool SelectsOfflineNodes => Status is "absent" or "retired";
 
     public List<NodeView> Filter(IEnumerable<NodeView> nodes)
     {
@@ -48,7 +53,7 @@ public sealed record NodeQuery(string? SearchText, IReadOnlyList<string> Tags, s
             "warned" => node.Warning is not null,
             "busy" => node.Running > 0,
             "linked" => node.IsLinked,
-            "member" => !node.IsLinked,
+            "member" => node is { IsLinked: false, Offline: null },
             _ => node.Status.ToWireName() == Status,
         };
 

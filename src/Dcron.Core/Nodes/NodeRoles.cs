@@ -7,6 +7,9 @@ public static class NodeRoles
     public const string Executor = "executor";
     public const string Api = "api";
 
+    /// <summary>A member advertises this setting if it is on. Unlike the others, it may differ between nodes.</summary>
+    public const string ForgetAfterKey = "dcron.node.forget-after";
+
     private const string NamePrefix = "name:";
     private const string TagPrefix = "tag:";
     private const string SettingPrefix = "setting:";
@@ -55,6 +58,12 @@ public static class NodeRoles
         var text = encoded.FirstOrDefault(r => r.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
         return DurationText.TryParse(text, out var duration) ? duration : null;
     }
+
+    /// <summary>Zero if the setting is off.</summary>
+    public static TimeSpan DecodeForgetAfter(IEnumerable<string> encoded) =>
+        DurationText.TryParse(DecodeSettings(encoded).GetValueOrDefault(ForgetAfterKey), out var period)
+            ? period
+            : TimeSpan.Zero;
 
     /// <summary>Advertised by a scheduler node that maintains the membership table in the store.</summary>
     public static readonly KeyValuePair<string, string> MembershipTableCapability = new("membership", "list");

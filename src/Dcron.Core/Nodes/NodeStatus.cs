@@ -1,6 +1,6 @@
 namespace Dcron.Core.Nodes;
 
-/// <summary>A node's membership status in Akka.Cluster, unless the node is unreachable.</summary>
+/// <summary>A node's membership status in Akka.Cluster, unless the node is unreachable or offline.</summary>
 public enum NodeStatus
 {
     /// <summary>Any status that this release does not know.</summary>
@@ -13,6 +13,8 @@ public enum NodeStatus
     Down,
     Removed,
     Unreachable,
+    Absent,
+    Retired,
 }
 
 public static class NodeStatusNames

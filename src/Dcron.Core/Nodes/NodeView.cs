@@ -47,6 +47,9 @@ public sealed record NodeView(
     /// <summary>Null if the node is not drained.</summary>
     public Drain? Drain { get; init; }
 
+    /// <summary>Null unless the node is absent or retired.</summary>
+    public NodeRecord? Offline { get; init; }
+
     /// <summary>Whether it is a linked executor, which connects to the scheduler nodes and does not gossip.</summary>
     public bool IsLinked { get; init; }
 

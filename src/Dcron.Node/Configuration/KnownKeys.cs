@@ -25,6 +25,9 @@ internal sealed class KnownKeys
         ["dcron.audit.mode"] = ValueConstraint.OneOf("auto", "on", "off"),
         ["dcron.alerts.repeat"] = ValueConstraint.AnyString, // A duration or off; AlertSettingsReader checks it.
         ["dcron.history.max-age"] = DurationOrAuto,
+        [NodeRoles.ForgetAfterKey] = new("off, or a duration from 1s to 7d", "5m", text =>
+            text == "off" || ValueConstraint.Between(TimeSpan.FromSeconds(1), NodeRecordRules.MaxAbsence).Accepts(text)
+        ),
         ["dcron.history.store"] = ValueConstraint.OneOf("auto", "sql", "etcd"),
         ["dcron.history.etcd.max-size"] = ValueConstraint.ByteSize with { Example = "256MiB" },
         ["dcron.history.sql.max-size"] = ValueConstraint.ByteSize with { Example = "10GiB" },

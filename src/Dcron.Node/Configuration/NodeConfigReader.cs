@@ -388,6 +388,8 @@ internal sealed partial class NodeConfigReader(
             );
         if (roles is not [NodeRoles.Executor] && ConnectionRules.CanUseDcronTransport(settings))
             advertised = advertised.Add(NodeRoles.LinksCapability.Key, NodeRoles.LinksCapability.Value);
+        if (Quantity.ParseDuration(RootReader.ReadString(NodeRoles.ForgetAfterKey)) is { } forgetAfter)
+            advertised = advertised.Add(NodeRoles.ForgetAfterKey, DurationText.Format(forgetAfter));
         var rollback = roles.Contains(NodeRoles.Scheduler)
             ? RootReader.ReadString("dcron.cluster.keep-way-back")
             : "off";

@@ -267,7 +267,8 @@ internal static class NodeHost
                 .WithPauses()
                 .WithChangeLog()
                 .WithExecutorRegistry(settings)
-                .WithTrust(config.Trust)
+                .WithNodeRecords(config.Trust)
+                .WithTrust(config.Trust, config.Hocon.GetTimeSpan(TrustSettings.CertificateLifetimeKey))
                 .WithAlerts(
                     services.GetRequiredService<AlertDependencies>(),
                     services.GetRequiredService<ChannelReplica>()

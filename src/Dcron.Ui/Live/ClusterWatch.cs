@@ -34,7 +34,12 @@ internal sealed class ClusterWatch(
 
     public JobBlockers GetBlockers(JobReadModel readModel, DateTimeOffset now) =>
         readModel.IsFullyLoaded
-            ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || readModel.Find(job) is not null, now)
+            ? new JobBlockers(
+                Current?.Members ?? [],
+                job => !SeesAllJobs || readModel.Find(job) is not null,
+                now,
+                Current?.OfflineNodes
+            )
             : JobBlockers.None;
 
     /// <summary>Reloads immediately. Call it after a change that publishes no update event.</summary>

@@ -6,6 +6,8 @@ internal static class NodeFormatter
     /// <summary>The class is defined in <c>ui.css</c>.</summary>
     public static string GetCssClass(NodeView node)
     {
+        if (node.Offline is { IsMissing: false })
+            return "stopped";
         if (node.Status != NodeStatus.Up)
             return "bad";
         if (node.Drain is not null)

@@ -1,3 +1,4 @@
+using Dcron.Ui.Access;
 using Dcron.Ui.Live;
 using Dcron.Ui.Nodes;
 using MudBlazor;
@@ -11,6 +12,7 @@ public sealed partial class NodesPage
     private const int PageSize = 100;
 
     private readonly Queue<string?> pendingSearchTexts = new();
+    private readonly RequestTracker retireRequest = new();
     private string? searchText;
     private int visibleRowCount = PageSize;
     private IReadOnlyList<NodeView>? polledNodes;
@@ -60,7 +62,18 @@ public sealed partial class NodesPage
         }
     }
 
-    private IReadOnlyList<NodeView> Nodes => polledNodes ?? Cluster.Current?.Members ?? [];
+    private IReadOnlyList<NodeView> Nodes
+    {
+        get
+        {
+            var connected = polledNodes ?? Cluster.Current?.Members ?? [];
+            var shown = Status == "retired" ? NodeState.Retired : NodeState.Absent;
+            var offline = (Cluster.Current?.OfflineNodes ?? [])
+                .Where(node => node.State == shown)
+                .ExceptBy(connected.Select(node => node.Name), node => node.Name);
+            return [.. offline.Select(node => node.ToView()), .. connected];
+        }
+    }
 
     // Polls, because node load publishes no update events. Listing nodes needs no scheduler.
     protected override IDisposable? Subscribe()
@@ -106,4 +119,19 @@ public sealed partial class NodesPage
             node.Drain is null ? $"Drain {node.Name}" : $"Undrain {node.Name}",
             new DialogParameters<DrainDialog> { { d => d.Node, node } }
         );
+
+    private async Task RetireAsync(NodeView node)
+    {
+        const string effect =
+            "Its alerts end, its crontab lines move to the trash, and jobs no longer wait for it. It rejoins if it is started again.";
+        if (
+            await Dialogs.ShowMessageBoxAsync($"Retire node {node.Name}?", effect, "Yes, retire", cancelText: "Cancel")
+            != true
+        )
+            return;
+        await retireRequest.RunAsync(() =>
+            Service.RetireAsync(node.Name, new("retired in the web UI", ""), CancellationToken.None)
+        );
+        await Cluster.RefreshAsync();
+    }
 }

@@ -50,7 +50,10 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
         );
         await JoinAsync();
         var scheduler = StartScheduler();
-        Assert.Equal(new SchedulerFacts(null, ExecutorRegistry.Empty, null), await FactsAsync());
+        Assert.Equal(
+            new SchedulerFacts(null, ExecutorRegistry.Empty, null) { DepartedExecutors = [] },
+            await FactsAsync()
+        );
 
         var members = new MemberList("id", "payroll", 3, [], []);
         scheduler.Tell(members, TestActor);

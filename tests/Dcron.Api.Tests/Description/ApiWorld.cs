@@ -71,6 +71,8 @@ internal static class ApiWorld
             Weekly = [DayOfWeek.Sunday],
         };
         client.Nodes = [Node("a", NodeStatus.Up), Node("b", NodeStatus.Up), Node("c", NodeStatus.Unreachable)];
+        // All examples name the same node, and only an absent one can be retired.
+        client.NodeRecords = [FakeClient.CreateAbsentNode("a")];
         foreach (var node in client.Nodes)
             client.Attempts[node.Name] = new NodeAttempts([], 0, 0, 0);
         client.Pauses.Add(new PauseRule(null, "the racks move", "ada", FakeClient.Now, null));

@@ -1,7 +1,9 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Findings;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
@@ -76,12 +78,11 @@ public sealed class CauseChangesSpec
     public void A_problem_of_a_node_does_not_end_while_the_node_is_missing()
     {
         var alerts = new ClusterAlerts();
-        story.Store(new AlertEntry { Watches = [new("node/b", story.Now, [])] });
         for (var minute = 0; minute < 6; minute++)
         {
             var health = new HealthReport(minute < 2 ? [new Finding(FindingCode.ClockSkew, "").ForNodes("b")] : [])
             {
-                Cluster = new("a", "", 1, story.Now, 1, []),
+                Cluster = WithOfflineNode(NodeState.Absent),
             };
             var found = alerts.EvaluateAtScheduler(
                 story.State.StatesBySubject,
@@ -216,13 +217,15 @@ public sealed class CauseChangesSpec
     }
 
     [Fact]
-    public void Channels_hear_when_a_missing_node_is_forgotten()
+    public void Channels_hear_when_a_missing_node_is_retired()
     {
         var alerts = new ClusterAlerts();
-        var health = new HealthReport([]) { Cluster = new("a", "", 1, story.Now, 1, []) };
-        story.Store(new AlertEntry { Watches = [new("node/b", story.Now, [])] });
-        foreach (var day in (int[])[0, 6, 8])
+        // In between, a new scheduler has not read the node records yet.
+        foreach (
+            var (day, state) in new (int, NodeState?)[] { (0, NodeState.Absent), (6, null), (8, NodeState.Retired) }
+        )
         {
+            var health = new HealthReport([]) { Cluster = WithOfflineNode(state) };
             var found = alerts.EvaluateAtScheduler(
                 story.State.StatesBySubject,
                 health,
@@ -245,4 +248,12 @@ public sealed class CauseChangesSpec
 
         Assert.Equal(["1 ops: j is not running", "2 ops: The alerts of j were closed"], story.Play(".").Sent);
     }
+
+    private ClusterView WithOfflineNode(NodeState? state) =>
+        new("a", "", 1, story.Now, 1, [])
+        {
+            OfflineNodes = state is { } known
+                ? [new("b", default, "", [], NodeRoles.DecodeTags([])) { State = known }]
+                : null,
+        };
 }

@@ -316,7 +316,7 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
-    public void Alerts_for_a_node_that_stays_down_unless_it_was_drained()
+    public void Alerts_for_a_node_that_stays_down_unless_it_was_drained_or_is_disposable()
     {
         var incidents = new ClusterAlerts();
         var a = Node("a");
@@ -331,14 +331,31 @@ public sealed class DeliveriesSpec
             [b],
             [a, b],
         ];
+        NodeRecord[] records =
+        [
+            Absent("a"),
+            Absent("b"),
+            Absent("c") with
+            {
+                Drain = views[1][1].Drain,
+            },
+            Absent("pod") with
+            {
+                ForgetAfter = TimeSpan.FromHours(1),
+            },
+        ];
         foreach (var view in views)
         {
+            var offline = records.ExceptBy(view.Select(node => node.Name), node => node.Name);
             alertState.Apply(
                 Routing.RouteAlerts(
                     alertState,
                     incidents.EvaluateAtScheduler(
                         alertState.StatesBySubject,
-                        new HealthReport([]) { Cluster = new("a", "", 1, Now, 1, [.. view]) },
+                        new HealthReport([])
+                        {
+                            Cluster = new("a", "", 1, Now, 1, [.. view]) { OfflineNodes = [.. offline] },
+                        },
                         new([], true),
                         Policy.NodeDownGracePeriod,
                         Now
@@ -352,6 +369,7 @@ public sealed class DeliveriesSpec
 
         Assert.Equal(["95 Node a is down", "155 Node a is back up"], Sent);
 
+        static NodeRecord Absent(string name) => new(name, default, "", [], EmptyMap) { State = NodeState.Absent };
         static NodeView Node(string name) => new(name, "", [], EmptyMap, NodeStatus.Up, null, null, null, null);
     }
 

@@ -416,6 +416,28 @@ internal sealed class FakeClient : IDcronClient
             return true;
         });
 
+    public ImmutableArray<NodeRecord>? NodeRecords { get; set; }
+
+    public Task<RetireAnswer> RetireNodeAsync(string node, string why, CancellationToken cancel) =>
+        RespondAsync(() =>
+        {
+            NodeRecords =
+            [
+                .. (NodeRecords ?? []).Select(one =>
+                    one.Name == node ? NodeRecordRules.Retire(one, why, isLeaving: false, Now) : one
+                ),
+            ];
+            return new RetireAnswer(NodeRecords.Value.FirstOrDefault(one => one.Name == node));
+        });
+
+    public static NodeRecord CreateAbsentNode(string name) =>
+        new(name, default, $"{name}:4053", [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty)
+        {
+            State = NodeState.Absent,
+            Since = Now.AddHours(-1),
+            Reason = "it has crashed",
+        };
+
     public Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) =>
         RespondAsync(() =>
         {
@@ -494,6 +516,7 @@ internal sealed class FakeClient : IDcronClient
                 Terms = [new(6, "b", Now.AddDays(-1)), new(7, "a", Now)],
                 Journals = [new("scheduler", 9, 8, TimeSpan.FromMilliseconds(3)), new("partition-0", 12, 0, null)],
                 List = MembershipTable,
+                OfflineNodes = NodeRecords?.RemoveAll(node => !node.IsOffline),
             }
         );
 

@@ -40,6 +40,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("dcron.http.port=abc", "a port from 0 to 65535")]
     [InlineData("dcron.http.port=65536", "a port from 0 to 65535")]
     [InlineData("dcron.http.host=example.org", "an IP address")]
+    [InlineData("dcron.node.forget-after=0s", "off, or a duration from 1s to 7d")]
     [InlineData("dcron.node.drain-timeout=5", "a duration with a unit")]
     [InlineData("dcron.node.drain-timeout=-5s", "a duration with a unit")]
     [InlineData("dcron.security.allow-insecure=maybe", "on or off")]

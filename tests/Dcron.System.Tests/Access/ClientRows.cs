@@ -131,6 +131,7 @@ internal static class ClientRows
         Row(Administrators, c => c.AcceptStoreAsync(None)),
         Row(Administrators, c => c.RequestNodeLeaveAsync("none", rejoin: false, "", None)),
         Row(Administrators, c => c.DownNodesAsync([], "", None)),
+        Row(Administrators, c => c.RetireNodeAsync("none", "", None)),
     ];
 
     /// <summary>The ID of a deleted job of the same team.</summary>

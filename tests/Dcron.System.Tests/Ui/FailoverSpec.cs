@@ -26,6 +26,13 @@ public sealed class FailoverSpec(UiCluster ui)
             await Assertions.Expect(onOld.Page.GetByText("Last updated at")).ToBeVisibleAsync();
             await Assertions.Expect(onOld.Page.Locator("header .badge")).ToBeHiddenAsync();
             await onOld.TakeScreenshotAsync("disconnected");
+
+            await onOther.WaitForTextAsync("2 of 3 up");
+            await onOther.FindByRole(AriaRole.Button, $"Retire {old.Name}").WaitForAsync();
+            await onOther.TakeScreenshotAsync("absent-node");
+            await onOther.FindByRole(AriaRole.Button, $"Retire {old.Name}").ClickAsync();
+            await onOther.FindByRole(AriaRole.Button, "Yes, retire").ClickAsync();
+            await onOther.WaitForTextAsync("2 of 2 up");
         }
         finally
         {

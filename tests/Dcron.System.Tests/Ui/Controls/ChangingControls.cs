@@ -53,6 +53,11 @@ internal static class ChangingControls
             "Create invitation|Yes, revoke",
             nameof(SignedInPagesSpec.An_administrator_uses_SSO_manages_tokens_and_nodes_audits_and_signs_out)
         ),
+        (
+            "",
+            "Yes, retire",
+            nameof(FailoverSpec.An_open_page_shows_the_new_scheduler_after_a_failover_and_reconnects_to_its_node)
+        ),
         ("", "Hand over", nameof(NodesPageSpec.Hands_over_scheduling)),
         (@"Copy \d+ jobs?", "", nameof(DkronImportSpec.Previews_Dkron_jobs_and_imports_them_paused)),
         (
