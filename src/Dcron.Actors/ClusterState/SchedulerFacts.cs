@@ -12,7 +12,9 @@ internal sealed record SubscribeToFacts;
 internal sealed record SchedulerFacts(MemberList? Members, ExecutorRegistry Executors, SetPause? InitialPause)
     : IDeadLetterSuppression
 {
-    /// <summary>The linked executors that the registry's latest change removed. Null until the registry is read.</summary>
+    /// <summary>
+    /// The linked executors that the registry's latest change removed. Null until the registry is read.
+    /// </summary>
     public ImmutableArray<Absence>? DepartedExecutors { get; init; }
 
     /// <summary>Null until the node records are read.</summary>

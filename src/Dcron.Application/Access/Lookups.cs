@@ -18,7 +18,9 @@ public static class Lookups
         throw new RefusalException(ProblemKind.NodeNotFound, detail);
     }
 
-    /// <summary>Checks that the active scheduler supports a command, because an earlier release would not reply.</summary>
+    /// <summary>
+    /// Checks that the active scheduler supports a command, because an earlier release would not reply.
+    /// </summary>
     /// <exception cref="RefusalException">It does not.</exception>
     public static async Task RequireNodeRecordsAsync(this IDcronClient client, CancellationToken cancel)
     {

@@ -72,7 +72,9 @@ public sealed record TrustedNode(
     DateTimeOffset? RevokedAt = null
 )
 {
-    /// <summary>When the node was retired. The key outlives the node's record, because its certificate stays valid.</summary>
+    /// <summary>
+    /// When the node was retired. The key outlives the node's record, because its certificate stays valid.
+    /// </summary>
     public DateTimeOffset? RetiredAt { get; init; }
 
     public bool IsOnlyExecutor() => Roles is [NodeRoles.Executor];

@@ -44,7 +44,9 @@ internal sealed record JoinRequest(
     string Signature
 )
 {
-    /// <summary>Whether the node will run as a linked executor. It then only connects out, and may be behind NAT.</summary>
+    /// <summary>
+    /// Whether the node will run as a linked executor. It then only connects out, and may be behind NAT.
+    /// </summary>
     public bool IsLinked { get; init; }
 }
 
