@@ -60,7 +60,7 @@ internal static class LogsVerb
                     return;
                 }
 
-                var job = await JobName.ResolveAsync(wanted, session, cancel);
+                var job = await JobName.ResolveAsync(wanted, session, cancel, on);
                 var (found, waiting) = await FindExecutionsToPrintAsync(session, job, from, on, cancel);
                 if (found.Count == 0 && waiting is not null)
                     session.Terminal.PrintNote(

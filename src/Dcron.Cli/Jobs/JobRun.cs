@@ -46,7 +46,12 @@ internal static class JobRun
                 run = run with { Nodes = parsed.GetValue(nodes) };
                 if (parsed.GetValue(failedNodes))
                     run = run with { Nodes = await FindFailedNodesAsync(session, run, cancel) };
-                var job = await JobName.ResolveAsync(typed, session, cancel);
+                var job = await JobName.ResolveAsync(
+                    typed,
+                    session,
+                    cancel,
+                    parsed.GetValue(nodes) is [var only] ? only : null
+                );
                 var follow = parsed.GetValue(shared.FollowOutputOption);
                 if (parsed.GetValue(dryRun))
                     await RunPreview.PrintAsync(session, job, run, cancel);

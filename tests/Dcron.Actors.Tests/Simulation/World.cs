@@ -61,6 +61,7 @@ internal sealed class World
         this.dependencies = dependencies;
         Guarantees = new GuaranteeChecker(journal);
         scheduler = new SimulatedScheduler(1, journal, calendarJournal, pauseJournal, dependencies, Now);
+        SendNodeRecords();
         for (var i = 0; i < 3; i++)
             StartExecutor($"n{i}", hasStartLedger: false);
     }
@@ -190,6 +191,7 @@ internal sealed class World
             Now
         );
         scheduler.Tell(drains);
+        SendNodeRecords();
         var members = links.Select(l => l.Executor).ToList();
         links.Clear();
         foreach (var executor in members)
@@ -211,6 +213,18 @@ internal sealed class World
         pauses = new PauseRules(pauses.Version + 1, rules);
         Guarantees.Pauses.RecordRulesUpdate(pauses);
         SendPauses();
+    }
+
+    private void SendNodeRecords()
+    {
+        var records = "012".Select(i => new NodeRecord(
+            $"n{i}",
+            default,
+            "",
+            [NodeRoles.Executor],
+            Target.AnyOneNode.Tags
+        ));
+        scheduler.Tell(new NodeRecordsChanged(records.ToImmutableDictionary(node => node.Name), []));
     }
 
     private void SendPauses() =>

@@ -2,7 +2,9 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Findings;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Executions;
 using Dcron.Core.Work;
@@ -78,12 +80,11 @@ public sealed class CauseChangesSpec
     public void A_problem_of_a_node_does_not_end_while_the_node_is_missing()
     {
         var alerts = new ClusterAlerts();
-        story.Store(new AlertEntry { Watches = [new("node/b", story.Now, [])] });
         for (var minute = 0; minute < 6; minute++)
         {
             var health = new HealthReport(minute < 2 ? [new Finding(FindingCode.ClockSkew, "").ForNodes("b")] : [])
             {
-                Cluster = new("a", "", 1, story.Now, 1, []),
+                Cluster = WithOfflineNode(NodeState.Absent),
             };
             var found = alerts.EvaluateAtScheduler(
                 story.State.StatesBySubject,
@@ -218,13 +219,15 @@ public sealed class CauseChangesSpec
     }
 
     [Fact]
-    public void Channels_hear_when_a_missing_node_is_forgotten()
+    public void Channels_hear_when_a_missing_node_is_retired()
     {
         var alerts = new ClusterAlerts();
-        var health = new HealthReport([]) { Cluster = new("a", "", 1, story.Now, 1, []) };
-        story.Store(new AlertEntry { Watches = [new("node/b", story.Now, [])] });
-        foreach (var day in (int[])[0, 6, 8])
+        // In between, a new scheduler has not read the node records yet.
+        foreach (
+            var (day, state) in new (int, NodeState?)[] { (0, NodeState.Absent), (6, null), (8, NodeState.Retired) }
+        )
         {
+            var health = new HealthReport([]) { Cluster = WithOfflineNode(state) };
             var found = alerts.EvaluateAtScheduler(
                 story.State.StatesBySubject,
                 health,
@@ -267,4 +270,12 @@ public sealed class CauseChangesSpec
 
         Assert.Equal(expected, string.Join('|', story.Sent).Replace(" ops: j", ""));
     }
+
+    private ClusterView WithOfflineNode(NodeState? state) =>
+        new("a", "", 1, story.Now, 1, [])
+        {
+            OfflineNodes = state is { } known
+                ? [new("b", default, "", [], NodeRoles.DecodeTags([])) { State = known }]
+                : null,
+        };
 }

@@ -119,6 +119,8 @@ internal sealed class Partition(
     /// <summary>Jobs that are overdue only because no node could run them. A new node wakes them.</summary>
     public HashSet<JobId> JobsWaitingForNode { get; } = [];
 
+    public ExpectedNodes ExpectedNodes { get; } = new();
+
     private static readonly TimeSpan ExpectedDueHorizon = TimeSpan.FromMinutes(1);
 
     // Attempts start on whole seconds, so planning is offset by half a second to avoid competing with them.
@@ -129,14 +131,15 @@ internal sealed class Partition(
     public PlanningContext CreatePlanningContext(DateTimeOffset now)
     {
         var armAhead = Settings.ArmAhead > TimeSpan.Zero ? Settings.ArmAhead + PlanningOffset : TimeSpan.Zero;
+        var lacksRecords = Options.AwaitsNodeRecords && !ExpectedNodes.AreKnown;
         return new PlanningContext(now, armAhead, Settings.NoEligibleNodeGrace, Nodes.EligibleNodes)
         {
             SchedulerActiveSince = ActiveSince,
             IsAwaitingExecutorReports =
-                Settings.AcceptsLinkedExecutors
-                && Nodes.MissingLedgerCount != 0
+                ((Settings.AcceptsLinkedExecutors && Nodes.MissingLedgerCount != 0) || lacksRecords)
                 && !now.HasReachedDeadline(ActiveSince + LedgerTimeout, LedgerTimeout),
-            AreReportsMissing = Nodes.MissingLedgerCount > 0,
+            AreReportsMissing = Nodes.MissingLedgerCount > 0 || lacksRecords,
+            ExpectedNodes = ExpectedNodes.All,
             HasAttemptStarted = IsAttemptStarted,
             StoppedNodes = StoppedNodes.GetStoppedNodes(now),
             Calendars = Jobs.Calendars,
