@@ -18,8 +18,10 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
     private const int MaxItemsOfSmallState = 64;
 
     private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ClockSettlePeriod = TimeSpan.FromHours(1);
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
+    private readonly long startTimestamp = term.Clock.GetTimestamp();
     private readonly Dictionary<string, long> versionByNode = [];
     private readonly Dictionary<string, TrustReport> appliedReportByNode = [];
     private readonly Dictionary<string, IActorRef> waitingMembers = [];
@@ -101,7 +103,14 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
     {
         if (Facts.Nodes is { } records)
             current = TrustRules.ApplyNodeRecords(current, records, Clock.Now());
-        return TrustRules.DropExpired(current, certificateLifetime, Clock.Now());
+        // A clock that is far ahead would drop revocations that still matter. Ignore its jumps, and allow time to
+        // correct a clock that was wrong from the start.
+        var uptime = Clock.GetElapsedTime(startTimestamp);
+        var certainlyPast =
+            uptime < ClockSettlePeriod
+                ? DateTimeOffset.UnixEpoch
+                : Instants.Earlier(Clock.Now(), term.StartedAt + uptime);
+        return TrustRules.DropExpired(current, certificateLifetime, certainlyPast);
     }
 
     private void ForgetReportsOfOfflineNodes()
