@@ -35,9 +35,18 @@ public static class NodeRecordRules
         record.State switch
         {
             NodeState.Absent => Enter(record, NodeState.Retired, why, now),
+            NodeState.Retired when !ReleasesKey(record) => Enter(record, NodeState.Retired, why, now),
             NodeState.Connected when isLeaving => Enter(record, NodeState.Leaving, why, now),
             _ => record,
         };
+
+    /// <summary>Whether the node's key may expire and be left out of a CA rotation. That locks the machine out, so it
+    /// takes an operator's action or setting, and not just a long absence.</summary>
+    public static bool ReleasesKey(NodeRecord record) =>
+        record.State == NodeState.Retired
+        && (record.ForgetAfter > TimeSpan.Zero || record.Reason != DescribeAbsence(MaxAbsence));
+
+    private static string DescribeAbsence(TimeSpan period) => $"it was absent for {DurationText.Format(period)}";
 
     /// <summary>Null if nothing changes.</summary>
     private static NodeRecord? ReviewDisconnected(NodeRecord record, NodeObservation seen)
@@ -48,12 +57,7 @@ public static class NodeRecordRules
             _ when seen.IsRevoked(record.Name) => Enter(record, NodeState.Retired, "it was revoked", seen.Now),
             NodeState.Leaving => Enter(record, NodeState.Retired, record.Reason, seen.Now),
             NodeState.Connected => Enter(record, NodeState.Absent, seen.WhyGone(record.Process), seen.Now),
-            _ when HasLasted(record, limit, seen) => Enter(
-                record,
-                NodeState.Retired,
-                $"it was absent for {DurationText.Format(limit)}",
-                seen.Now
-            ),
+            _ when HasLasted(record, limit, seen) => Enter(record, NodeState.Retired, DescribeAbsence(limit), seen.Now),
             _ => null,
         };
     }

@@ -113,11 +113,12 @@ public static class TrustRules
             {
                 ({ RevokedAt: not null }, _) => node,
                 // A key that was never used belongs to a new machine with the retired node's name.
-                ({ RetiredAt: null }, NodeState.Retired) when state.FindReportedCertificate(node) is not null =>
-                    node with
-                    {
-                        RetiredAt = now,
-                    },
+                ({ RetiredAt: null }, NodeState.Retired)
+                    when NodeRecordRules.ReleasesKey(records[node.Name])
+                        && state.FindReportedCertificate(node) is not null => node with
+                {
+                    RetiredAt = now,
+                },
                 ({ RetiredAt: not null }, not (null or NodeState.Retired)) => node with { RetiredAt = null },
                 _ => node,
             };

@@ -53,4 +53,29 @@ public sealed class NodeRecordRulesSpec
 
         Assert.Equal(expected, string.Concat(records.Values.Select(node => $"{node.State} {node.Reason}".Trim())));
     }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(7, true)]
+    public void A_long_absence_alone_does_not_release_the_key(int forgetAfterDays, bool releases)
+    {
+        var absent = new NodeRecord("a", default, "", [], NodeRoles.DecodeTags([]))
+        {
+            State = NodeState.Absent,
+            ForgetAfter = TimeSpan.FromDays(forgetAfterDays),
+        };
+        var seen = new NodeObservation(
+            new Dictionary<string, NodeRecord>(),
+            _ => "",
+            _ => false,
+            absent.Since,
+            absent.Since.AddDays(8)
+        );
+        var retired = NodeRecordRules
+            .Review(ImmutableDictionary<string, NodeRecord>.Empty.Add("a", absent), seen)
+            .Records.Single();
+
+        Assert.Equal(releases, NodeRecordRules.ReleasesKey(retired));
+        Assert.True(NodeRecordRules.ReleasesKey(NodeRecordRules.Retire(retired, "sold", isLeaving: false, seen.Now)));
+    }
 }
