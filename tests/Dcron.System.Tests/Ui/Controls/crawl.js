@@ -6,7 +6,7 @@
   const nameOf = e => (e.ariaLabel ?? (e.labels?.[0] ?? e).textContent).replace(/\s+/g, ' ').trim();
   const addressOf = url => url.href.replace(document.baseURI, '').split('#')[0];
   const pathOf = url => addressOf(url).split('?')[0];
-  const routeOf = url => '/' + pathOf(url).replace(/^(jobs|executions|calendars)\/[^/]+/, '$1/{Name}');
+  const routeOf = url => '/' + pathOf(url).replace(/^(jobs|executions|calendars|nodes)\/[^/]+/, '$1/{Name}');
   const tabOf = url => new URLSearchParams(url.search).get('tab') ?? '';
   // Controls that differ only in a number or in a job's name count as one.
   const generic = text => text.replace(/demo-[a-z]+/g, 'JOB').replace(/\d+/g, 'N').replace('N jobs', 'N job');
