@@ -38,8 +38,13 @@ public static class OnceLines
         var variants = holders.ToLookup(holder => holder.Value.Crontab!.Digest, holder => holder.Key);
         var silent = active?.Nodes.RemoveAll(node => hasDeclared(node)) ?? [];
         // A node restart alone must not create a new revision of the job, so absent nodes are dropped from the line's
-        // node list only when that list changes anyway.
-        if (active is not null && !awaitsNodes && !NodesOf(active.Digest).SequenceEqual(active.Nodes))
+        // node list only when that list changes anyway. They stay if no other node has the line, or its job would go.
+        if (
+            active is not null
+            && !awaitsNodes
+            && holders.Count > 0
+            && !NodesOf(active.Digest).SequenceEqual(active.Nodes)
+        )
             silent = [];
 
         var winner = variants

@@ -79,6 +79,18 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
+    public void The_job_stays_while_only_absent_nodes_have_the_line()
+    {
+        world.Machines[1].LosePower();
+        world.Machines[2].LosePower();
+        world.Run(20);
+        world.Machines[0].WriteCrontab();
+        world.Run(5);
+
+        Assert.Equal(["b", "c"], world.FindJob(Id)!.Definition.Crontab!.Nodes.AsEnumerable());
+    }
+
+    [Fact]
     public void Neither_a_failover_nor_a_restart_creates_a_revision()
     {
         world.Machines[0].WriteCrontab(New);
