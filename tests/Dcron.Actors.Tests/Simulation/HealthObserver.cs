@@ -35,6 +35,7 @@ internal sealed class HealthObserver(DateTimeOffset since)
     private readonly AlertState alertState = new("simulation");
     private (Partition Partition, StallDetector Detector, AlertEvaluator Evaluator)? term;
     private ImmutableArray<NodeView> nodes = [];
+    private ImmutableDictionary<string, NodeRecord> records = [];
     private DateTimeOffset lastEvaluatedAt;
     private int entriesSeen;
 
@@ -62,6 +63,14 @@ internal sealed class HealthObserver(DateTimeOffset since)
     {
         lastEvaluatedAt = now;
         nodes = up;
+        var connected = up.DistinctBy(node => node.Name)
+            .ToDictionary(
+                node => node.Name,
+                node => new NodeRecord(node.Name, default, node.Address, node.Roles, node.Tags)
+            );
+        records = NodeRecordRules
+            .Review(records, new(connected, _ => "it is down", _ => false, since, now))
+            .ApplyTo(records);
         if (term?.Partition != partition)
             term = (partition, new StallDetector(Times, "scheduler", 1, now), CreateEvaluator(partition));
         var detector = term.Value.Detector;
@@ -147,7 +156,10 @@ internal sealed class HealthObserver(DateTimeOffset since)
                 Task.FromResult(
                     new HealthReport([.. NodeChecks.CheckNodes(nodes, null, lastEvaluatedAt)])
                     {
-                        Cluster = new("scheduler", "", 1, since, 1, nodes),
+                        Cluster = new("scheduler", "", 1, since, 1, nodes)
+                        {
+                            OfflineNodes = [.. records.Values.Where(node => node.IsOffline)],
+                        },
                     }
                 )
         );

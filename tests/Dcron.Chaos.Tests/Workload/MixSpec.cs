@@ -9,7 +9,7 @@ public sealed class MixSpec
 
     [Fact]
     public void Three_hundred_jobs_include_every_job_type() =>
-        Assert.Equal(36, Mix.Generate(300, 7).Select(j => j.Name[..j.Name.LastIndexOf('-')]).Distinct().Count());
+        Assert.Equal(38, Mix.Generate(300, 7).Select(j => j.Name[..j.Name.LastIndexOf('-')]).Distinct().Count());
 
     [Theory]
     [InlineData(1)]
