@@ -104,6 +104,7 @@ public sealed class FormatGate(
     internal static string ExplainRefusal(JobCommand command, IReadOnlyList<string> holders) =>
         command is JobCommand.Run
             ? $"a run on named nodes needs storage format 5. {DescribeRemedy("The first such run", StoreFormat.V5, holders)}"
+                + ". To keep the format, use 'dcron run' without naming nodes"
             : $"marking a run as succeeded needs storage format 3. {DescribeRemedy("The first mark", StoreFormat.V3, holders)}";
 
     internal string ExplainInvitationRefusal() =>
