@@ -23,7 +23,7 @@ public sealed class AccidentMatrixSpec
         Hung = "has not finished";
     private const string NoStart = "has not reported a start",
         NoNode = "no eligible node",
-        Gone = "unreachable for",
+        Gone = "NodeGone it is down",
         NoRecord = "neither started nor skipped";
 
     private static readonly Line PerNodeLine = new("plain", "*/5 * * * * *") { Overlap = OverlapPolicy.Skip };
