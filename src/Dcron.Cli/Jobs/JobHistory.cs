@@ -23,7 +23,8 @@ internal static class JobHistory
         };
         return new Verb(
             "history",
-            "Lists a job's running and past executions, newest due time first, with one line per attempt. On a terminal, an execution on several nodes is one line.",
+            "Lists a job's running and past executions, newest due time first, with one line per attempt. "
+                + "On a terminal, an execution on several nodes is one line.",
             "dcron job history nightly-backup --limit 5",
             options,
             async (parsed, session, cancel) =>

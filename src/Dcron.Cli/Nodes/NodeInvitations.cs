@@ -44,8 +44,10 @@ internal static class NodeInvitations
                     {
                         session.Terminal.PrintNote(
                             made.Uses > 1
-                                ? $"Run this on up to {made.Uses} new executors within {parsed.GetValue(validFor)}. To end it earlier: dcron node revoke-invitation {made.Id}"
-                                : $"Run this on the new machine within {parsed.GetValue(validFor)}. It joins one node with the roles {string.Join(',', made.Roles)}."
+                                ? $"Run this on up to {made.Uses} new executors within {parsed.GetValue(validFor)}. "
+                                    + $"To end it earlier: dcron node revoke-invitation {made.Id}"
+                                : $"Run this on the new machine within {parsed.GetValue(validFor)}. "
+                                    + $"It joins one node with the roles {string.Join(',', made.Roles)}."
                         );
                         foreach (var note in made.Notes)
                             session.Terminal.PrintNote(note);
