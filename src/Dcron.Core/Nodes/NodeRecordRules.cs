@@ -46,6 +46,9 @@ public static class NodeRecordRules
         record.State == NodeState.Retired
         && (record.ForgetAfter > TimeSpan.Zero || record.Reason != DescribeAbsence(MaxAbsence));
 
+    public static bool WasRetiredByOperator(NodeRecord record) =>
+        ReleasesKey(record) && record.Reason != DescribeAbsence(record.ForgetAfter);
+
     private static string DescribeAbsence(TimeSpan period) => $"it was absent for {DurationText.Format(period)}";
 
     /// <summary>Null if nothing changes.</summary>

@@ -29,6 +29,22 @@ internal static class AbsentNodes
         }
     }
 
+    /// <summary>Whether the execution has finished on every connected node.</summary>
+    public static bool AreAllThatIsLeft(JobState job, PlanningContext context, OpenExecution open) =>
+        open.Attempts is { PlacedCount: 0, HasBegun: true }
+        && open.Attempts.Unplaced.All(a =>
+            NodeGroups.IsBoundToNode(job, open, a.Id)
+            && NodeGroups.FindEligibleNode(job, context, a.Id.Node) is null
+            && !MayStillReport(context, a)
+        );
+
+    /// <summary>Ends an execution for which <see cref="AreAllThatIsLeft"/> holds.</summary>
+    public static void StopWaiting(Decision decision, OpenExecution open)
+    {
+        foreach (var attempt in open.Attempts.Unplaced)
+            PendingPlacement.Skip(decision, attempt.Id, StoredReason.FormatAbsent(attempt.Id.Node));
+    }
+
     private static void EndExpiredWaits(Decision decision, OpenExecution open, HashSet<string> absent)
     {
         var job = decision.Job;
@@ -45,11 +61,7 @@ internal static class AbsentNodes
         // Without any node, the execution waits as that of any other job does, also for nodes that replace its own.
         var hasNoNode = !open.Attempts.HasBegun && !byPresence[true].Any();
         if (hasNoNode && open.Overrides is not { Nodes.IsEmpty: false })
-            NodeGroups.AddNewNodes(
-                decision,
-                open,
-                open.IsScheduled ? job.Definition.GetPlannedStart(open.Due) : decision.Now
-            );
+            NodeGroups.AddNewNodes(decision, open, Targeting.GetEligibleNodes(target, context.Nodes));
         hasNoNode = hasNoNode && open.Attempts.CountInPhase(AttemptPhase.Ended) == 0;
 
         var isInTheWay = !hasNoNode && HoldsBackLaterRuns(job, open, decision.Now);
@@ -99,6 +111,9 @@ internal static class AbsentNodes
         var wait = target.Wait ?? GetMisfireAllowance(job.Definition, open);
         if (hasNoNode)
             return context.GetNodeWaitStart(target, from) + (wait ?? context.DefaultNodeWaitTimeout);
+        // Dependent jobs wait for the whole execution, so only an explicit wait may delay them.
+        if (!context.GetDependents(job.Name).IsEmpty)
+            wait = target.Wait;
         if (attempt.Id.Number == 1)
             return from + (wait ?? TimeSpan.Zero);
         return context.GetNodeWaitStart(target with { AllowedNodes = [attempt.Id.Node] }, from)

@@ -10,6 +10,27 @@ internal static class ManualRuns
 {
     public static Decision Run(Decision decision, JobCommand.Run run, DateTimeOffset due)
     {
+        // A rerun takes over from an execution that only waits for absent nodes. If it is refused, the wait continues.
+        if (
+            run.InPlaceOf is { } replaced
+            && FindOpenRun(decision.Job, replaced) is { } open
+            && open.Id.Suffix != run.Suffix
+            && AbsentNodes.AreAllThatIsLeft(decision.Job, decision.Context, open)
+        )
+        {
+            var takeover = new Decision(decision.Job, decision.Context);
+            AbsentNodes.StopWaiting(takeover, open);
+            if (takeover.State is { Deleted: false })
+                return Start(takeover, run, due).Reply is JobReply.Refused refused
+                    ? decision.WithReply(refused)
+                    : takeover;
+        }
+
+        return Start(decision, run, due);
+    }
+
+    private static Decision Start(Decision decision, JobCommand.Run run, DateTimeOffset due)
+    {
         var job = decision.Job;
         if (GetReplyForRepeatedRun(job, run) is { } known)
             return decision.WithReply(known);
@@ -175,9 +196,12 @@ internal static class ManualRuns
             return $"{replaced} is not an execution of job '{job.Name}'";
         if (replaced.Due > context.Now)
             return $"{replaced} is not due yet and cannot be replaced; wait, or start a regular manual run";
-        foreach (var open in job.Open)
-            if (open.Due == replaced.Due && (open.Id == replaced || open.InPlaceOf == replaced.Suffix))
-                return $"{open.Id} is still running or queued; wait for it to finish, or kill it";
-        return null;
+        return FindOpenRun(job, replaced) is { } open
+            ? $"{open.Id} is still running or queued; wait for it to finish, or kill it"
+            : null;
     }
+
+    // The execution itself, or an earlier rerun of it.
+    private static OpenExecution? FindOpenRun(JobState job, ExecutionId id) =>
+        job.Open.FirstOrDefault(open => open.Due == id.Due && (open.Id == id || open.InPlaceOf == id.Suffix));
 }

@@ -94,10 +94,27 @@ public static class NodeGroups
         return !ReferenceEquals(job, decision.Job);
     }
 
-    /// <summary>Adds the nodes that have arrived since the execution was planned.</summary>
-    internal static void AddNewNodes(Decision decision, OpenExecution open, DateTimeOffset startAt)
+    /// <summary>Includes nodes that have just become available in the executions that were armed ahead without
+    /// them.</summary>
+    public static void HandleNodesArrived(Decision decision, IEnumerable<string> names)
     {
-        var nodes = Targeting.GetEligibleNodes(decision.Job.Definition.EffectiveTarget, decision.Context.Nodes);
+        var job = decision.Job;
+        if (job is not { Definition.Target.Nodes: null, Pause: null, Deleted: false })
+            return;
+        var nodes = names.Select(name => FindEligibleNode(job, decision.Context, name)).OfType<NodeInfo>().ToList();
+        foreach (var open in job.Open)
+            if (
+                open is { IsScheduled: true, Withdrawn: false, KillReason: null }
+                && open.Due > decision.Now
+                && IsBoundToNode(job, open, open.Attempts[0].Id)
+            )
+                AddNewNodes(decision, open, nodes);
+    }
+
+    /// <summary>Adds the nodes that have arrived since the execution was planned.</summary>
+    internal static void AddNewNodes(Decision decision, OpenExecution open, IEnumerable<NodeInfo> nodes)
+    {
+        var startAt = open.IsScheduled ? decision.Job.Definition.GetPlannedStart(open.Due) : decision.Now;
         foreach (var node in nodes.Where(node => !open.Attempts.OnNode(node.Name).Any()))
         {
             var attempt = PlanWaiting(decision, node.Name, open.Trigger, startAt);

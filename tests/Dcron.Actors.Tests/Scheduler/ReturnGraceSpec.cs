@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Core.Alerts;
@@ -6,6 +7,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using static Dcron.Actors.Tests.Scheduler.ReturnGraceScenario;
 
@@ -348,5 +350,29 @@ public sealed class ReturnGraceSpec
 
         var finished = Assert.Single(story.Events.OfType<JobEvent.AttemptFinished>(), e => e.Attempt == Attempt);
         Assert.Equal((Outcome.Lost, Due.AddSeconds(second)), (finished.Result.Outcome, finished.At));
+    }
+
+    [Theory]
+    [InlineData(true, "it was revoked", true)]
+    [InlineData(false, "it was revoked", true)]
+    [InlineData(true, "it was absent for 5s", false)]
+    public void A_node_that_an_operator_retired_is_not_awaited(bool isGoneFirst, string reason, bool isLost)
+    {
+        var story = new ReturnGraceScenario();
+        var node = new NodeRecord("n1", A, "", [], ImmutableSortedDictionary<string, string>.Empty)
+        {
+            State = NodeState.Retired,
+            Reason = reason,
+            ForgetAfter = TimeSpan.FromSeconds(5),
+        };
+        story.AdvanceTo(10);
+
+        if (isGoneFirst)
+            story.RemoveProcess(A);
+        story.RunRound(new NodeRecordsChanged(ImmutableDictionary<string, NodeRecord>.Empty.Add("n1", node), [node]));
+        if (!isGoneFirst)
+            story.RemoveProcess(A);
+
+        Assert.Equal(isLost ? Outcome.Lost : null, story.Outcome);
     }
 }

@@ -110,4 +110,18 @@ public sealed class IndependentNodesSpec
 
         Assert.Equal(("c60 a110 b110", "c110"), (story.Armed(), story.Skipped("overlap")));
     }
+
+    [Theory]
+    [InlineData(false, "c60")]
+    [InlineData(true, "")]
+    public void Only_an_explicit_wait_for_an_absent_node_delays_dependent_jobs(bool waits, string skipped)
+    {
+        var story = Start(Job with { Target = Job.Target with { Wait = waits ? TimeSpan.FromMinutes(1) : null } });
+        story.Dependents = [JobId.Parse("next")];
+        story.RemoveNode("c");
+
+        story.At(60).End("ab");
+
+        Assert.Equal(skipped, story.Skipped("absent"));
+    }
 }

@@ -194,4 +194,44 @@ public sealed class NodeGroupsSpec
 
         Assert.Equal($"{other}50 {other}60", story.Armed());
     }
+
+    [Theory]
+    [InlineData(59, "a60 b60 c60")]
+    [InlineData(60, "a60 b60")]
+    public void A_new_node_joins_an_armed_run_until_it_is_due(int arrivesAt, string armed)
+    {
+        var story = Start(OnAll, nodeCount: 2);
+        story.At(50).Plan().At(arrivesAt).Return("c");
+
+        story.ApplyRule(decision => NodeGroups.HandleNodesArrived(decision, ["a", "c"]));
+
+        Assert.Equal(armed, story.Plan().Armed());
+    }
+
+    [Theory]
+    [InlineData(true, "b c", "c60")]
+    [InlineData(true, "x", "")]
+    [InlineData(false, "b c", "")]
+    public void An_accepted_rerun_takes_over_the_wait_for_absent_nodes(
+        bool haveOthersEnded,
+        string nodes,
+        string skipped
+    )
+    {
+        var story = Start(Waiting with { Overlap = OverlapPolicy.Skip });
+        story.RemoveNode("c");
+        story.At(60).End(haveOthersEnded ? "ab" : "b", Outcome.Failed);
+
+        var reply = story.Send(
+            new JobCommand.Run(story.Job.Name, "m1")
+            {
+                InPlaceOf = story.FirstAttempt(60, "b").Execution,
+                Overrides = RunOverrides.None with { Nodes = [.. nodes.Split(' ')] },
+            }
+        );
+        story.Return("c");
+
+        Assert.Equal((skipped, skipped.Length > 0), (story.Skipped("absent"), reply is JobReply.RunAccepted));
+        Assert.Single(story.ArmedAttempts(), attempt => attempt.Node == "c");
+    }
 }

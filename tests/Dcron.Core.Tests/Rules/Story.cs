@@ -37,7 +37,7 @@ internal sealed class Story
     public List<JobEvent> Events { get; } = [];
 
     /// <summary>Jobs that depend on this job.</summary>
-    public ImmutableArray<JobId> Dependents { get; init; } = [];
+    public ImmutableArray<JobId> Dependents { get; set; } = [];
 
     public IEnumerable<JobEvent.ExecutionPlanned> Planned => Events.OfType<JobEvent.ExecutionPlanned>();
 
@@ -243,7 +243,7 @@ internal sealed class Story
                 : ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(JobId.Parse("j"), Dependents),
         };
 
-    private void ApplyRule(Action<Decision> rule)
+    public void ApplyRule(Action<Decision> rule)
     {
         var decision = new Decision(State, Context);
         rule(decision);

@@ -14,6 +14,11 @@ internal sealed class ExpectedNodes
     /// <summary>A live view.</summary>
     public IReadOnlyCollection<NodeInfo> All => expected.Values;
 
+    public bool WasRetiredByOperator(NodeInfo node) =>
+        records?.GetValueOrDefault(node.Name) is { } record
+        && record.Process == node.Incarnation
+        && NodeRecordRules.WasRetiredByOperator(record);
+
     public void Apply(NodeRecordsChanged news)
     {
         var changed = AreKnown ? news.Changed : news.All.Values;

@@ -28,6 +28,9 @@ internal sealed class JobTable
 
     public IReadOnlyCollection<JobId> FastPathJobIds => fastPathJobs.Keys;
 
+    public IEnumerable<JobState> OpenJobsOnAllNodes =>
+        openSlowPathJobs.Values.Where(job => job.Definition.Target.Nodes is null);
+
     /// <summary>Jobs with an unfinished attempt on the given process.</summary>
     public IEnumerable<JobState> GetJobsOnProcess(Incarnation on) =>
         openSlowPathJobs

@@ -12,16 +12,29 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
 
     private readonly JobsByNode jobsByNode = new(partition.Jobs, partition.Nodes);
     private bool hasNewNodes;
+    private readonly HashSet<string> arrivedNodes = [];
 
     /// <summary>Plans the jobs that wait for a node, if new nodes became ready in the current
     /// <see cref="PartitionRound"/>.</summary>
     public void PlanWaitingJobs()
     {
+        if (arrivedNodes.Count > 0)
+            foreach (var job in partition.Jobs.OpenJobsOnAllNodes.ToList())
+                if (partition.Quarantine.GetQuarantineReason(job.Name) is null)
+                    round.DecideAndCommit(job.Name, before => IncludeArrivedNodes(new(before, round.Context)));
         if (!hasNewNodes)
             return;
         var areManyMissing = partition.Nodes.MissingLedgerCount > MaxMissingLedgersForEagerPlanning;
         if (!round.Context.IsAwaitingExecutorReports || !areManyMissing)
             round.PlanDueJobs([.. partition.JobsWaitingForNode]);
+    }
+
+    private Decision IncludeArrivedNodes(Decision decision)
+    {
+        NodeGroups.HandleNodesArrived(decision, arrivedNodes);
+        if (decision.Steps.Count > 0)
+            Planning.PlanDueTimes(decision);
+        return decision;
     }
 
     /// <summary>Reconciles an executor's ledger with the partition's plans.</summary>
@@ -164,6 +177,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
         {
             hasNewNodes = true; // Jobs stop waiting for it.
             partition.StoppedNodes.Forget(node.Name);
+            partition.Adoption.HandleNodeRetired(round, node);
             // A new process may have declared its lines before its record was written.
             if (partition.Crontabs.FindNode(node.Name) is not { } watching || watching.Node.Incarnation == node.Process)
                 partition.CrontabReconciler.RetireNode(round, node.Name);
@@ -231,6 +245,9 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
         partition.StoppedNodes.MarkStopped(gone.Process, round.Now);
         MakeUnavailable(gone.Process, NodeStanding.Gone);
         var hasWork = HasOpenAttemptsOn(gone.Process);
+        var isRetired =
+            partition.Nodes.FindNodeIfNotDrained(gone.Process) is { } node
+            && partition.ExpectedNodes.WasRetiredByOperator(node);
         var predecessors = partition.Nodes.RemoveProcess(gone.Process);
         round.RefreshPlanningContext();
         if (hasWork)
@@ -240,7 +257,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
                     gone.Process,
                     gone.StoppedNoLaterThan
                         ?? round.Now + Instants.MaxClockSkew + partition.Options.ClockLeads.Get(gone.Process),
-                    partition.Adoption.GetInDoubtPolicy(gone.Process)
+                    isRetired ? InDoubtPolicy.KeepNoneOpen : partition.Adoption.GetInDoubtPolicy(gone.Process)
                 )
             );
         if (hasWork && HasOpenAttemptsOn(gone.Process))
@@ -281,7 +298,11 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
     private void RecordNodeAvailability(Incarnation on)
     {
         if (partition.Nodes.GetNodeAvailability(on, round.Now) is { } standing)
+        {
             partition.Roster.RecordChange(standing);
+            if (standing.Standing == NodeStanding.Able)
+                arrivedNodes.Add(standing.Node);
+        }
         partition.CrontabReconciler.HandleAvailabilityChanged(round, on);
     }
 

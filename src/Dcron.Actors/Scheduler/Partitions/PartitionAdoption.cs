@@ -1,4 +1,5 @@
 using Dcron.Actors.Protocol;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -48,18 +49,31 @@ internal sealed class PartitionAdoption(
     public void HandleDownNodes(PartitionRound round, DownNodes down)
     {
         foreach (var record in ReturnGraces.FindByNodes(down.Nodes))
-        {
-            if (nodes.IsEligible(record.Supervisor))
-                continue;
-            if (awaitedProcesses.IsAwaited(record.Process))
-                graceLog.LogNodeDowned(log, record);
-            ReturnGraces.CancelGracePeriod(record);
-            // This process's commands were adopted by a successor. Without the grace period, the successor's departure
-            // no longer resolves their attempts, so resolve them now.
-            if (record.Supervisor != record.Process)
-                round.NodeChangeHandler.HandleNodeGone(new NodeGone(record.Process));
-            awaitedProcesses.ExpireWait(record.Process, round.Now);
-        }
+            if (!nodes.IsEligible(record.Supervisor))
+                EndWait(round, record);
+    }
+
+    /// <summary>Ends the wait for a node that an operator has retired. A disposable node retires by itself, which does
+    /// not show that its commands have stopped.</summary>
+    public void HandleNodeRetired(PartitionRound round, NodeRecord node)
+    {
+        if (!NodeRecordRules.WasRetiredByOperator(node) || nodes.HasSuccessor(node.Process))
+            return;
+        foreach (var process in ReturnGraces.GetProcessesInheritedBy(node.Process).Append(node.Process).ToList())
+            if (ReturnGraces.Find(process) is { } record && record.Supervisor == node.Process)
+                EndWait(round, record);
+    }
+
+    private void EndWait(PartitionRound round, AdoptingProcess record)
+    {
+        if (awaitedProcesses.IsAwaited(record.Process))
+            graceLog.LogNodeDowned(log, record);
+        ReturnGraces.CancelGracePeriod(record);
+        // This process's commands were adopted by a successor. Without the grace period, the successor's departure no
+        // longer resolves their attempts, so resolve them now.
+        if (record.Supervisor != record.Process)
+            round.NodeChangeHandler.HandleNodeGone(new NodeGone(record.Process));
+        awaitedProcesses.ExpireWait(record.Process, round.Now);
     }
 
     public void StartWaitingForReturn(NodeGone gone, DateTimeOffset now)
