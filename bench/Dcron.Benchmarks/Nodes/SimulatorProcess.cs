@@ -41,19 +41,35 @@ internal sealed class SimulatorProcess(NodeConfig config) : IDisposable
         Console.SetOut(Console.Error);
         using var simulator = new SimulatorProcess(NodeConfig.Load(["executor.conf"], set, new Hashtable()));
         SimulatedCrontab.StartRouter(simulator.system);
-        while (await Console.In.ReadLineAsync() is { } line)
+        // Reading the console blocks, and some commands compute for seconds. On the thread pool, both would starve the
+        // nodes' connections.
+        while (
+            await Task
+                .Factory.StartNew(
+                    AnswerNextLineAsync,
+                    CancellationToken.None,
+                    TaskCreationOptions.LongRunning,
+                    TaskScheduler.Default
+                )
+                .Unwrap()
+                is { } answer
+        )
+            await answers.WriteLineAsync(answer);
+        return 0;
+
+        async Task<string?> AnswerNextLineAsync()
         {
             try
             {
-                await answers.WriteLineAsync(SuccessPrefix + await simulator.ExecuteAsync(line.Split('\t')));
+                return await Console.In.ReadLineAsync() is { } line
+                    ? SuccessPrefix + await simulator.ExecuteAsync(line.Split('\t'))
+                    : null;
             }
             catch (Exception e)
             {
-                await answers.WriteLineAsync(e.Message.ReplaceLineEndings(" "));
+                return e.Message.ReplaceLineEndings(" ");
             }
         }
-
-        return 0;
     }
 
     public void Dispose()
