@@ -102,7 +102,8 @@ internal sealed class LocalPlanner
     public ImmutableArray<AttemptView> UnfinishedAttempts =>
         [
             .. partition
-                .Jobs.AllJobs.SelectMany(job => JobViews.CreateOpenExecutionViews(job, partition, Now))
+                .Jobs.GetJobsWithOpenExecutions(DateTimeOffset.MaxValue)
+                .SelectMany(job => JobViews.CreateOpenExecutionViews(job, partition, Now))
                 .SelectMany(open => open.Attempts)
                 .Where(one => one.Result is null),
         ];

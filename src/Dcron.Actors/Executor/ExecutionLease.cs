@@ -14,6 +14,7 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock, TimeProv
     private IReadOnlyList<Address> schedulersIncludingJoining = [];
     private long? validFrom;
     private long? firstRequestAt;
+    private bool hasNewConfirmer;
     private long lastClockJumpAt = long.MinValue;
     private (DateTimeOffset Time, long Timestamp) lastClockReading = (wallClock.GetUtcNow(), wallClock.GetTimestamp());
 
@@ -23,11 +24,21 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock, TimeProv
     /// <param name="joining">Scheduler nodes that are joining.</param>
     public long BeginRequest(IReadOnlyList<Address> schedulers, IReadOnlyList<Address>? joining = null)
     {
-        this.schedulers = schedulers;
-        schedulersIncludingJoining = joining is { Count: > 0 } ? [.. schedulers, .. joining] : schedulers;
-        foreach (var gone in confirmationsByNode.Keys.Except(schedulersIncludingJoining).ToList())
-            confirmationsByNode.Remove(gone);
-        validFrom = ComputeValidFrom();
+        var all = joining is { Count: > 0 } ? [.. schedulers, .. joining] : schedulers;
+        if (
+            !schedulers.SequenceEqual(this.schedulers)
+            || !all.SequenceEqual(schedulersIncludingJoining)
+            || hasNewConfirmer
+        )
+        {
+            this.schedulers = schedulers;
+            schedulersIncludingJoining = all;
+            hasNewConfirmer = false;
+            foreach (var gone in confirmationsByNode.Keys.Except(all).ToList())
+                confirmationsByNode.Remove(gone);
+            validFrom = ComputeValidFrom();
+        }
+
         DetectClockJump();
         var now = clock.ElapsedMilliseconds;
         firstRequestAt ??= now;
@@ -58,6 +69,7 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock, TimeProv
             ? stamp - (long)Math.Ceiling(age.TotalMilliseconds)
             : known?.TableReadAt;
         var tableReadAt = verdict.HasMembershipTable && !verdict.IsExecutorMember ? null : readAt;
+        hasNewConfirmer |= known is null;
         confirmationsByNode[by] = new(stamp, verdict.HasMembershipTable, verdict.IsExecutorMember, tableReadAt);
         validFrom = ComputeValidFrom();
     }

@@ -32,7 +32,10 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     public IReadOnlyDictionary<string, RosterChange>? GetStatesAt(DateTimeOffset instant) =>
         instant < KnownSince || CountChangesThrough(instant) == 0
             ? null
-            : GetLatestStates(Changes.Take(CountChangesThrough(instant)));
+            : new SortedDictionary<string, RosterChange>(
+                GetLatestStates(Changes.Take(CountChangesThrough(instant))),
+                StringComparer.Ordinal
+            );
 
     /// <summary>The number of changes up to and including the instant. Instants with equal counts have the same result
     /// in <see cref="GetStatesAt"/>.</summary>
@@ -52,9 +55,9 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
         return low;
     }
 
-    private static SortedDictionary<string, RosterChange> GetLatestStates(IEnumerable<RosterChange> changes)
+    private static Dictionary<string, RosterChange> GetLatestStates(IEnumerable<RosterChange> changes)
     {
-        var standing = new SortedDictionary<string, RosterChange>(StringComparer.Ordinal);
+        var standing = new Dictionary<string, RosterChange>();
         foreach (var change in changes)
         {
             if (change.Standing != NodeStanding.Unheard || change.Node.Length > 0)

@@ -29,6 +29,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     private readonly FakeTimeProvider clock = new();
     private readonly ClusterContact contact;
     private ActorSystem? system;
+    private IActorRef actor = ActorRefs.Nobody;
 
     public UplinkSpec()
     {
@@ -180,6 +181,28 @@ public sealed class UplinkSpec : IAsyncDisposable
         Assert.True(clock.GetUtcNow() - clock.Start >= TimeSpan.FromMinutes(1), "It warned during its first minute.");
     }
 
+    [Fact]
+    public async Task Repeats_a_trust_report_at_once_only_if_it_or_the_session_has_changed()
+    {
+        var self = Start();
+        var gateway = await AcceptConnectionAsync(0, LinkOffer.Open);
+        await gateway.ReadAsync(cancel: timeout.Token);
+        gateway.Send(new LinkAdmitted(5));
+
+        foreach (var session in (int[])[1, 2])
+        {
+            gateway.Send(new Hello(1, self, session));
+            await received.Reader.ReadAsync(timeout.Token);
+            TrustReport first = new("web", "", session, "", "", ""),
+                second = first with { Version = session + 1 };
+            foreach (var report in (TrustReport[])[first, first, second])
+                actor.Tell(report);
+
+            Assert.Equal(first, (await gateway.ReadAsync(cancel: timeout.Token)).Message);
+            Assert.Equal(second, (await gateway.ReadAsync(cancel: timeout.Token)).Message);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (system is not null)
@@ -214,7 +237,7 @@ public sealed class UplinkSpec : IAsyncDisposable
             reason => received.Writer.TryWrite(reason),
             _ => { }
         );
-        system.ActorOf(Props.Create<UplinkActor>(contact, new LinkCall(self, 0, 0), uplink, clock));
+        actor = system.ActorOf(Props.Create<UplinkActor>(contact, new LinkCall(self, 0, 0), uplink, clock));
         return self.Process;
     }
 

@@ -16,8 +16,8 @@ internal sealed class GatewayActor : UntypedActor
     /// <summary>This many link requests of maximum size fit in one message.</summary>
     private const int MaxLinkRequestsPerReport = 200;
 
-    /// <summary>Changes are batched for this long, because each report scans the registry.</summary>
-    private static readonly TimeSpan ReportDelay = TimeSpan.FromMilliseconds(50);
+    private const int MinReportDelayMilliseconds = 50;
+    private const int ExecutorsPerDelayMillisecond = 20;
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly Dictionary<Incarnation, BarredExecutor> downedExecutors = [];
@@ -197,8 +197,10 @@ internal sealed class GatewayActor : UntypedActor
 
     private void ScheduleReport()
     {
+        // Each report scans the registry, so a larger one batches more changes.
+        var delay = Math.Max(MinReportDelayMilliseconds, replica.Registry.Nodes.Count / ExecutorsPerDelayMillisecond);
         if (!isReportScheduled)
-            reportTimer.Change(ReportDelay, Timeout.InfiniteTimeSpan);
+            reportTimer.Change(TimeSpan.FromMilliseconds(delay), Timeout.InfiniteTimeSpan);
         isReportScheduled = true;
     }
 

@@ -28,6 +28,8 @@ internal sealed class UplinkActor : UntypedActor
     private readonly UplinkDependencies dependencies;
     private readonly TimeProvider clock;
     private readonly WakeTimer tickTimer;
+    private readonly ResendBackoff trustBackoff = new(maxBackoff: TimeSpan.FromMinutes(1), Random.Shared);
+    private TrustReport? lastTrustReport;
     private LinkCall linkRequest;
     private ImmutableArray<string> lastAdvertisedGateways = [];
     private (GatewayEndpoint? By, long Term, long Session) currentSchedulerSession;
@@ -78,7 +80,7 @@ internal sealed class UplinkActor : UntypedActor
                 break;
             case TrustReport m:
                 trustRequest = (Sender, m.Version);
-                currentSchedulerSession.By?.Gateway.Tell(m);
+                SendTrustReportIfDue(m);
                 break;
             case LinkShutdown m:
                 SendShutdownNotice(m);
@@ -101,6 +103,17 @@ internal sealed class UplinkActor : UntypedActor
         if (isWarningDue && secondsDisconnected > 0)
             LogDisconnection();
         tickTimer.WakeAtNextTick();
+    }
+
+    // Gateways push trust updates, so an unchanged report only makes up for one that the scheduler has lost.
+    private void SendTrustReportIfDue(TrustReport report)
+    {
+        var isRepeat = report == lastTrustReport;
+        if (currentSchedulerSession.By is not { } gateway || (isRepeat && !trustBackoff.IsDue(clock.Now())))
+            return;
+        lastTrustReport = report;
+        trustBackoff.ScheduleNext(isRepeat, clock.Now());
+        gateway.Gateway.Tell(report);
     }
 
     private void LogDisconnection()
@@ -300,6 +313,7 @@ internal sealed class UplinkActor : UntypedActor
         if ((message.Term, message.Session).CompareTo(current) < 0)
             return;
         currentSchedulerSession = (gateway, message.Term, message.Session);
+        lastTrustReport = null;
         linkRequest = linkRequest with { Term = message.Term };
         dependencies.Executor.Tell(message, gateway.GetStreamActorRef(LinkStreamId.Scheduler));
         dependencies.OnReady();

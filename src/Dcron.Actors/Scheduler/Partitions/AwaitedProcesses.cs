@@ -41,6 +41,8 @@ internal sealed class AwaitedProcesses
     /// <summary>Removes and returns the processes that did not return in time.</summary>
     public IReadOnlyList<NodeGone> TakeExpiredWaits(DateTimeOffset now)
     {
+        if (waitsByProcess.Count == 0)
+            return [];
         var due = waitsByProcess.Values.Where(d => d.Until <= now).Select(d => d.Gone).ToList();
         foreach (var gone in due)
             waitsByProcess.Remove(gone.Process);

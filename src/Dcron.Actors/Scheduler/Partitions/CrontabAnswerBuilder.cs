@@ -31,7 +31,7 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
             .LinesInPartition.Values.Select(line => line.Job)
             .Where(line => partition.Jobs.Find(line.Name) is { Definition.Crontab: null })
             .ToList();
-        var duplicates = FindDuplicates().ToList();
+        var duplicates = partition.Crontabs.HasPossibleDuplicates ? FindDuplicates().ToList() : [];
         var problems = taken
             .Select(line =>
                 $"{FormatLocation(line)}: another job has this line's name. Delete the job {line.Name}, or rename the line"
@@ -52,6 +52,8 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
             IsProvisional = awaitsNodes && deferring.Any(one => one.Kind == Duplication.UnknownMachine),
             Problems = [.. problems.Take(MaxProblems)],
         };
+        if (report.Results.Records.IsEmpty)
+            return new(orders);
         var recordedJobs = report.Results.Records.Select(record => record.Id.Execution.Job);
         return new CrontabsAnswered(orders)
         {

@@ -17,6 +17,9 @@ internal sealed class CrontabTable(JobTable jobs)
 
     public IEnumerable<JobId> CrontabJobIds => jobsByNode.Values.Distinct();
 
+    /// <summary>False only if no line can equal an ordinary job. It spares most reports a lookup of each line.</summary>
+    public bool HasPossibleDuplicates => nonCrontabJobsByLine is not { IsEmpty: true };
+
     public WatchingNode? FindNode(string node) => nodes.GetValueOrDefault(node);
 
     public WatchingNode? FindNode(Incarnation on) => nodesByProcess.GetValueOrDefault(on);
@@ -109,6 +112,8 @@ internal sealed class CrontabTable(JobTable jobs)
         private readonly Dictionary<TKey, HashSet<TValue>> sets = [];
 
         public IEnumerable<TValue> Values => sets.Values.SelectMany(set => set);
+
+        public bool IsEmpty => sets.Count == 0;
 
         public IReadOnlyCollection<TValue> this[TKey key] =>
             sets.TryGetValue(key, out var set) ? set : Array.Empty<TValue>();

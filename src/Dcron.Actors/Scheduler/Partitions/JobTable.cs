@@ -12,6 +12,7 @@ internal sealed class JobTable
     // Spares each node's arrival and departure a scan of the idle crontab lines of all other nodes.
     private readonly Dictionary<JobId, JobState> openSlowPathJobs = [];
     private JobId[]? sortedJobIds;
+    private Dictionary<Incarnation, HashSet<JobId>>? inheritedJobsByProcess;
 
     public int Count => jobs.Count;
 
@@ -62,6 +63,21 @@ internal sealed class JobTable
                 (job, attempt) => (job.Name, attempt.On)
             )
             .Concat(fastPathJobs.SelectMany(job => job.Value.ArmedExecutorProcesses, (job, on) => (job.Key, on)));
+
+    public Dictionary<Incarnation, HashSet<JobId>> IndexByProcess()
+    {
+        Dictionary<Incarnation, HashSet<JobId>> index = [];
+        foreach (var (job, process) in OpenAttemptPlacements)
+            (index.GetValueOrDefault(process) ?? (index[process] = [])).Add(job);
+        return index;
+    }
+
+    /// <summary>Like <see cref="GetJobsOnProcess"/>, for a process that reports for the first time. It has only the
+    /// attempts of earlier terms, so one index serves all of a term's arrivals.</summary>
+    public List<JobState> TakeJobsOfNewProcess(Incarnation on) =>
+        (inheritedJobsByProcess ??= IndexByProcess()).Remove(on, out var found)
+            ? [.. found.Select(Find).OfType<JobState>().Where(job => HasUnfinishedAttemptOn(job, on))]
+            : [];
 
     public JobState? Find(JobId id) => FindFastPathJob(id)?.State ?? jobs.GetValueOrDefault(id);
 

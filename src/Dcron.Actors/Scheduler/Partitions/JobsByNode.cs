@@ -1,7 +1,7 @@
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>Finds the jobs on a node during one <see cref="PartitionRound"/>. When many nodes change at once, as in a
-/// failover, it builds an index instead of scanning all jobs for each node. A permanent index would slow down every
+/// <summary>Finds the jobs on a node during one <see cref="PartitionRound"/>. When many nodes change at once, as in an
+/// outage, it builds an index instead of scanning all jobs for each node. A permanent index would slow down every
 /// run.</summary>
 internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
 {
@@ -17,13 +17,7 @@ internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
     {
         if (++lookupCount <= ScansBeforeIndexing)
             return [.. jobs.GetJobsOnProcess(on)];
-        if (jobsByProcess is null)
-        {
-            jobsByProcess = [];
-            foreach (var (job, process) in jobs.OpenAttemptPlacements)
-                GetOrAddEntry(process).Add(job);
-        }
-
+        jobsByProcess ??= jobs.IndexByProcess();
         var found = GetOrAddEntry(on);
         found.UnionWith(nodes.GetJobsWithPendingOrders(on));
         return [.. found.Select(jobs.Find).OfType<JobState>().Where(job => JobTable.HasUnfinishedAttemptOn(job, on))];

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler.Partitions;
@@ -25,7 +26,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
         if (!hasNewNodes)
             return;
         var areManyMissing = partition.Nodes.MissingLedgerCount > MaxMissingLedgersForEagerPlanning;
-        if (!round.Context.IsAwaitingExecutorReports || !areManyMissing)
+        if (!areManyMissing)
             round.PlanDueJobs([.. partition.JobsWaitingForNode]);
     }
 
@@ -41,19 +42,37 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
     public void HandleNodeReady(NodeReady ready)
     {
         var processes = ready.Predecessors.Insert(0, ready.Node.Incarnation);
-        var jobsOnNode = processes.SelectMany(jobsByNode.GetJobsOnProcess).DistinctBy(job => job.Name).ToList();
+        var jobsOnNode =
+            processes is [var only] && IsNewProcess(only)
+                ? partition.Jobs.TakeJobsOfNewProcess(only)
+                : processes.SelectMany(jobsByNode.GetJobsOnProcess).DistinctBy(job => job.Name).ToList();
         var node = ready.PreviousTerm == 0 ? ready.Node with { AvailableSince = round.Now } : ready.Node;
         partition.Nodes.MarkReady(node, ready.Link, ready.Session, ready.Predecessors);
         partition.StoppedNodes.MarkReady(ready.Node);
         RecordNodeAvailability(ready.Node.Incarnation);
         partition.Adoption.UpdateReturnGraces(ready, jobsOnNode);
         round.RefreshPlanningContext();
+        if (jobsOnNode.Count > 0 || !ready.LedgerEntries.IsEmpty || !ready.Predecessors.IsEmpty)
+            ReconcileLedger(ready, processes, jobsOnNode);
+        if (!ready.WatchesCrontabs)
+            partition.CrontabReconciler.DeleteCrontabJobsOfNode(round, ready.Node);
+        hasNewNodes = true;
+    }
+
+    // A process that was removed with open attempts is either awaited or has a successor.
+    private bool IsNewProcess(Incarnation on) =>
+        !partition.Nodes.ContainsProcess(on)
+        && !partition.Nodes.HasSuccessor(on)
+        && !partition.Adoption.IsAwaitingReturn(on);
+
+    private void ReconcileLedger(NodeReady ready, ImmutableArray<Incarnation> processes, List<JobState> jobsOnNode)
+    {
         var held = ready.LedgerEntries.ToDictionary(e => e.Id);
         DisarmOrphanedAttempts(ready);
         StopOrphanedAdoptedCommands(ready);
         foreach (var job in jobsOnNode)
         {
-            foreach (var attempt in job.Open.SelectMany(o => processes.SelectMany(o.Attempts.OnProcess)))
+            foreach (var attempt in GetAttemptsOn(job, processes))
             {
                 if (attempt.IsFinished)
                     continue;
@@ -82,18 +101,26 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
 
         RevokeIfDrained(ready.Node.Incarnation);
         RevokeAttemptsWithMismatchedTags(ready.Node, jobsOnNode);
-        var knownThere = ready.LedgerEntries.Select(e => e.Id).ToHashSet();
+
         foreach (var predecessor in ready.Predecessors)
         {
+            var knownThere = ready.LedgerEntries.Select(e => e.Id).ToHashSet();
             partition.Adoption.CancelWait(predecessor);
             ApplyRuleToJobsOnProcess(predecessor, d =>
                 AttemptResultRules.HandleNodeRestarted(d, predecessor, knownThere.Contains)
             );
         }
+    }
 
-        if (!ready.WatchesCrontabs)
-            partition.CrontabReconciler.DeleteCrontabJobsOfNode(round, ready.Node);
-        hasNewNodes = true;
+    // Allocates nothing for the job's many single attempts on other nodes.
+    private static List<OpenAttempt> GetAttemptsOn(JobState job, ImmutableArray<Incarnation> processes)
+    {
+        List<OpenAttempt> found = [];
+        foreach (var open in job.Open)
+        foreach (var process in processes)
+            if (open.Attempts is not [var only] || only.On == process)
+                found.AddRange(open.Attempts.OnProcess(process));
+        return found;
     }
 
     private void ReconcileAttemptWithLedger(JobState job, OpenAttempt attempt, LedgerEntry? entry)
