@@ -7,7 +7,18 @@ namespace Dcron.Benchmarks;
 internal sealed class FleetHistory(int nodeCount, int runCount) : Scenario
 {
     private const string Job = Fleet.AllNodesJob;
+    private const string IdleJob = "idle";
     private const int SecondsBetweenRuns = 2;
+
+    // Playwright's own wait polls as rarely as every 500 ms, which would count as the page's time.
+    private const string WaitScript = """
+        async ({ selector, text }) => {
+            while (!document.querySelector(selector)?.textContent.includes(text)) {
+                if (performance.now() > 30000) throw new Error(`${selector} did not appear`);
+                await new Promise(resolve => setTimeout(resolve, 20));
+            }
+        }
+        """;
 
     public override string Title => $"fleet-history: {runCount} runs on {nodeCount:#,0} simulated executors";
 
@@ -27,7 +38,18 @@ internal sealed class FleetHistory(int nodeCount, int runCount) : Scenario
         await FleetRetries.WaitUntilIdleAsync(node, Job);
         report.AddFigure("attempts", (await fleet.ReadStartsAsync()).Count, atLeast: runCount * nodeCount);
 
-        await MeasureAsync(report, "dcron job history", () => node.RunOnTerminalAsync($"job history {Job}"));
+        // A job without runs shows how much of each time is the start of the CLI or the browser's own work.
+        await Jobs.PutAsync(node, 1, _ => (IdleJob, Fleet.CreateJobJson("@manually", "true")));
+        await MeasureAsync(
+            report,
+            "dcron job history, no runs",
+            () => node.RunOnTerminalAsync($"job history {IdleJob}"),
+            below: null
+        );
+        await MeasureAsync(report, "dcron job history, terminal", () => node.RunOnTerminalAsync($"job history {Job}"));
+        await MeasureAsync(report, "dcron job history, piped (every attempt)", () =>
+            node.RunOnTerminalAsync($"job history {Job} >/dev/null")
+        );
         await MeasureAsync(report, "dcron report", () => node.RunOnTerminalAsync("report 1h"));
         await MeasurePageAsync(node, report);
     }
@@ -43,14 +65,24 @@ internal sealed class FleetHistory(int nodeCount, int runCount) : Scenario
         await page.GetByLabel("API token").FillAsync(node.Http.DefaultRequestHeaders.Authorization!.Parameter!);
         await page.Keyboard.PressAsync("Enter");
         await page.WaitForSelectorAsync("table.rows tbody tr.job a");
+        await MeasureAsync(
+            report,
+            "job page, no runs",
+            async () =>
+            {
+                await page.GotoAsync($"{node.Endpoint}jobs/{IdleJob}");
+                await page.EvaluateAsync(WaitScript, new { selector = ".w7", text = "No runs yet" });
+            },
+            below: null
+        );
         await MeasureAsync(report, "job page with its runs", async () =>
         {
             await page.GotoAsync($"{node.Endpoint}jobs/{Job}");
-            await page.WaitForSelectorAsync(".w7 table a[href^='executions/']");
+            await page.EvaluateAsync(WaitScript, new { selector = ".w7 table a[href^='executions/']", text = "" });
         });
     }
 
-    private static async Task MeasureAsync(Report report, string view, Func<Task> read)
+    private static async Task MeasureAsync(Report report, string view, Func<Task> read, double? below = 1)
     {
         List<double> seconds = [];
         while (seconds.Count < 3)
@@ -61,6 +93,6 @@ internal sealed class FleetHistory(int nodeCount, int runCount) : Scenario
         }
 
         report.AddFigure($"{view}: first", seconds[0], "s");
-        report.AddFigure($"{view}: median of three", seconds.Order().ElementAt(1), "s", below: 1);
+        report.AddFigure($"{view}: median of three", seconds.Order().ElementAt(1), "s", below: below);
     }
 }

@@ -405,9 +405,15 @@ public sealed class DcronClient(
         JobId job,
         DateTimeOffset from,
         DateTimeOffset to,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool withCandidates = false
     )
     {
+        // Candidates cost the list of all nodes, and a pass over it for each change of the group.
+        if (!withCandidates)
+            return await FindJobAsync(job, cancel) is { } found
+                ? await BuildDueTimeOutcomesAsync(found, candidates: null, from, to, cancel)
+                : null;
         if (await FindCandidateNodesAsync(job, cancel) is not var (view, candidates))
             return null;
         return await BuildDueTimeOutcomesAsync(view, candidates, from, to, cancel);
@@ -453,7 +459,7 @@ public sealed class DcronClient(
 
     private async Task<ImmutableArray<AccountingEntry>> BuildDueTimeOutcomesAsync(
         JobView job,
-        CandidateHistory candidates,
+        CandidateHistory? candidates,
         DateTimeOffset from,
         DateTimeOffset to,
         CancellationToken cancel

@@ -95,7 +95,8 @@ public interface IDcronClient
         JobId job,
         DateTimeOffset from,
         DateTimeOffset to,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool withCandidates = false
     );
 
     /// <summary>Summarizes the recorded executions of all jobs in a time range, in no particular order and without open

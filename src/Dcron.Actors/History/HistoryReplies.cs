@@ -13,12 +13,18 @@ internal static class HistoryReplies
     public static ExecutionsListed ForPage(Page<RecordedExecution> page, Func<ExecutionId, string> cursorAfter)
     {
         var fit = MessageBudget.TakeWhileFits(
-            page.Items.Select(one => ShrinkToFit(one, "")),
-            MessageSize.Of,
+            page.Items.Select(ShrinkIfTooLarge),
+            one => one.Bytes,
             MessageSize.MaxBytes
         );
-        var next = fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Id);
-        return new ExecutionsListed(new Page<RecordedExecution>(fit, next));
+        var next = fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Execution.Id);
+        return new ExecutionsListed(new Page<RecordedExecution>([.. fit.Select(one => one.Execution)], next));
+
+        // Measuring encodes every attempt, so it is done only once.
+        static (RecordedExecution Execution, int Bytes) ShrinkIfTooLarge(RecordedExecution one) =>
+            WithSize(one) is { Bytes: <= MessageSize.MaxBytes } whole ? whole : WithSize(ShrinkToFit(one, ""));
+
+        static (RecordedExecution Execution, int Bytes) WithSize(RecordedExecution one) => (one, MessageSize.Of(one));
     }
 
     /// <summary>Builds the response for one execution. If its output does not all fit, the given node keeps its

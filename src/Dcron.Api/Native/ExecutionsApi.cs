@@ -160,7 +160,8 @@ internal static class ExecutionsApi
         if (page.Items.IsEmpty && position is null && await client.FindJobAsync(job, http.RequestAborted) is null)
             return ApiProblem.NotFound(job);
         var next = page.Next is null ? null : Cursor.EncodeForFilteredList(http, list, page.Next);
-        return JsonReply.CreateList(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
+        var executions = summarized ? page.Items.Select(ExecutionViews.WithSampleAttempts) : page.Items;
+        return JsonReply.CreateList(executions.Select(execution => execution.ToResponse(withOutput: false)), next);
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, string id, IDcronClient client)
@@ -198,7 +199,13 @@ internal static class ExecutionsApi
             try
             {
                 // 'from' is inclusive in the API, but exclusive in the client method.
-                var entries = await client.ListDueTimeOutcomesAsync(job, from.AddTicks(-1), to, http.RequestAborted);
+                var entries = await client.ListDueTimeOutcomesAsync(
+                    job,
+                    from.AddTicks(-1),
+                    to,
+                    http.RequestAborted,
+                    withCandidates: true
+                );
                 return entries is { } found
                     ? JsonReply.CreateList(found.Select(entry => entry.ToResponse()))
                     : ApiProblem.NotFound(job);

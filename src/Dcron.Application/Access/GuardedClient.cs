@@ -516,14 +516,15 @@ public sealed class GuardedClient(
         JobId job,
         DateTimeOffset from,
         DateTimeOffset to,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool withCandidates = false
     )
     {
         if (!CallerWithReadPermission.IsLimitedToLabels)
-            return await unguardedClient.ListDueTimeOutcomesAsync(job, from, to, cancel);
+            return await unguardedClient.ListDueTimeOutcomesAsync(job, from, to, cancel, withCandidates);
         return
             await FindJobAsync(job, cancel) is { } view
-            && await unguardedClient.ListDueTimeOutcomesAsync(job, from, to, cancel) is { } all
+            && await unguardedClient.ListDueTimeOutcomesAsync(job, from, to, cancel, withCandidates) is { } all
             ? CallerWithReadPermission.FilterVisible(all, view)
             : null;
     }

@@ -40,6 +40,23 @@ public static class ExecutionViews
         }
     }
 
+    /// <summary>Shortens a large execution for a list. The history has done so unless attempts came from the
+    /// scheduler.</summary>
+    public static ExecutionView WithSampleAttempts(ExecutionView run)
+    {
+        var all = run.Attempts;
+        if (run.Summary is null || all.Length <= ExecutionSummaries.MaxListedAttempts)
+            return run;
+        AttemptView[] samples =
+        [
+            all.MinBy(a => a.StartedAt)!,
+            all.MaxBy(a => a.Result?.FinishedAt)!,
+            all.MaxBy(a => a.Id.Number)!,
+            .. all.DistinctBy(a => (a.State, a.Result?.Outcome)),
+        ];
+        return run with { Attempts = SortByNodeAndNumber(samples.DistinctBy(a => a.Id)) };
+    }
+
     /// <summary>Adds the nodes' explanations to attempts that should have started by now.</summary>
     /// <param name="waitReasons">Why the job gets no slot, by node. For other nodes, the reason is derived from their
     /// load.</param>

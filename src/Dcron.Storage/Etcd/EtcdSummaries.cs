@@ -34,7 +34,8 @@ internal sealed class EtcdSummaries(EtcdConnection connection, EtcdHistoryKeys k
             }
 
             var attempts = new List<AttemptRow>();
-            await foreach (var kv in reader.ScanAsync(from, to, descending && condensed is null, cancel))
+            var pageSize = condensed is null ? EtcdHistoryReader.PageSize : EtcdHistoryReader.LargePageSize;
+            await foreach (var kv in reader.ScanAsync(from, to, descending && condensed is null, cancel, pageSize))
             {
                 var row = EtcdHistoryReader.ParseWithoutOutput(kv);
                 if (attempts.Count > 0 && !row.IsSameExecution(attempts[0]))
@@ -163,8 +164,19 @@ internal sealed class EtcdSummaries(EtcdConnection connection, EtcdHistoryKeys k
     {
         var groups = condensed.Summary!.Groups;
         var quoted = groups.FirstOrDefault(group => group.Error.Length > 0) ?? groups[0];
-        var hasLoss = condensed.Attempts.Any(a => a.Result.Outcome == Outcome.Lost);
-        var range = GetAttemptRange(condensed.Id, hasLoss ? "" : quoted.Nodes[0] + "/");
+        var lost = groups.Where(group => group.Outcome == Outcome.Lost).SelectMany(group => group.Nodes).ToHashSet();
+        var prefixes = lost.Append(quoted.Nodes[0]).Select(node => node + "/").Order(StringComparer.Ordinal).ToList();
+        var range = GetAttemptRange(condensed.Id);
+
+        // The summary does not name the nodes whose lost attempt was retried.
+        if (
+            !condensed.Attempts.Any(a => a.Result.Outcome == Outcome.Lost)
+            || condensed.Attempts.All(a => a.Id.Number == 1)
+        )
+            (range.Key, range.RangeEnd) = (
+                GetAttemptRange(condensed.Id, prefixes[0]).Key,
+                GetAttemptRange(condensed.Id, prefixes[^1]).RangeEnd
+            );
         (range.KeysOnly, range.MinModRevision) = (true, stored.ModRevision);
         return range;
     }

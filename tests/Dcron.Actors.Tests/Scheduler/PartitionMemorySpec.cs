@@ -142,4 +142,28 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         partition.Tell(new PartitionQuery(query, asker.Ref));
         return await asker.ExpectMsgAsync<T>();
     }
+
+    [Theory]
+    [InlineData(2, 2, 1)]
+    [InlineData(20, 19, 1)]
+    [InlineData(20, 20, 0)]
+    public void Releases_a_large_execution_soon_after_the_history_has_it(int nodes, int recorded, int retained)
+    {
+        var id = ExecutionId.Scheduled(JobId.Parse("a"), Due);
+        var result = new AttemptResult(Outcome.Succeeded, 0, "", Due, Due);
+        var attempts = Enumerable
+            .Range(0, nodes)
+            .Select(i => new OpenAttempt(new(id, $"n{i}", 1), new(i), Due, AttemptPhase.Ended, result))
+            .ToList();
+        var records = attempts
+            .Take(recorded)
+            .Select(a => new AttemptRecord(a.Id, Trigger.Schedule, 1, result, "", 0, HistoryPolicy.Default));
+        var closed = new ClosedExecutions();
+        closed.Add(new OpenExecution(id, Trigger.Schedule, 1, [.. attempts]), Due);
+
+        closed.ConfirmRecorded(id, new([new(id, [.. records])], []), Due);
+
+        Assert.Single(closed.GetForJob(id.Job, Due.AddSeconds(9)));
+        Assert.Equal(retained, closed.GetForJob(id.Job, Due.AddSeconds(10)).Count());
+    }
 }

@@ -314,7 +314,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         {
             case (
                 nameof(IDcronClient.ListDueTimeOutcomesAsync),
-                [JobId job, DateTimeOffset from, DateTimeOffset to, _]
+                [JobId job, DateTimeOffset from, DateTimeOffset to, ..]
             ):
                 AccountingCallCount++;
                 var range = new RecordedRange(

@@ -89,4 +89,16 @@ public sealed class ExecutionSummarySpec
             ExecutionMerger.Merge(recorded, open: null, closed)!.Summary!.Describe()
         );
     }
+
+    [Fact]
+    public void A_list_gets_only_samples_of_an_unfinished_execution()
+    {
+        var ended = ExecutionViews.FromRecord(OnNodes([.. Enumerable.Repeat("", 30), "full"])).Attempts;
+        var open = ExecutionViews.MergeWithRecord(Open(0) with { Attempts = [.. ended, .. Open(0).Attempts] }, null);
+
+        var listed = ExecutionViews.WithSampleAttempts(open);
+
+        Assert.Equal(["n1", "web0", "web30"], listed.Attempts.Select(a => a.Id.Node));
+        Assert.Equal("30 succeeded, 1 failed, 1 unfinished", listed.Summary!.FormatCounts());
+    }
 }

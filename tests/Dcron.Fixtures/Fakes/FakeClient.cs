@@ -322,7 +322,8 @@ internal sealed class FakeClient : IDcronClient
         JobId job,
         DateTimeOffset from,
         DateTimeOffset to,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool withCandidates = false
     ) =>
         RespondAsync(() =>
         {

@@ -21,9 +21,15 @@ internal sealed class ClosedExecutions
     // A record that is still missing after this time will never arrive.
     private static readonly TimeSpan MaxHistoryWait = TimeSpan.FromDays(1);
 
+    // Covers a reader whose history query began before the record was complete.
+    private static readonly TimeSpan LargeExecutionRetention = TimeSpan.FromSeconds(10);
+
     private readonly Dictionary<ExecutionId, EndedExecution> executions = [];
     private readonly Queue<ExecutionId> evictionQueue = new();
     private readonly Dictionary<ExecutionId, DateTimeOffset> historyCheckTimes = [];
+
+    // Large executions go soon after they are recorded, because every query for the job copies all their attempts.
+    private readonly Dictionary<ExecutionId, DateTimeOffset> releaseTimes = [];
 
     // Fast-path results far outnumber queries, so they are converted to executions only when a query matches them.
     private Queue<SteadyEnd> fastPathResults = new();
@@ -66,6 +72,7 @@ internal sealed class ClosedExecutions
             evictionQueue.Enqueue(ended.Id);
         else
             executions[ended.Id] = new EndedExecution(ended, at);
+        releaseTimes.Remove(ended.Id);
         if (ended.Attempts.Length > 1)
             historyCheckTimes[ended.Id] = at + FirstCheckDelay;
         for (var left = evictionQueue.Count; evictionQueue.Count > MaxCachedExecutions; left--)
@@ -126,8 +133,13 @@ internal sealed class ClosedExecutions
             return false;
         var found = recorded.Executions.FirstOrDefault(e => e.Id == id);
         var isComplete = found is not null && found.HasAttempts(closed.Execution.Attempts.Select(a => a.Id));
-        return (isComplete || recorded.TrimmedThrough >= id.Due || now - closed.EndedAt > MaxHistoryWait)
-            && historyCheckTimes.Remove(id);
+        if (!(isComplete || recorded.TrimmedThrough >= id.Due || now - closed.EndedAt > MaxHistoryWait))
+            return false;
+        foreach (var (released, _) in releaseTimes.Where(one => one.Value <= now).ToList())
+            Remove(released);
+        if (closed.Execution.Attempts.Length > ExecutionSummaries.MaxListedAttempts)
+            releaseTimes[id] = now + LargeExecutionRetention;
+        return historyCheckTimes.Remove(id);
     }
 
     private IEnumerable<EndedExecution> FindFastPathExecutions(DateTimeOffset now, Func<SteadyEnd, bool> wanted) =>
@@ -137,8 +149,10 @@ internal sealed class ClosedExecutions
             .Where(closed => IsRetained(closed, now));
 
     private bool IsRetained(EndedExecution closed, DateTimeOffset now) =>
-        now - closed.EndedAt <= ExecutionMerger.RecordingGracePeriod
-        || historyCheckTimes.ContainsKey(closed.Execution.Id);
+        releaseTimes.TryGetValue(closed.Execution.Id, out var release)
+            ? now < release
+            : now - closed.EndedAt <= ExecutionMerger.RecordingGracePeriod
+                || historyCheckTimes.ContainsKey(closed.Execution.Id);
 
     // Executions that were deleted from the history must not reappear from this cache.
     private void RemoveExecutionsOfJob(JobId job)
@@ -151,6 +165,7 @@ internal sealed class ClosedExecutions
     private void Remove(ExecutionId id)
     {
         executions.Remove(id);
+        releaseTimes.Remove(id);
         historyCheckTimes.Remove(id);
     }
 
