@@ -1,6 +1,7 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Core.History;
 
 namespace Dcron.Cli.Jobs;
 
@@ -100,7 +101,9 @@ internal static class JobWhyVerb
             );
         else if (answer.Finding is { } found)
             terminal.Out.WriteLine(
-                $"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}".ReplaceControlCharacters()
+                $"The job is failing: {found.Cause.TrimEnd('.')}. {WhyExplainer.OmitAdviceToAskWhy(found.Remedy)}"
+                    .TrimEnd()
+                    .ReplaceControlCharacters()
             );
         else
             terminal.Out.WriteLine("Nothing is blocking this job.");

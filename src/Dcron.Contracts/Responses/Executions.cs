@@ -53,7 +53,7 @@ public sealed record ExecutionSummaryResponse(
 
 public sealed record NodeResults(
     [Schema("Outcome"), Description("Null for nodes that have not finished.")] string? Outcome,
-    [OmitEmpty, Description("The nodes were skipped because they were not connected.")] bool Absent,
+    [OmitEmpty, Description("The nodes are not connected, so they were skipped or are awaited.")] bool Absent,
     [OmitEmpty, Description("A rerun of the failed nodes includes them.")] bool NeedsRerun,
     [Description("The error in the output, if that was read, or else the reason.")] string Cause,
     int Count,

@@ -71,9 +71,11 @@ public static class ExecutionSummaries
         var summary = Summarize([
             .. results.Select(one => new AttemptView(one.Id, AttemptState.Ended, null, null, one.Result)),
         ]);
-        return summary?.Groups.Any(group => group.NeedsRerun || StoredReason.IsOverlap(group.Reason)) == true
-            ? StoredReason.FormatSkippedNodes(summary.Describe(), isOverlapOnly: !summary.NeedsRerun)
-            : null;
+        if (summary?.Groups.Any(group => group.NeedsRerun || StoredReason.IsOverlap(group.Reason)) != true)
+            return null;
+        return summary.NeedsRerun && summary.Groups.All(group => !group.NeedsRerun || group.WasStoppedByPause)
+            ? StoredReason.FormatStoppedByPause(summary.FormatCounts())
+            : StoredReason.FormatSkippedNodes(summary.Describe(), isOverlapOnly: !summary.NeedsRerun);
     }
 
     /// <summary>Equal for the same cause on another node, or in another run.</summary>
@@ -113,6 +115,8 @@ public static class ExecutionSummaries
 
         NodeResultGroup ToGroup(AttemptView attempt)
         {
+            if (attempt.State == AttemptState.Unplaced && attempt.Reason == StoredReason.FormatAwaited(attempt.Id.Node))
+                return new(null, StoredReason.FormatAbsent(attempt.Id.Node), "", []);
             if (attempt.Result is not { Outcome: not Outcome.Succeeded } result)
                 return new(attempt.Result?.Outcome, "", "", []);
             var error =

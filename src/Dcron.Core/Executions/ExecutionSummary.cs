@@ -13,7 +13,18 @@ public sealed record ExecutionSummary(int AttemptCount, ImmutableArray<NodeResul
 
     /// <summary>The node whose output best explains the outcome.</summary>
     public string PrimaryNode =>
-        (Groups.FirstOrDefault(group => group.Outcome != Outcome.Skipped) ?? Groups[0]).Nodes[0];
+        (Groups.FirstOrDefault(group => group is { Outcome: not Outcome.Skipped, IsAbsent: false }) ?? Groups[0]).Nodes[
+            0
+        ];
+
+    /// <summary>The worst failure that no retry will replace, even if other nodes have not finished.</summary>
+    public NodeResultGroup? WorstFailure =>
+        Groups is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost } worst, ..] ? worst : null;
+
+    public bool IsFinished => Groups.All(group => group.Outcome is not null);
+
+    /// <summary>A rerun can take over from an execution that waits only for absent nodes.</summary>
+    public bool IsFinishedOnConnectedNodes => Groups.All(group => group.Outcome is not null || group.IsAbsent);
 
     public bool NeedsRerun => Groups.Any(group => group.NeedsRerun);
 
@@ -61,7 +72,7 @@ public sealed record ExecutionSummary(int AttemptCount, ImmutableArray<NodeResul
 
     private static string FormatCauses(List<NodeResultGroup> groups, bool withNodes)
     {
-        if (groups[0].Outcome is null or Outcome.Succeeded)
+        if (groups[0] is { Outcome: null or Outcome.Succeeded, IsAbsent: false })
             return "";
         var causes = groups
             .Take(MaxCausesPerState)
@@ -80,18 +91,20 @@ public sealed record ExecutionSummary(int AttemptCount, ImmutableArray<NodeResul
 /// <param name="Error">The error in the first node's output. Empty if there is none, or it was not read.</param>
 public sealed record NodeResultGroup(Outcome? Outcome, string Reason, string Error, ImmutableArray<string> Nodes)
 {
-    public bool IsAbsent => Outcome == Primitives.Outcome.Skipped && StoredReason.IsAbsent(Reason);
+    public bool IsAbsent => Outcome is null or Primitives.Outcome.Skipped && StoredReason.IsAbsent(Reason);
+
+    internal bool WasStoppedByPause => StoredReason.Classify(Reason) == MissReason.Paused;
 
     /// <summary>A rerun leaves out nodes that were skipped on purpose, as by an overlap or a drain.</summary>
     public bool NeedsRerun =>
         Outcome == Primitives.Outcome.Skipped
-            ? !StoredReason.Classify(Reason).IsIntended()
-            : Outcome is not (null or Primitives.Outcome.Succeeded);
+            ? WasStoppedByPause || !StoredReason.Classify(Reason).IsIntended()
+            : IsAbsent || Outcome is not (null or Primitives.Outcome.Succeeded);
 
     public string State =>
         Outcome switch
         {
-            null => "unfinished",
+            null => IsAbsent ? "awaited" : "unfinished",
             Primitives.Outcome.TimedOut => "timed out",
             _ when IsAbsent => "absent",
             { } outcome => outcome.ToString().ToLowerInvariant(),

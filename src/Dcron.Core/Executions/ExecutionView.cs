@@ -18,6 +18,9 @@ public sealed record ExecutionView(ExecutionId Id, Trigger Trigger, long Revisio
     /// <see cref="Attempts"/> may be only samples.</summary>
     public ExecutionSummary? Summary { get; init; }
 
+    /// <summary>The outcome or, while other nodes are unfinished, the worst final failure of a node.</summary>
+    public Outcome? OutcomeSoFar => Outcome ?? Summary?.WorstFailure?.Outcome;
+
     /// <summary>The options of a manual run.</summary>
     public RunRequest Request { get; init; } = RunRequest.None;
 

@@ -50,6 +50,7 @@ public static class ExecutionViews
         AttemptView[] samples =
         [
             all.MinBy(a => a.StartedAt)!,
+            all.MaxBy(a => a.StartedAt)!,
             all.MaxBy(a => a.Result?.FinishedAt)!,
             all.MaxBy(a => a.Id.Number)!,
             .. all.DistinctBy(a => (a.State, a.Result?.Outcome)),

@@ -170,7 +170,14 @@ public static class OutcomeCheck
             ? known
             : $"node {attempt.Id.Node} has not reported a start";
         var reason = WaitRules.WaitsForLimit(job, attempt, context) ? MissReason.LimitFull : MissReason.NotStarted;
-        return new(reason, $"the run due at {Instants.Format(open.Due)} has not started: {why}") { Since = ready };
+        var isPartial = open.Attempts.Any(other =>
+            other.Id.Node != attempt.Id.Node && (other.Result?.StartedAt ?? context.FindStartTime(other.Id)) is not null
+        );
+        var where = isPartial && NodeGroups.IsBoundToNode(job, open, attempt.Id) ? " on every node" : "";
+        return new(reason, $"the run due at {Instants.Format(open.Due)} has not started{where}: {why}")
+        {
+            Since = ready,
+        };
     }
 
     // Complements JobState.StartedThrough, which covers only the due times of the job's own schedule. This check relies

@@ -43,7 +43,12 @@ public static class Accounting
         var candidateHistory = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
         var account = new EntryCollector(job.Definition.Name, from, to);
         foreach (var open in job.OpenExecutions.Where(o => o.Trigger != Trigger.Manual))
-            account.Add(CreateOpenEntry(job, open, candidateHistory, now));
+            account.Add(
+                CreateOpenEntry(job, open, candidateHistory, now) with
+                {
+                    Summary = SummarizeOpen(job, open, recorded),
+                }
+            );
         // An execution that ran takes precedence over one that never started, and a rerun over an earlier run.
         var ended = recorded
             .Executions.Where(e => e.Attempts.Any(a => a.Trigger != Trigger.Manual))
@@ -93,6 +98,14 @@ public static class Accounting
             Candidates = candidateHistory.GetCandidatesAt(decided ?? now),
         };
     }
+
+    private static ExecutionSummary? SummarizeOpen(JobView job, ExecutionView open, RecordedRange recorded) =>
+        job.Definition.Target.Nodes is null && open.Attempts.Any(a => a.Result is not null)
+            ? ExecutionSummaries.Summarize(
+                open.Attempts,
+                recorded.Executions.LastOrDefault(e => e.Id == open.Id)?.Summary
+            )
+            : null;
 
     private static DateTimeOffset? GetExpectedStart(JobView job, AttemptView attempt) =>
         attempt.PlannedStartAt is { } at

@@ -34,7 +34,7 @@ public sealed record AccountingEntry(
     /// unknown.</summary>
     public DateTimeOffset? ToStartAt { get; init; }
 
-    /// <summary>Null unless the execution has finished and had several nodes.</summary>
+    /// <summary>Null unless the execution has several nodes, and has finished on some.</summary>
     public ExecutionSummary? Summary { get; init; }
 
     public TimeSpan? Lateness => Dcron.Core.History.Lateness.Compute(Due, ToStartAt, StartedAt);

@@ -55,7 +55,7 @@ public static class WhyExplainer
             );
         if (job.Problem is { } problem)
             sentences.Add(
-                $"New runs are not starting: {problem.Cause}. {problem.Reason.GetRemedy(job.Definition.Name.Value)}"
+                $"New runs are not starting: {problem.Cause}. {OmitAdviceToAskWhy(problem.Reason.GetRemedy(job.Definition.Name.Value))}".TrimEnd()
             );
         if (job.Pause is { } pause)
             sentences.Add(DescribePause(job, pause));
@@ -92,6 +92,10 @@ public static class WhyExplainer
         AddNodeReasons(sentences, job, candidates, now);
         return sentences.ToImmutable();
     }
+
+    /// <summary>Returns the remedy, unless it only refers to the explanation that the user is reading.</summary>
+    public static string OmitAdviceToAskWhy(string? remedy) =>
+        remedy is null || remedy.StartsWith("Run 'dcron why ", StringComparison.Ordinal) ? "" : remedy;
 
     /// <summary>Why nothing was due at an instant. Empty if something was due.</summary>
     public static ImmutableArray<string> ExplainNothingDue(
@@ -197,7 +201,13 @@ public static class WhyExplainer
             .Distinct()
             .ToList();
         var place = placeOf(open.Id) is { } number ? $"; position {number} in the queue" : "";
-        if (waits.Count > 0)
+        if (
+            waits.Count > 0
+            && open.Attempts.Any(a => a.StartedAt is not null)
+            && ExecutionSummaries.Summarize(open.Attempts) is { } summary
+        )
+            sentences.Add($"{open.Id} is in progress ({summary.FormatCounts()}): {NameList.Summarize(waits)}{place}.");
+        else if (waits.Count > 0)
             sentences.Add($"{open.Id} has not started: {string.Join("; ", waits)}{place}.");
         else if (job.Definition.Overlap == OverlapPolicy.Skip && open.Attempts.FirstOrDefault(IsRunning) is { } running)
             sentences.Add(

@@ -22,6 +22,7 @@ public static class StoredReason
     private const string NotStartedPrefix = "not started: ";
     private const string SkippedNodesPrefix = "nodes were skipped: ";
     private const string BusyNodesPrefix = "nodes were still busy: ";
+    private const string StoppedByPausePrefix = "stopped by a pause: ";
     private const string UnrecordedSuffix = " has no record of this due time; it may have run";
 
     // Real reasons nest about four deep. The limit bounds the work on text that a job or a user supplied.
@@ -95,6 +96,8 @@ public static class StoredReason
 
     public static string FormatAbsent(string node) => $"{AbsentPrefix}node {node} was not connected";
 
+    public static string FormatAwaited(string node) => $"waiting for node {node} to become available";
+
     public static string FormatDeclined(string node) =>
         $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
 
@@ -135,10 +138,16 @@ public static class StoredReason
     }
 
     /// <summary>The execution succeeded, but did not run on all of its nodes.</summary>
-    public static bool HasSkippedNodes(string reason) => HasMissedNodes(reason) || HasPrefix(reason, BusyNodesPrefix);
+    public static bool HasSkippedNodes(string reason) => HasNodesToRerun(reason) || HasPrefix(reason, BusyNodesPrefix);
 
     /// <summary>As <see cref="HasSkippedNodes"/>, and not only because of the overlap policy.</summary>
+    public static bool HasNodesToRerun(string reason) =>
+        HasMissedNodes(reason) || HasPrefix(reason, StoppedByPausePrefix);
+
+    /// <summary>As <see cref="HasNodesToRerun"/>, and not only because of a pause.</summary>
     public static bool HasMissedNodes(string reason) => HasPrefix(reason, SkippedNodesPrefix);
+
+    internal static string FormatStoppedByPause(string counts) => StoppedByPausePrefix + counts;
 
     internal static string FormatSkippedNodes(string summary, bool isOverlapOnly) =>
         (isOverlapOnly ? BusyNodesPrefix : SkippedNodesPrefix) + summary;
