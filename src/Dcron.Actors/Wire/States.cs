@@ -155,6 +155,11 @@ internal static partial class WireMapper
             proto.StartedThroughAt = ToMillis(state.StartedThrough);
         if (state.FailuresByNode is { } failures)
             proto.FailuresByNode.Add(failures);
+        if (state.NodesToRepair is { } nodes)
+        {
+            proto.FailedNodes.Add(nodes.Failed);
+            proto.MissedNodes.Add(nodes.Missed);
+        }
         if (state.LastRunEnd is { } end)
             proto.LastRunEndAt = ToMillis(end);
         if (state.ScheduleSince is { } since)
@@ -188,6 +193,7 @@ internal static partial class WireMapper
             LastNode = state.LastNode,
             Rate = state.Rate is { } rate ? new JobRate(ToInstant(rate.SinceAt), rate.Count) : JobRate.None,
             FailuresByNode = state.FailuresByNode.Count == 0 ? null : state.FailuresByNode.ToImmutableDictionary(),
+            NodesToRepair = NodesToRepair.Create([.. state.FailedNodes], [.. state.MissedNodes]),
             DependentInbox = state.Following.ToCore(),
             ParentOutbox = state.Telling.ToCore(),
             Backfill = state.Backfill?.ToCore(),

@@ -45,6 +45,7 @@ internal static partial class WireMapper
             Alerts = { view.Alerts.ToProtoItems(ToProto) },
             Problem = view.Problem is { } problem ? ToProto(problem) : null,
             HasClosedAlert = view.HasClosedAlert,
+            AreMissedNodesRetired = view.AreMissedNodesRetired,
             Recent = view.RecentOutcomes.Packed,
             ConsecutiveFailures = EncodeConsecutiveFailures(
                 view.ConsecutiveFailures,
@@ -93,6 +94,7 @@ internal static partial class WireMapper
                 }
                 : null,
             HasClosedAlert = view.HasClosedAlert,
+            AreMissedNodesRetired = view.AreMissedNodesRetired,
             RecentOutcomes = recent,
             ConsecutiveFailures = DecodeConsecutiveFailures(view.ConsecutiveFailures, last, recent),
             QuarantineReason = view.HasFault ? view.Fault : null,

@@ -67,6 +67,8 @@ public sealed record JobState
     /// <summary>See <see cref="NodeFailures"/>.</summary>
     public ImmutableDictionary<string, int>? FailuresByNode { get; init; }
 
+    public NodesToRepair? NodesToRepair { get; init; }
+
     public Counters Counters { get; init; } = Counters.None;
 
     /// <summary>Recent manual runs, newest first, kept to deduplicate repeated requests.</summary>
@@ -392,6 +394,12 @@ public sealed record JobState
                 EndedAhead = endedAhead,
             }
             : RecordOutcome(new LastOutcome(e.Execution, e.Outcome, e.Reason, e.At), remaining, endedAhead);
+        if (
+            open is not null
+            && NodesToRepair.AfterExecution(this, open, e.Outcome) is var nodes
+            && nodes != NodesToRepair
+        )
+            next = next with { NodesToRepair = nodes };
         return next.WithOutbox(ParentOutbox.EnqueueResult(e, open, Definition.OnLost != OnLost.Rerun))
             .WithBackfill(Backfill?.RecordResult(e));
     }
@@ -426,6 +434,7 @@ public sealed record JobState
         return RecordOutcome(new LastOutcome(e.Execution, Outcome.Succeeded, e.Reason, e.At), Open, EndedAhead) with
         {
             Recent = Recent,
+            NodesToRepair = null,
             DependentInbox = DependentInbox.SettleJoinForManualRun(due, suffix, e.At, Parents),
             ParentOutbox = ParentOutbox.Enqueue(result),
         };

@@ -43,6 +43,9 @@ public sealed record JobView(
     /// <summary>If true, a failed run is a problem only while it has a firing alert.</summary>
     public bool HasClosedAlert { get; init; }
 
+    /// <summary>Whether its latest run missed nodes, all of which have since been retired.</summary>
+    public bool AreMissedNodesRetired { get; init; }
+
     /// <summary>Whether its recent failures may only mean that it had nothing to do.</summary>
     public bool HasExpectedFailures =>
         HasClosedAlert || LastOutcomes.Any(end => StoredReason.IsUnmetCondition(end.Reason));

@@ -361,6 +361,9 @@ public static class AttemptResultRules
             : GetExecutionOutcome(open, decision.Job);
         if (outcome != Outcome.Cancelled && NodeGroups.RunsOnGroup(decision.Job, open))
             RecordRevokedNodes(decision, open);
+        // The reason must also cover the nodes that the pause has just skipped.
+        if (outcome == Outcome.Succeeded && decision.Job.Pause is not null && open.Attempts.Length > 1)
+            reason = GetExecutionOutcome(decision.Job.FindOpenExecution(id)!, decision.Job).Reason;
         // An execution of a deleted job must not affect a new job with the same name.
         var orphan = decision.Job.BelongsToDeletedJob(open);
         var dependents = decision.Context.GetDependents(id.Job);

@@ -232,7 +232,7 @@ public static class PendingPlacement
         if (IndependentNodes.IsPaused(job, open, attempt.Id))
             return StoredReason.FormatPausedNode(job.Name, attempt.Id.Node);
         return NodeGroups.IsBoundToNode(job, open, attempt.Id)
-            ? $"waiting for node {attempt.Id.Node} to become available"
+            ? StoredReason.FormatAwaited(attempt.Id.Node)
             : "waiting for a node: " + Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
     }
 

@@ -36,6 +36,10 @@ internal sealed class ExpectedNodes
             Refresh(name);
     }
 
+    /// <summary>Also true once the record of a retired node has been dropped.</summary>
+    public bool IsRetired(string node) =>
+        AreKnown && records!.GetValueOrDefault(node) is null or { State: NodeState.Retired };
+
     private void Refresh(string name)
     {
         if (
