@@ -102,6 +102,7 @@ internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan ti
         static List<JobId> FindStuckJobs(Partition partition, DateTimeOffset now) =>
             [
                 .. partition.OutcomeMonitor.JobsWithProblems,
+                .. partition.OutcomeMonitor.JobsWithEarlyFailures,
                 .. from started in partition.AttemptStartTimes
                 where now - started.Value > DefaultDurationLimit.MinLimit
                 let job = partition.Jobs.Find(started.Key.Execution.Job)
@@ -154,6 +155,14 @@ internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan ti
                     ? UnreportedDueTimes.GetFirstUnreportedDueTime(job.Definition, job.Cursor, job.UpdatedAt)
                     : null,
             DownstreamJobs = FindDownstreamJobs(job.Name, partition),
+            EarlyFailures = EarlyFailures.Find(job, now),
+            NodesToRepair = job.NodesToRepair is var (failed, missed)
+                ? new(
+                    failed.RemoveAll(partition.ExpectedNodes.IsRetired),
+                    missed.RemoveAll(partition.ExpectedNodes.IsRetired)
+                )
+                : null,
+            AreMissedNodesRetired = partition.OutcomeMonitor.AreMissedNodesRetired(job),
             DurationStatistics = durations,
             CurrentProblem = partition.OutcomeMonitor.GetCurrentProblem(job, now),
             IsProblemDetectionComplete = partition.OutcomeMonitor.IsWarmUpOver,

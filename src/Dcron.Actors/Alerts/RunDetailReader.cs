@@ -27,13 +27,15 @@ internal sealed class RunDetailReader(AlertDependencies alerting)
         if (alert.Execution.Length == 0)
             return alert;
         var (run, at) = lastUpdates.GetValueOrDefault((alert.Subject, alert.Kind));
-        if (isUpdate && (run == alert.Execution || (now - at).Duration() < UpdateInterval))
+        // A run that failed on some nodes before it ended is read again for its later results.
+        var version = alert.Kind == AlertKind.Failed ? $"{alert.Execution} {alert.At.UtcTicks}" : alert.Execution;
+        if (isUpdate && (run == version || (now - at).Duration() < UpdateInterval))
             return null;
         PendingReads.Add(async cancel =>
         {
             // A read that fails is not repeated either, or a history that is down would delay every evaluation.
             if (isUpdate)
-                lastUpdates[(alert.Subject, alert.Kind)] = (alert.Execution, now);
+                lastUpdates[(alert.Subject, alert.Kind)] = (version, now);
             if (await ReadAsync(job, alert, cancel) is { } enriched)
                 results[(alert.Execution, alert.Kind)] = enriched;
         });
@@ -50,10 +52,9 @@ internal sealed class RunDetailReader(AlertDependencies alerting)
         var run = await alerting
             .GetClient()
             .FindExecutionAsync(ExecutionId.Parse(alert.Execution), cancel, OutputScope.ForJob(job));
+        var outcome = alert.Kind is AlertKind.Failed or AlertKind.Lost ? run?.OutcomeSoFar : run?.Outcome;
         if (
-            run?.Attempts.MaxBy(a =>
-                (a.Result?.Outcome == run.Outcome, a.Id.Node == run.Summary?.PrimaryNode, a.Id.Number)
-            )
+            run?.Attempts.MaxBy(a => (a.Result?.Outcome == outcome, a.Id.Node == run.Summary?.PrimaryNode, a.Id.Number))
             is not { } attempt
         )
             return null;
@@ -71,7 +72,7 @@ internal sealed class RunDetailReader(AlertDependencies alerting)
         var quoted = AlertFormatter.WithOutput(alert with { Node = attempt.Id.Node }, output, lines, hasExited);
         if (job.Target.Nodes == 1)
             return quoted;
-        var nodes = run.Summary?.Groups.Where(group => group.Outcome == run.Outcome).Sum(group => group.Nodes.Length);
+        var nodes = run.Summary?.Groups.Where(group => group.Outcome == outcome).Sum(group => group.Nodes.Length);
         return AlertFormatter.WithSummary(quoted with { NodeCount = nodes ?? 1 }, run, quotesOutput: lines > 0);
     }
 }

@@ -150,7 +150,9 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
     {
         var firing = State.FindFiringAlert(alert.Kind);
         var closed = State.Closed.RemoveAll(other => other.Kind != alert.Kind);
-        var isSameRun = alert.Execution.Length > 0 && alert.Execution == firing?.Execution;
+        // A run on several nodes can alert before it ends, and then has more to report.
+        var hasNewResults = firing is { Kind: AlertKind.Failed, NodeCount: > 0 } && alert.At > State.Seen;
+        var isSameRun = alert.Execution.Length > 0 && alert.Execution == firing?.Execution && !hasNewResults;
         // An ongoing problem explains the skips that it causes.
         if ((firing ?? closed.FirstOrDefault()) is not { } last || (last.IsOngoing && !alert.IsOngoing) || isSameRun)
             return;

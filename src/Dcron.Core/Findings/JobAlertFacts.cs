@@ -48,6 +48,15 @@ public sealed record JobAlertFacts(
     /// <summary>Failures since the last evaluation, which may be missing from <see cref="LastOutcomes"/>.</summary>
     public ImmutableArray<RunFailure> RecentFailures { get; init; } = [];
 
+    /// <summary>See <see cref="Findings.EarlyFailures"/>.</summary>
+    public ImmutableArray<RunFailure> EarlyFailures { get; init; } = [];
+
+    /// <summary>As in <see cref="JobState.NodesToRepair"/>, without retired nodes.</summary>
+    public NodesToRepair? NodesToRepair { get; init; }
+
+    /// <inheritdoc cref="JobView.AreMissedNodesRetired"/>
+    public bool AreMissedNodesRetired { get; init; }
+
     /// <summary>The unfinished runs and the latest finished ones. Empty if they are not known for certain.</summary>
     public ImmutableArray<RunTimes> RunTimings { get; init; } = [];
 

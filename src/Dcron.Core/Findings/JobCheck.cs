@@ -67,6 +67,7 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
     {
         var ends = job
             .RecentFailures.Where(one => !job.LastOutcomes.Contains(one.Result) && !IsReplacedByCatchUpRun(one))
+            .Concat(job.EarlyFailures)
             .Select(one => (End: one.Result, Failure: (RunFailure?)one))
             .Concat(job.LastOutcomes.Reverse().Select(end => (End: end, Failure: RunFailure.FromOutcome(end))))
             .Where(x => x.Failure is null ? RunFailure.IsHealthy(x.End) : !IsFromEarlierBoot(x.End.Execution))
@@ -92,7 +93,9 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
 
         if (JobFindings.FromOverlaps(job.LastOutcomes) is { Since: { } at } streak && at > seen)
             log.ApplyResult(at, () => log.Open(streak));
-        if (JobFindings.FromSkippedNodes(job.LastOutcomes) is { Since: { } ended } partial && ended >= seen)
+        if (job.AreMissedNodesRetired)
+            log.Withdraw(open => open.Reason == MissReason.NodesSkipped, "the skipped nodes were retired");
+        else if (JobFindings.FromSkippedNodes(job.LastOutcomes) is { Since: { } ended } partial && ended >= seen)
         {
             log.ApplyResult(ended, () => log.Update(partial));
             if (ended > seen)
@@ -107,7 +110,7 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
         var hasThreshold =
             setback.Kind is (AlertKind.Failed or AlertKind.Lost)
             && job.Definition.Alerts.AfterFailures is not (null or 1);
-        if (!hasThreshold || log.IsOpen(setback.Kind))
+        if (!hasThreshold || log.IsOpen(setback.Kind) || job.EarlyFailures.Contains(setback))
             return true;
         if (!job.HasReachedFailureThreshold)
             return false;
@@ -127,8 +130,8 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
         open.Kind switch
         {
             _ when open.IsOngoing => false,
-            AlertKind.Skipped
-                when open.Reason == MissReason.NodesSkipped && StoredReason.HasSkippedNodes(success.Reason) => false,
+            AlertKind.Skipped when open.Reason == MissReason.NodesSkipped && LeavesSkippedNodes(success) => false,
+            AlertKind.Failed or AlertKind.Lost when LeavesFailedNodes(success) => false,
             // An unmet condition repairs no failure. It only ends a closed one, or an earlier release's false alarm.
             AlertKind.Failed when success.Outcome != Outcome.Succeeded => open.ClearedAt is not null
                 || (open.IsFromEarlierRelease && success.Reason.StartsWith(open.Cause, StringComparison.Ordinal)),
@@ -144,6 +147,24 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
                 && !job.UnfinishedExecutionIds.Contains(ExecutionId.Parse(open.Execution)),
             _ => false,
         };
+
+    // Only a run with a suffix can be restricted to some nodes.
+    private bool LeavesSkippedNodes(LastOutcome success) =>
+        StoredReason.HasSkippedNodes(success.Reason)
+        || (!string.IsNullOrEmpty(success.Execution.Suffix) && job.NodesToRepair is { Missed.IsEmpty: false });
+
+    // The alert also outlasts an execution that is known to fail, or its end would notify a second time.
+    private bool LeavesFailedNodes(LastOutcome success) =>
+        job.Definition.Target.Nodes is null
+        && (
+            (!string.IsNullOrEmpty(success.Execution.Suffix) && job.NodesToRepair is { Failed.IsEmpty: false })
+            || !job.EarlyFailures.IsEmpty
+            || job.LastOutcomes.Any(end =>
+                end.At > success.At
+                && end.Execution.Due <= success.Execution.Due
+                && FailureStreak.IsFailure(end.Outcome)
+            )
+        );
 
     // A success for an earlier due time, such as a backfill or an older concurrent run, does not resolve a later
     // failure. Exception: a rerun of a scheduled run ignores later manual runs that failed.

@@ -40,7 +40,9 @@ public static class JobFindings
         // that follow it.
         var alert = job.Alerts.MinBy(one => GetAlertPriority(AlertKinds.Parse(one.Kind)))!;
         var kind = AlertKinds.Parse(alert.Kind);
-        if (kind.IsSlaBreach() || byLastRun is null)
+        var hasFailedNodes =
+            kind is AlertKind.Failed or AlertKind.Lost && byLastRun?.Finding.Reason == MissReason.NodesSkipped;
+        if (kind.IsSlaBreach() || byLastRun is null || hasFailedNodes)
             return ForDisplay(job, FromRuns(name, kind, alert.Cause, alert.At, alert.Reason));
 
         // The alert follows the latest failure within seconds, and adds the error from its output or its summary.
@@ -74,7 +76,9 @@ public static class JobFindings
         if (FromOverlaps(job.LastOutcomes) is { } streak)
             return ForDisplay(job, streak) with { StatusText = "overlapping" };
         if (RunFailure.FindLatest(job.LastOutcomes) is not { Result: var last } failure)
-            return FromSkippedNodes(job.LastOutcomes) is { } partial ? ForDisplay(job, partial) : null;
+            return !job.AreMissedNodesRetired && FromSkippedNodes(job.LastOutcomes) is { } partial
+                ? ForDisplay(job, partial)
+                : null;
         if (last.Outcome != Outcome.Skipped && job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures)
             return null;
         if (IsFromEarlierBoot(job.Definition, last.Execution, job.OpenExecutions.Select(open => open.Id)))

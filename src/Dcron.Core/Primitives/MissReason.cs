@@ -88,7 +88,7 @@ public static class MissReasons
             MissReason.MayHaveRun =>
                 $"Check its effects before you rerun or backfill it. If it did run, end this with 'dcron alert close {job}'.",
             MissReason.NodesSkipped =>
-                $"Run 'dcron why {job}'. Repair those nodes and rerun it there, or retire them and run 'dcron alert close {job}'.",
+                $"Repair those nodes and run 'dcron run {job} --node NAME', or retire them with 'dcron node retire'.",
             MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
             MissReason.Upstream => "Repair and rerun the upstream job.",
             MissReason.UpstreamMissing =>

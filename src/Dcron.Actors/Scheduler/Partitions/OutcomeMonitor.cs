@@ -13,6 +13,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     [];
     private Dictionary<JobId, DateTimeOffset> problemFirstSeenAt = [];
     private Dictionary<JobId, JobProblem> confirmedProblems = [];
+    private readonly HashSet<JobId> jobsWithEarlyFailures = [];
+    private HashSet<JobId> jobsWithRetiredNodes = [];
     private bool wasFullScan;
 
     public DateTimeOffset Now { get; private set; }
@@ -20,6 +22,9 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     public DateTimeOffset PlanningHorizon => Now + partition.Settings.ArmAhead;
 
     public IReadOnlyCollection<JobId> JobsWithProblems => confirmedProblems.Keys;
+
+    /// <summary>See <see cref="EarlyFailures"/>.</summary>
+    public IReadOnlyCollection<JobId> JobsWithEarlyFailures => jobsWithEarlyFailures;
 
     /// <summary>False shortly after a failover, when an ongoing problem may not have been detected yet. See
     /// <see cref="JobAlertFacts.IsProblemDetectionComplete"/>.</summary>
@@ -52,8 +57,11 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         var jobs = wasFullScan
             ? partition.Jobs.GetPossiblyLateJobs(now - late, PlanningHorizon + late)
             : problemFirstSeenAt.Keys.Select(partition.Jobs.Find).OfType<JobState>();
+        List<JobState> groupJobs = [];
         foreach (var job in jobs)
         {
+            if (job.Definition.Target.Nodes is null)
+                groupJobs.Add(job);
             if (DetectProblem(job) is not { } problem)
                 continue;
             var first = since[job.Name] = Instants.Earlier(problemFirstSeenAt.GetValueOrDefault(job.Name, now), now);
@@ -62,6 +70,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
                 lasting[job.Name] = problem;
         }
 
+        if (wasFullScan)
+            ScanGroupJobs(groupJobs);
         foreach (var job in lasting.Keys.Union(confirmedProblems.Keys))
             if (lasting.GetValueOrDefault(job) != confirmedProblems.GetValueOrDefault(job))
                 partition.JobFeed.MarkChanged(job);
@@ -69,6 +79,9 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         confirmedProblems = lasting;
         return misses.DrainToImmutable();
     }
+
+    public bool AreMissedNodesRetired(JobState job) =>
+        job.NodesToRepair is { Missed: [_, ..] missed } && missed.All(partition.ExpectedNodes.IsRetired);
 
     public void ClearDueTimes() => firstDueTimeCache.Clear();
 
@@ -112,6 +125,21 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
     public string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt) =>
         StoredReason.ToDisplayText(JobViews.CreateAttemptView(job, open, attempt, partition, Now).Reason);
+
+    // Neither condition begins with an event of the job.
+    private void ScanGroupJobs(List<JobState> jobs)
+    {
+        jobsWithEarlyFailures.Clear();
+        jobsWithEarlyFailures.UnionWith(
+            jobs.Where(job => !EarlyFailures.Find(job, Now).IsEmpty).Select(job => job.Name)
+        );
+
+        var changed = jobsWithRetiredNodes;
+        jobsWithRetiredNodes = [.. jobs.Where(AreMissedNodesRetired).Select(job => job.Name)];
+        changed.SymmetricExceptWith(jobsWithRetiredNodes);
+        foreach (var job in changed)
+            partition.JobFeed.MarkChanged(job);
+    }
 
     private SlotHolder? FindSlotHolder(string limit, bool isLatest) =>
         partition.Options.SlotHolders.TryGetValue((limit, isLatest), out var holder)
