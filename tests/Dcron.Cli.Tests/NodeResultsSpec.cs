@@ -63,6 +63,25 @@ public sealed class NodeResultsSpec
         Assert.EndsWith("full\n", (await server.RunAsync("logs", "a")).Out);
     }
 
+    [Theory]
+    [InlineData("true", 0)]
+    [InlineData("false", 1)]
+    public async Task Reruns_an_unfinished_execution_only_if_it_waits_for_absent_nodes(string absent, int exitCode)
+    {
+        var open = $$$"""
+            {"id":"{{{Id}}}","job":"a","summary":{"groups":[{"outcome":"Failed","needsRerun":true,"nodes":["n2"]},
+             {"absent":{{{absent}}},"needsRerun":{{{absent}}},"nodes":["n3"]}]}}
+            """;
+        await using var server = await FakeServer.StartAsync(request =>
+            request[0] == 'P' ? Answer(request) : (200, open)
+        );
+
+        var run = await server.RunAsync("run", "a", "--in-place-of", Id, "--failed-nodes");
+
+        Assert.Equal(exitCode, run.ExitCode);
+        Assert.Equal(exitCode == 0, server.Requests.Last().Body.Contains("\"nodes\":[\"n2\",\"n3\"]"));
+    }
+
     private static (int, string) Answer(string request) =>
         request switch
         {

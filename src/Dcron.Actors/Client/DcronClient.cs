@@ -106,6 +106,8 @@ public sealed class DcronClient(
             ? FormatGate.ExplainSaveRefusal(kind, name, required, blockingNodes)
             : null;
 
+    public bool CanRunOnNamedNodes() => FindNodesBlocking(StoreFormat.V5).Count == 0;
+
     private IReadOnlyList<string> FindNodesBlocking(StoreFormat format) =>
         FormatGate.FindBlockingNodes(peers.GetMemberRoles(), format);
 

@@ -131,6 +131,9 @@ public interface IDcronClient
     /// <summary>Returns the history health of each scheduler node that responds in time.</summary>
     Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel);
 
+    /// <summary>False during an upgrade, and while a scheduler node has <c>keep-way-back</c>.</summary>
+    bool CanRunOnNamedNodes();
+
     /// <summary>Lists nodes by name, as the queried node sees them. Works without an active scheduler.</summary>
     Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel);
 

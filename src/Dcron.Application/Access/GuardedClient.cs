@@ -393,6 +393,12 @@ public sealed class GuardedClient(
     public Task<ImmutableArray<HistoryHealth>> CheckHistoryHealthAsync(CancellationToken cancel) =>
         ReadUnfilteredAsync(unguardedClient.CheckHistoryHealthAsync, cancel);
 
+    public bool CanRunOnNamedNodes()
+    {
+        access.RequirePermission(Right.See);
+        return unguardedClient.CanRunOnNamedNodes();
+    }
+
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) =>
         CallerWithReadPermission.FilterVisible(await unguardedClient.ListNodesAsync(cancel));
 

@@ -56,7 +56,7 @@ public sealed class MarkService(GuardedClient client, TimeProvider clock)
         due.Fate switch
         {
             Fate.Ran => due.IsRerun ? $"its rerun {due.Entry.Execution} already succeeded" : "it already succeeded",
-            Fate.Open =>
+            _ when due is { Fate: Fate.Open } or { Entry.Summary.IsFinished: false } =>
                 $"{(due.IsRerun ? "its rerun" : "it")} is still running or queued; wait for it to finish, or kill it",
             Fate.Unknown => "the history has no result for it",
             _ => "the job is paused and may still run it; resume the job first",

@@ -24,6 +24,12 @@ public sealed class RerunService(
 
     private readonly WorkflowReader workflowReader = new(client, clock);
 
+    /// <summary>Whether a rerun leaves out the nodes that succeeded. With a fixed number of nodes, the attempts belong
+    /// to no node. While nodes cannot be named, a failed execution is repeated on all of them, as in 0.4.0. That
+    /// release reran no other execution, so such a rerun is refused instead.</summary>
+    public bool SkipsSucceededNodes(JobView job, bool hasEndedInFailure) =>
+        job.Definition.Target.Nodes is null && (!hasEndedInFailure || client.CanRunOnNamedNodes());
+
     /// <returns>One result per due time, oldest first.</returns>
     public async Task<List<Rerun>> RunAsync(IEnumerable<ExecutionId> dueTimes, string by, CancellationToken cancel)
     {
@@ -83,7 +89,7 @@ public sealed class RerunService(
             wanted.Count > 1
             && job is { Dependents.IsEmpty: true, Definition.Schedule: not AfterSchedule }
             && given.TrueForAll(one => one is { IsEmpty: true, Nodes.IsEmpty: true })
-            && wanted.TrueForAll(due => due.Entry.Suffix.Length == 0)
+            && wanted.TrueForAll(due => due.Entry is { Suffix: "", Summary: null or { IsFinished: true } })
         )
         {
             var suffix = CreateRunSuffix(job, wanted);
@@ -124,11 +130,10 @@ public sealed class RerunService(
         return (done, planned);
     }
 
-    // With a fixed number of nodes, the attempts are interchangeable and belong to no node.
-    private static RunOverrides RestrictToFailedNodes(JobView job, DueFate due, RunOverrides earlier) =>
-        job.Definition.Target.Nodes is null
-        && due.Entry.Summary is { NeedsRerun: true } summary
+    private RunOverrides RestrictToFailedNodes(JobView job, DueFate due, RunOverrides earlier) =>
+        due.Entry.Summary is { NeedsRerun: true } summary
         && summary.Groups.Any(group => !group.NeedsRerun)
+        && SkipsSucceededNodes(job, hasEndedInFailure: due.IsFailure && summary.IsFinished)
             ? earlier with
             {
                 Nodes = summary.GetNodesToRerun(),
@@ -154,6 +159,8 @@ public sealed class RerunService(
             return refusal;
         if (due!.Entry.Execution != asked.Entry.Execution)
             return "it has been rerun in the meantime";
+        // The rerun ends its own execution if that still waits for absent nodes.
+        job = job with { OpenExecutions = job.OpenExecutions.RemoveAll(open => open.Id == due.Entry.Execution) };
         return job.Definition.Overlap == OverlapPolicy.Replace && RerunReadiness.WouldOverlap(job, clock.GetUtcNow())
             ? "the job's overlap policy allows only one run at a time; try again when the current run finishes"
             : GetError(await client.SendAsync(run, cancel));
@@ -167,6 +174,8 @@ public sealed class RerunService(
             { Fate: Fate.Ran, HasMissedNodes: false } => "it already succeeded",
             { Fate: Fate.Marked } => "it was marked as succeeded",
             { IsPerNodeLine: true } => WatchedJobs.WhyRerunRefused(job.Definition),
+            { Fate: Fate.Failed, Entry.Summary.IsFinishedOnConnectedNodes: false } =>
+                "it is still running or queued on other nodes; wait for it, or kill it",
             { CanRunAgain: false } => $"it is {RunReportFormatter.FormatState(due)}",
             _ when job.Pause is not null => "the job is paused; resume it first",
             _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,

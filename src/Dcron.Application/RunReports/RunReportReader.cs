@@ -100,7 +100,10 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
 
         bool HasRecovered(RunReportGroup group) =>
             (group.PrimaryFailure.IsFailure || group.PrimaryFailure.HasMissedNodes)
-            && group.RootFailures.All(root => HasSucceededAfter(jobs.Find(root.Job)!, root.Due));
+            && group.RootFailures.All(root =>
+                HasSucceededAfter(jobs.Find(root.Job)!, root.Due)
+                || (root.HasMissedNodes && jobs.Find(root.Job)!.AreMissedNodesRetired)
+            );
 
         bool IsShown(DueFate due) => !MaskSecrets || question.MatchesJob(jobs.Find(due.Job)!.Definition);
     }
@@ -252,7 +255,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     private static bool HasSucceededAfter(JobView job, DateTimeOffset due) =>
         job.LastOutcomes is [{ Outcome: Outcome.Succeeded } last, ..]
         && last.Execution.Due > due
-        && !StoredReason.HasMissedNodes(last.Reason)
+        && (!StoredReason.HasNodesToRerun(last.Reason) || job.AreMissedNodesRetired)
         && !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason);
 
     private async Task<RunReportGroup> AddGroupDetailsAsync(

@@ -160,9 +160,14 @@ internal static class ExecutionCommands
         grid.Print(terminal);
         terminal.Out.Flush();
         terminal.PrintNote($"To read a node's output: dcron logs {execution.Id} --node NAME");
-        if (execution.Outcome is not null && summary.Groups.Any(group => group.NeedsRerun))
+        if (IsFinishedOnConnectedNodes(execution) && summary.Groups.Any(group => group.NeedsRerun))
             terminal.PrintNote(FormatRerunHint(execution));
     }
+
+    /// <summary>A rerun can take over from an execution that waits only for absent nodes.</summary>
+    public static bool IsFinishedOnConnectedNodes(ExecutionResponse execution) =>
+        execution.Outcome is not null
+        || execution.Summary?.Groups.All(group => group.Outcome is not null || group.Absent) == true;
 
     public static string FormatRerunHint(ExecutionResponse execution) =>
         $"To rerun the failed and absent nodes: dcron run {execution.Job} --in-place-of {execution.Id} --failed-nodes";

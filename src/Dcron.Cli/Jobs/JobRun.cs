@@ -124,8 +124,13 @@ internal static class JobRun
                 "--failed-nodes requires --in-place-of, and cannot be combined with --node."
             );
         var execution = (await session.Api.GetExecutionAsync(ExecutionCommands.ValidateId(id), cancel)).Value;
-        if (execution.Outcome is null)
-            throw Failure.CreateRefused($"{id} has not finished. Wait for it, or kill it.", []);
+        if (!ExecutionCommands.IsFinishedOnConnectedNodes(execution))
+            throw Failure.CreateRefused(
+                $"{id} has not finished. Wait for it, or kill it.",
+                execution.Summary is { } soFar
+                    ? [$"So far: {soFar.Text}.", $"To start a separate run: dcron run {execution.Job} --node NAME"]
+                    : []
+            );
         List<string> nodes = execution switch
         {
             { Summary: { } summary } =>

@@ -51,12 +51,18 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 
     /// <summary>Whether this due time can be rerun. Due times blocked by an upstream job cannot, because they would run
     /// without their dependencies. Nor can those with an unknown outcome, because they may have run.</summary>
-    public bool CanRunAgain => (IsFailure || HasMissedNodes) && !IsBlockedByUpstream && !IsPerNodeLine;
+    public bool CanRunAgain =>
+        (IsFailure || HasMissedNodes)
+        && !IsBlockedByUpstream
+        && !IsPerNodeLine
+        && Entry.Summary is not { IsFinishedOnConnectedNodes: false };
 
     /// <summary>Whether the due time can be marked as succeeded, which requires that it failed or that its skip is
     /// final.</summary>
     public bool CanBeMarkedSucceeded =>
-        !IsPerNodeLine && (IsFailure || Fate == Fate.LeftOut) && Entry.Outcome != DueTimeOutcome.Pending;
+        !IsPerNodeLine
+        && (IsFailure || Fate == Fate.LeftOut)
+        && Entry is not ({ Outcome: DueTimeOutcome.Pending } or { Summary.IsFinished: false });
 
     /// <summary>Whether the job is a per-node crontab line. Only the line's own node can run such a due time.</summary>
     public bool IsPerNodeLine { get; init; }
@@ -108,7 +114,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         var entry = new AccountingEntry(latest.Id.Due, outcome, latest.Reason, node is "" ? null : node, latest.Id)
         {
             Suffix = suffix,
-            Summary = latest.Outcome is null ? null : latest.Summary,
+            Summary = latest.Summary ?? ExecutionSummaries.Summarize(latest.Attempts),
             StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt),
         };
         return FromEntry(job, entry, now);
@@ -128,6 +134,13 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             var paused = entry with { Reason = $"paused{author}{reason}" };
             return new DueFate(job.Definition.Name, pause.IsAutomatic ? Fate.NeverRan : Fate.LeftOut, paused);
         }
+
+        // An absent or hung node must not hide the final failures of the others.
+        if (
+            job.Definition.Target.Nodes is null
+            && entry is { Outcome: DueTimeOutcome.Open, Summary.WorstFailure: { Outcome: { } outcome } worst }
+        )
+            entry = entry with { Outcome = (DueTimeOutcome)outcome, Reason = worst.Reason, Node = worst.Nodes[0] };
 
         var fate = entry.Outcome switch
         {

@@ -89,7 +89,7 @@ public sealed record RunComparison(
     /// <summary>The last attempt with the execution's outcome, preferably on the given node.</summary>
     public static AttemptView? FindDecidingAttempt(ExecutionView run, string? node = null) =>
         run
-            .Attempts.Where(attempt => attempt.Result?.Outcome == run.Outcome)
+            .Attempts.Where(attempt => attempt.Result?.Outcome == run.OutcomeSoFar)
             .MaxBy(attempt => (attempt.Id.Node == (node ?? run.Summary?.PrimaryNode), attempt.Id.Number));
 
     private static string FormatOverrides(ExecutionView run) =>

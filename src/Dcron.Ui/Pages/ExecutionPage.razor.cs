@@ -127,7 +127,7 @@ public sealed partial class ExecutionPage
                 SelectAttempt();
             hasEverFailed |=
                 execution
-                    is { Outcome: not (null or Outcome.Succeeded) }
+                    is { OutcomeSoFar: not (null or Outcome.Succeeded) }
                         or { Outcome: not null, Summary.NeedsRerun: true };
             job = Jobs.Current.Find(id.Job);
             loadError = null;

@@ -67,6 +67,7 @@ public sealed class DcronClientSpec : TestKit
         );
         var ofCalendar = await client.SendAsync(new CalendarCommand.Put(calendar), CancellationToken.None);
 
+        Assert.Equal((false, true), (client.CanRunOnNamedNodes(), CreateClient().CanRunOnNamedNodes()));
         Assert.Contains("held back by old", Assert.IsType<JobReply.Refused>(ofJob).Reason, StringComparison.Ordinal);
         Assert.Contains(
             "held back by old",

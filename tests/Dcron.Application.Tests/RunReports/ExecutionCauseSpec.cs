@@ -1,4 +1,5 @@
 using Dcron.Application.RunReports;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.RunReports;
@@ -143,5 +144,53 @@ public sealed class ExecutionCauseSpec
             nodes,
             string.Join(' ', Assert.IsType<JobCommand.Run>(Assert.Single(fleet.SentCommands)).Overrides.Nodes)
         );
+    }
+
+    [Theory]
+    [InlineData(AttemptState.Unplaced, "1 awaited (n3)", "n2 n3")]
+    [InlineData(AttemptState.Running, "1 unfinished", null)]
+    public async Task An_unfinished_node_hides_no_failure_and_an_absent_one_blocks_no_rerun(
+        AttemptState state,
+        string rest,
+        string? nodes
+    )
+    {
+        var fleet = FakeRunHistory
+            .New()
+            .AddJob("agent", overlap: "replace")
+            .AddRun("agent", Succeeded)
+            .AddNode("n2", Failed, "exit code 1", "full")
+            .AddUnfinishedNode("n3", state);
+
+        var report = await fleet.ReadAsync();
+
+        var group = Assert.Single(report.CauseGroups);
+        Assert.Equal((1, "`agent` failed: full."), (report.Counts[Fate.Failed], group.FormatSummary()));
+        Assert.EndsWith($"1 failed: full (n2), {rest}", group.FormatRunDetails(report.Query.Window));
+        Assert.Equal((nodes is null, false), (group.RerunTargets.IsEmpty, group.PrimaryFailure.CanBeMarkedSucceeded));
+        Assert.Equal(nodes, await RerunAsync(fleet));
+    }
+
+    [Theory]
+    [InlineData(false, Failed, "exit code 1", "")]
+    [InlineData(false, Skipped, "absent: node n2 was not connected", "n2")]
+    [InlineData(true, Skipped, "the job was paused before it started", "n2")]
+    public async Task A_rerun_names_its_nodes_except_for_a_failure_during_an_upgrade(
+        bool isUpgraded,
+        Outcome outcome,
+        string reason,
+        string nodes
+    )
+    {
+        var fleet = FakeRunHistory.New().AddJob("agent").AddRun("agent", Succeeded).AddNode("n2", outcome, reason);
+        fleet.AllowsNamedNodes = isUpgraded;
+
+        Assert.Equal(nodes, await RerunAsync(fleet));
+    }
+
+    private static async Task<string?> RerunAsync(FakeRunHistory fleet)
+    {
+        await fleet.Repair.RunAsync([FakeRunHistory.Id("agent", 3)], "ada", default);
+        return fleet.SentCommands is [JobCommand.Run run] ? string.Join(' ', run.Overrides.Nodes) : null;
     }
 }

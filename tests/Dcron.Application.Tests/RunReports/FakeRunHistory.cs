@@ -49,6 +49,8 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
 
     public DateTimeOffset? TrimmedThrough { get; set; }
 
+    public bool AllowsNamedNodes { get; set; } = true;
+
     public bool IsUnavailable { get; set; }
 
     /// <summary>A frozen clock, so the repair queue advances only when a test calls it.</summary>
@@ -231,6 +233,21 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         return this;
     }
 
+    /// <summary>Keeps the latest run open for one more node.</summary>
+    public FakeRunHistory AddUnfinishedNode(string node, AttemptState state)
+    {
+        var run = ExecutionViews.FromRecord(runs[^1], withOutput: false);
+        var added = new AttemptView(new(run.Id, node, 1), state, run.Id.Due, null, null)
+        {
+            Reason = state == AttemptState.Unplaced ? StoredReason.FormatAwaited(node) : "",
+        };
+        jobs[run.Id.Job] = jobs[run.Id.Job] with
+        {
+            OpenExecutions = [new(run.Id, run.Trigger, 1, run.Attempts.Add(added))],
+        };
+        return this;
+    }
+
     public FakeRunHistory PauseJob(string name)
     {
         jobs[JobId.Parse(name)] = jobs[JobId.Parse(name)] with { Pause = new Pause(Clock.GetUtcNow(), "") };
@@ -337,10 +354,14 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
                     )
                 );
             case (nameof(IDcronClient.FindExecutionAsync), [ExecutionId id, ..]):
+                if (jobs[id.Job].OpenExecutions.FirstOrDefault(one => one.Id == id) is { } open)
+                    return Task.FromResult(ExecutionMerger.Merge(runs.Find(run => run.Id == id), open, closed: null));
                 var found = ExecutionViews.FromRecord(runs.Single(run => run.Id == id));
                 return Task.FromResult(
                     JustTrimmed.Contains(id) ? ExecutionMerger.Merge(recorded: null, open: null, closed: found) : found
                 );
+            case (nameof(IDcronClient.CanRunOnNamedNodes), _):
+                return AllowsNamedNodes;
             case (nameof(IDcronClient.FindJobAsync), [JobId job, _]):
                 return Task.FromResult(jobs.GetValueOrDefault(job));
             case (nameof(IDcronClient.SendAsync), [JobCommand command, _]):

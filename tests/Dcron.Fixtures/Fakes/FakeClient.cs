@@ -333,6 +333,8 @@ internal sealed class FakeClient : IDcronClient
             return jobs.ContainsKey(job) ? Entries : (ImmutableArray<AccountingEntry>?)null;
         });
 
+    public bool CanRunOnNamedNodes() => true;
+
     /// <summary>The last question passed to <see cref="ExplainRunsAsync"/>.</summary>
     public WhyQuestion? LastWhyQuestion { get; private set; }
 
