@@ -18,6 +18,9 @@ internal static class ManualRuns
             && AbsentNodes.AreAllThatIsLeft(decision.Job, decision.Context, open)
         )
         {
+            // Clients cannot see which execution an unfinished rerun replaces.
+            if (open is { IsManual: true, InPlaceOf: { } original })
+                run = run with { InPlaceOf = replaced with { Suffix = original } };
             var takeover = new Decision(decision.Job, decision.Context);
             AbsentNodes.StopWaiting(takeover, open);
             if (takeover.State is { Deleted: false })

@@ -234,4 +234,19 @@ public sealed class NodeGroupsSpec
         Assert.Equal((skipped, skipped.Length > 0), (story.Skipped("absent"), reply is JobReply.RunAccepted));
         Assert.Single(story.ArmedAttempts(), attempt => attempt.Node == "c");
     }
+
+    [Fact]
+    public void The_rerun_of_a_waiting_rerun_replaces_the_original_execution()
+    {
+        var story = Start(OnAll with { Target = OnAll.Target with { Wait = TimeSpan.FromMinutes(5) } });
+        story.RemoveNode("c");
+        story.At(60);
+        foreach (var suffix in (string[])["r1", "r2"])
+        {
+            story.End("ab", Outcome.Failed);
+            story.Send(new JobCommand.Run(story.Job.Name, suffix) { InPlaceOf = story.Job.Open.Single().Id });
+        }
+
+        Assert.Equal([("r2", "")], story.Job.Open.Select(open => (open.Id.Suffix, open.InPlaceOf!)));
+    }
 }
