@@ -54,9 +54,10 @@ public static class WhyExplainer
                 $"The job is quarantined: {StoredReason.ToDisplayText(fault)}. Fix the job and save it again."
             );
         if (job.Problem is { } problem)
-            sentences.Add(
-                $"New runs are not starting: {problem.Cause}. {OmitAdviceToAskWhy(problem.Reason.GetRemedy(job.Definition.Name.Value))}".TrimEnd()
-            );
+        {
+            var remedy = OmitAdviceToAskWhy(problem.Reason.GetRemedy(job.Definition.Name.Value));
+            sentences.Add($"New runs are not starting: {problem.Cause}. {remedy}".TrimEnd());
+        }
         if (job.Pause is { } pause)
             sentences.Add(DescribePause(job, pause));
         if (job.Definition.StartsAt is { } starts && starts > now)
