@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
