@@ -23,8 +23,8 @@ internal static partial class WireMapper
             case JobEvent.CalendarsChanged:
                 proto.CalendarsChanged = new();
                 break;
-            case JobEvent.Deleted:
-                proto.Deleted = new();
+            case JobEvent.Deleted e:
+                proto.Deleted = new() { DiscardsOutcomes = e.DiscardsOutcomes };
                 break;
             case JobEvent.Paused e:
                 proto.Paused = MapPausedEvent(e);
@@ -112,7 +112,7 @@ internal static partial class WireMapper
             case Kind.CalendarsChanged:
                 return new JobEvent.CalendarsChanged(job, at);
             case Kind.Deleted:
-                return new JobEvent.Deleted(job, at);
+                return new JobEvent.Deleted(job, at, fact.Deleted.DiscardsOutcomes);
             case Kind.Paused:
                 return MapPausedEvent(job, at, fact.Paused);
             case Kind.Resumed:

@@ -26,7 +26,8 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     /// calendars.</summary>
     public sealed record CalendarsChanged(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
-    public sealed record Deleted(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
+    /// <param name="DiscardsOutcomes">The trash keeps no run statistics: another machine may restore the job.</param>
+    public sealed record Deleted(JobId Job, DateTimeOffset At, bool DiscardsOutcomes = false) : JobEvent(Job, At);
 
     /// <summary>The job was paused, or its pause was changed.</summary>
     public sealed record Paused(JobId Job, DateTimeOffset At, string Reason) : JobEvent(Job, At)

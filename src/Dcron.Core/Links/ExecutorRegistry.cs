@@ -39,6 +39,9 @@ public sealed class ExecutorRegistry
 
     public int EstimatedBytes { get; private init; }
 
+    /// <summary>The change that produced this version. Null for the empty registry.</summary>
+    public RegistryChange? LastChange { get; private init; }
+
     /// <summary>The whole registry as a change from the empty one.</summary>
     public RegistryChange ToSnapshotChange()
     {
@@ -66,7 +69,7 @@ public sealed class ExecutorRegistry
             nextBarred.Remove(process);
         }
 
-        return new ExecutorRegistry(change.Version, next, nextBarred) { EstimatedBytes = bytes };
+        return new ExecutorRegistry(change.Version, next, nextBarred) { EstimatedBytes = bytes, LastChange = change };
     }
 }
 

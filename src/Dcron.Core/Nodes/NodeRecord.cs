@@ -21,6 +21,14 @@ public sealed record NodeRecord(
     /// <summary>The node's <c>dcron.node.forget-after</c>, or zero if that is off.</summary>
     public TimeSpan ForgetAfter { get; init; }
 
+    /// <summary>Whether the retired machine is known to be gone for good. One that has left, or was only absent for
+    /// long, may be under maintenance, and so keeps its drain.</summary>
+    public bool IsDecommissioned { get; init; }
+
+    /// <summary>The node's public key when an operator retired it, or else empty. It tells a machine that never started
+    /// from a later one with the same name.</summary>
+    public string RetiredKey { get; init; } = "";
+
     /// <summary>Set only in the scheduler's status, because drains are stored separately.</summary>
     public Drain? Drain { get; init; }
 
@@ -28,6 +36,15 @@ public sealed record NodeRecord(
 
     /// <summary>Whether the node's absence is a problem.</summary>
     public bool IsMissing => State == NodeState.Absent && ForgetAfter == TimeSpan.Zero && Drain is null;
+
+    /// <summary>A node that is known by its name alone.</summary>
+    public static NodeRecord CreateAbsent(string name, DateTimeOffset since, string why) =>
+        new(name, default, "", [], ImmutableSortedDictionary<string, string>.Empty)
+        {
+            State = NodeState.Absent,
+            Since = since,
+            Reason = why,
+        };
 
     /// <summary>An offline node as a row of the node list.</summary>
     public NodeView ToView() =>

@@ -217,12 +217,12 @@ public static class JobDecisions
     }
 
     /// <summary>Deletes the job and revokes its armed attempts. Running attempts continue.</summary>
-    internal static void DeleteAndRevokeAttempts(Decision decision)
+    public static void DeleteAndRevokeAttempts(Decision decision, bool discardsOutcomes = false)
     {
         var job = decision.Job;
         SkipUnplannedDueTimes(decision, "the job was deleted before it could start");
         Joins.SkipAllWaitingJoins(decision, "the job was deleted while it waited for its parents");
-        decision.Emit(new JobEvent.Deleted(job.Name, decision.Now));
+        decision.Emit(new JobEvent.Deleted(job.Name, decision.Now, discardsOutcomes));
         // Revoke after the deletion, so that no attempt is placed again.
         if (decision.State is not null)
             RevokeExecutions(decision, _ => true, "the job was deleted");

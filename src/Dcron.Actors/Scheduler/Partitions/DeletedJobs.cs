@@ -25,8 +25,8 @@ internal sealed class DeletedJobs(TimeSpan retention)
     public void Apply(JobState? before, JobEvent e)
     {
         // Ephemeral jobs delete themselves after running, so they are not kept.
-        if (e is JobEvent.Deleted && before is { Deleted: false, Definition.Ephemeral: false })
-            Add(DeletedJob.FromState(before, e.At));
+        if (e is JobEvent.Deleted deleted && before is { Deleted: false, Definition.Ephemeral: false })
+            Add(DeletedJob.FromState(deleted.DiscardsOutcomes ? WithoutOutcomes(before) : before, e.At));
         else if (e is JobEvent.Put { IsRestoredFromTrash: true } put)
             Remove(e.Job, one =>
                 one.ReadLabels().SetEquals(put.Definition.Labels.Select(label => new JobLabel(label.Key, label.Value)))
@@ -138,4 +138,12 @@ internal sealed class DeletedJobs(TimeSpan retention)
         if (entries.Count == 0)
             deletionsByName.Remove(name);
     }
+
+    private static JobState WithoutOutcomes(JobState job) =>
+        job with
+        {
+            Last = [],
+
+            Counters = Counters.None,
+        };
 }
