@@ -30,7 +30,6 @@ public static class LinkHosting
     /// or stopping also closes a connection once.</summary>
     private const int MaxConsecutiveDisconnects = 3;
 
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan ProgressReportInterval = TimeSpan.FromSeconds(10);
 
     public static AkkaConfigurationBuilder WithLink(
@@ -81,7 +80,8 @@ public static class LinkHosting
         CancellationToken stop
     )
     {
-        for (var (hangUps, reportedAt) = (0, clock.GetTimestamp()); ; await Task.Delay(RetryInterval, clock, stop))
+        var backoff = GatewayEndpoint.CreateJoinBackoff();
+        for (var (hangUps, reportedAt) = (0, clock.GetTimestamp()); ; await WaitAsync())
         {
             List<GatewayConnectResult> answers = [];
             await foreach (var asked in Task.WhenEach(contact.RefreshSeeds().Select(AskAsync).ToList()))
@@ -104,6 +104,13 @@ public static class LinkHosting
                 continue;
             reportedAt = clock.GetTimestamp();
             reportWaiting(string.Join("; ", answers.Select(DescribeWait)));
+        }
+
+        Task WaitAsync()
+        {
+            var now = clock.Now();
+            backoff.RecordSend(now);
+            return Task.Delay(backoff.NextResendAt - now, clock, stop);
         }
 
         static string DescribeWait(GatewayConnectResult result) =>

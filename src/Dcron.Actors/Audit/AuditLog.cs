@@ -1,3 +1,4 @@
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Audit;
@@ -8,6 +9,7 @@ public sealed class AuditLog : IAudit, IDisposable
 {
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan MaxRetryInterval = TimeSpan.FromSeconds(30);
     private const int MaxPendingEntries = 2000;
 
     private readonly AuditClient auditClient;
@@ -19,6 +21,8 @@ public sealed class AuditLog : IAudit, IDisposable
     private readonly Lock gate = new();
     private readonly AuditAggregator repeatedEventCounter = new();
     private readonly Dictionary<string, AuditEntry> pendingEntries = [];
+    private readonly ResendBackoff backoff = new(RetryInterval, MaxRetryInterval, Random.Shared);
+    private Task lastRetry = Task.CompletedTask;
     private uint sequenceNumber;
 
     public AuditLog(AuditClient link, string node, TimeProvider clock, ILoggingAdapter log)
@@ -27,7 +31,7 @@ public sealed class AuditLog : IAudit, IDisposable
         nodeName = node;
         this.clock = clock;
         this.log = log;
-        retryTimer = clock.CreateTimer(state => _ = RetryPendingAsync(), null, RetryInterval, RetryInterval);
+        retryTimer = clock.CreateTimer(state => _ = RetryIfDueAsync(), null, RetryInterval, RetryInterval);
     }
 
     public bool IsEnabled => true;
@@ -97,6 +101,18 @@ public sealed class AuditLog : IAudit, IDisposable
 
     public void Dispose() => retryTimer.Dispose();
 
+    /// <returns>The retry in flight, if there is one.</returns>
+    internal Task RetryIfDueAsync()
+    {
+        lock (gate)
+        {
+            if (pendingEntries.Count == 0 || !lastRetry.IsCompleted || !backoff.IsDue(clock.Now()))
+                return lastRetry;
+            backoff.RecordSend(clock.Now());
+            return lastRetry = RetryPendingAsync();
+        }
+    }
+
     private AuditEntry WithIdAndTimestamp(AuditEntry entry)
     {
         var now = clock.Now();
@@ -128,6 +144,7 @@ public sealed class AuditLog : IAudit, IDisposable
 
         lock (gate)
         {
+            backoff.Clear();
             // Remove the buffered entry only if it is the one that was written. It may have been replaced meanwhile by
             // one with a higher repeat count.
             if (ReferenceEquals(pendingEntries.GetValueOrDefault(entry.Id), entry))

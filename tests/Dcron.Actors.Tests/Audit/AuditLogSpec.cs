@@ -80,6 +80,21 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     }
 
     [Fact]
+    public async Task Backs_off_while_the_store_is_down()
+    {
+        await RecordAsync(() => store.IsDown = true);
+        var before = store.WriteCount;
+
+        for (var tick = 0; tick < 60; tick++)
+        {
+            clock.Advance(AuditLog.RetryInterval);
+            await audit.RetryIfDueAsync();
+        }
+
+        Assert.InRange(store.WriteCount - before, 10, 16);
+    }
+
+    [Fact]
     public async Task Logs_unwritten_entries_on_shutdown()
     {
         await RecordAsync(() => store.IsDown = true);
@@ -166,6 +181,8 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 
         public bool IsDown { get; set; }
 
+        public int WriteCount { get; private set; }
+
         public DateTimeOffset TrimmedBefore { get; private set; }
 
         public List<AuditEntry> All =>
@@ -173,6 +190,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 
         public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel)
         {
+            WriteCount++;
             if (IsDown)
                 throw new IOException("the disk is full");
             foreach (var entry in entries)

@@ -203,6 +203,24 @@ public sealed class UplinkSpec : IAsyncDisposable
         }
     }
 
+    [Theory]
+    [InlineData(true, 20, 23)]
+    [InlineData(false, 60, 60)]
+    public void Connects_once_at_a_time_and_backs_off_only_before_its_admission(bool isNewNode, int least, int most)
+    {
+        system = ActorSystem.Create("dcron", "akka.loglevel = OFF");
+        var gateway = new GatewayEndpoint(system, contact.Seeds[0]);
+        var attempts = 0;
+        for (var second = 0; second < 60; second++)
+        {
+            attempts += gateway.TryBeginConnect(isNewNode, clock.Start.AddSeconds(second)) ? 1 : 0;
+            Assert.False(gateway.TryBeginConnect(isNewNode, clock.Start.AddSeconds(second)));
+            gateway.IsConnecting = false;
+        }
+
+        Assert.InRange(attempts, least, most);
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (system is not null)

@@ -178,6 +178,15 @@ public sealed class PartitionDependenciesSpec(ITestOutputHelper output) : Partit
         await AdvanceToAsync(partition, Due.AddSeconds(3));
         var asked = await Owner.ExpectMsgAsync<UpstreamProbe>();
         Assert.Equal((JobId.Parse("gone"), X), (asked.NextJobToCheck, asked.Dependent));
+        // An unanswered probe is repeated ever more rarely.
+        for (var second = 5; second <= 123; second += 2)
+            await AdvanceToAsync(partition, Due.AddSeconds(second));
+        await FindAsync(partition, "x");
+        var repeats = 0;
+        for (; Owner.HasMessages; repeats++)
+            await Owner.ExpectMsgAsync<UpstreamProbe>();
+        Assert.InRange(repeats, 4, 7);
+
         // Route the upstream probe back to the partition, as the scheduler would. All three job names belong to this
         // partition.
         partition.Tell(asked);

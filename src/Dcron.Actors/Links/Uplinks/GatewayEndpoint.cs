@@ -1,5 +1,6 @@
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Remoting;
 
 namespace Dcron.Actors.Links.Uplinks;
@@ -11,6 +12,8 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
     private readonly ActorPath rootPath = new RootActorPath(
         ClusterPeers.ToAkkaAddress(new Address("akka.tcp", system.Name), address)
     );
+
+    private readonly ResendBackoff joinBackoff = CreateJoinBackoff();
 
     public string Address => address;
 
@@ -29,6 +32,22 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
     public IActorRef History => field ??= CreateStreamActorRef(LinkStreamId.History);
 
     private IActorRef Scheduler => field ??= CreateStreamActorRef(LinkStreamId.Scheduler);
+
+    /// <summary>Paces an executor that is not admitted yet. The limit is well below a job's wait for a node.</summary>
+    public static ResendBackoff CreateJoinBackoff() =>
+        new(TimeSpan.FromMilliseconds(300), TimeSpan.FromSeconds(3), Random.Shared);
+
+    /// <summary>Allows one connection attempt at a time.</summary>
+    /// <param name="isNewNode">Only a new node backs off. An admitted one is downed, with its work, unless it connects
+    /// within seconds of a scheduler's return.</param>
+    public bool TryBeginConnect(bool isNewNode, DateTimeOffset now)
+    {
+        if (Connection is not null || IsConnecting || (isNewNode && !joinBackoff.IsDue(now)))
+            return false;
+        joinBackoff.RecordSend(now);
+        IsConnecting = true;
+        return true;
+    }
 
     /// <summary>Returns an actor reference that sends to the scheduler-side actor or client request that a
     /// <see cref="LinkStreamId"/> value identifies.</summary>

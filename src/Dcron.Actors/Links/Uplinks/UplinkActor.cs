@@ -146,12 +146,12 @@ internal sealed class UplinkActor : UntypedActor
         foreach (var (address, gateway) in gateways)
             if (gateway is { Connection: null, IsConnecting: false } && !wanted.Contains(address))
                 gateways.Remove(address);
-        var endpoints = wanted.Select(GetOrAddGateway);
-        foreach (var gateway in endpoints.Where(gateway => gateway is { Connection: null, IsConnecting: false }))
+        var isNewNode = linkRequest.Node.Ticket == 0;
+        foreach (var gateway in wanted.Select(GetOrAddGateway))
         {
-            gateway.IsConnecting = true;
+            if (!gateway.TryBeginConnect(isNewNode, clock.Now()))
+                continue;
             // A new node connects immediately. Reconnects are jittered, as all executors lost the connection together.
-            var isNewNode = linkRequest.Node.Ticket == 0;
             var delay = isNewNode ? TimeSpan.Zero : gatewayViews.ReconnectWindow * Random.Shared.NextDouble();
             _ = ConnectAfterDelayAsync(gateway.Address, delay, stopSource.Token).PipeTo(Self);
         }

@@ -1,3 +1,5 @@
+using Dcron.Actors.Primitives;
+
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Tracks the jobs that wait for a parent, and when to ask whether its result will still come. Can be rebuilt
@@ -6,11 +8,15 @@ internal sealed class UpstreamProbeTracker
 {
     // The other parents usually finish a moment later, which makes a probe unnecessary.
     private static readonly TimeSpan FirstProbeDelay = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FirstResendDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxResendDelay = TimeSpan.FromSeconds(30);
 
     private readonly HashSet<JobId> jobsWaitingForParents = [];
-    private readonly HashSet<(JobId Dependent, JobId Parent, DateTimeOffset Due, string Suffix)> sentProbes = [];
-    private DateTimeOffset nextResendAt = DateTimeOffset.MinValue;
+    private Dictionary<(JobId Dependent, JobId Parent, DateTimeOffset Due, string Suffix), ResendBackoff> sentProbes =
+    [];
+
+    // Seeded, so that a simulation is repeatable.
+    private readonly Random jitter = new(0);
 
     /// <summary>Null if no job is waiting.</summary>
     public DateTimeOffset? NextCheckAt { get; private set; }
@@ -26,18 +32,22 @@ internal sealed class UpstreamProbeTracker
     public List<UpstreamProbe> TakeDueProbes(JobTable jobs, DateTimeOffset now)
     {
         var due = new List<UpstreamProbe>();
-        if (NextCheckAt is not { } at || !now.HasReachedDeadline(at, RepeatInterval))
+        if (NextCheckAt is not { } at || !now.HasReachedDeadline(at, FirstProbeDelay))
             return due;
-        if (now.HasReachedDeadline(nextResendAt, RepeatInterval))
-        {
-            sentProbes.Clear();
-            nextResendAt = now + RepeatInterval;
-        }
-
+        var before = sentProbes;
+        sentProbes = [];
         foreach (var id in jobsWaitingForParents)
         foreach (var (parent, join) in Joins.GetAwaitedParents(jobs.Find(id)!))
-            if (sentProbes.Add((id, parent, join.Due, join.Suffix)))
-                due.Add(new UpstreamProbe(id, parent, join.Due, join.Suffix));
+        {
+            var key = (id, parent, join.Due, join.Suffix);
+            var backoff = sentProbes[key] = before.GetValueOrDefault(key)
+                ?? new(FirstResendDelay, MaxResendDelay, jitter);
+            if (!backoff.IsDue(now))
+                continue;
+            backoff.RecordSend(now);
+            due.Add(new UpstreamProbe(id, parent, join.Due, join.Suffix));
+        }
+
         NextCheckAt = jobsWaitingForParents.Count > 0 ? now + FirstProbeDelay : null;
         return due;
     }
