@@ -69,6 +69,7 @@ public static class MetricsEndpoint
 
     public static WebApplication MapDcronMetrics(this WebApplication app)
     {
+        app.Services.GetRequiredService<MeterProvider>().ReclaimUnobservedSeries();
         var route = app.MapPrometheusScrapingEndpoint("/metrics").Needs(Right.SeeAll);
         if (app.Services.GetService<AccessSettings>() is { AllowsAnonymousMetrics: true })
             route.WithoutAuthentication();
@@ -84,8 +85,8 @@ public static class MetricsEndpoint
 
     private static int? GetSeriesLimit(Instrument instrument)
     {
-        if (instrument.Meter.Name == JobMeters.MeterName)
-            return JobMeters.MaxJobs;
+        if (JobMeters.GetSeriesLimit(instrument.Meter) is { } limit)
+            return limit;
         return HasHighCardinality(instrument.Name) ? null : DefaultSeriesLimit;
     }
 

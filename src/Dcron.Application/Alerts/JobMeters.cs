@@ -12,18 +12,21 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
 {
     public const string MeterName = "Dcron.Jobs";
 
-    /// <summary>The metrics library reserves memory for this many series of each gauge.</summary>
-    public const int MaxJobs = 20_000;
+    /// <summary>Keeps a scrape below the exporter's limit on the size of a response.</summary>
+    public const int MaxJobs = 150_000;
+
+    private const int MinSeriesLimit = 20_000;
 
     // Caches samples: each read of the read model makes the scheduler build views of its most frequent jobs, which
     // costs more than running them.
     private static readonly TimeSpan SampleLifetime = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
-    private readonly Meter meter = new(MeterName);
     private readonly Lazy<JobWarningProvider> warningProvider = new(createWarningProvider);
     private volatile Sample? latestSample;
-    private bool hasGauges;
+    private SizedMeter? currentMeter;
+    private ITimer? resizeTimer;
+    private bool isDisposed;
 
     /// <summary>Saves the 5 MiB that the gauges reserve on a node that is never scraped.</summary>
     public bool WaitsForFirstScrape { get; init; }
@@ -34,33 +37,53 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _ = warningProvider.Value;
-        if (!WaitsForFirstScrape)
-            CreateGaugesOnce();
+        if (WaitsForFirstScrape)
+            return Task.CompletedTask;
+        EnsureGaugesFit();
+        resizeTimer = clock.CreateTimer(_ => EnsureGaugesFit(), null, SampleLifetime, SampleLifetime);
         return Task.CompletedTask;
     }
 
     /// <summary>Refreshes the node list, so that jobs are not evaluated against the last scrape's nodes.</summary>
-    public Task RefreshBeforeScrapeAsync(CancellationToken cancel)
+    public async Task RefreshBeforeScrapeAsync(CancellationToken cancel)
     {
-        CreateGaugesOnce();
-        return UnexpiredSample is null ? warningProvider.Value.ReadBlockersAsync(cancel) : Task.CompletedTask;
+        if (UnexpiredSample is null)
+            await warningProvider.Value.ReadBlockersAsync(cancel);
+        _ = GetSample();
+        EnsureGaugesFit();
     }
+
+    /// <summary>Null for other meters.</summary>
+    public static int? GetSeriesLimit(Meter meter) => (meter as SizedMeter)?.SeriesLimit;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public void Dispose() => meter.Dispose();
-
-    private void CreateGaugesOnce()
+    public void Dispose()
     {
+        resizeTimer?.Dispose();
         lock (gate)
         {
-            if (!hasGauges)
-                CreateGauges();
-            hasGauges = true;
+            isDisposed = true;
+            currentMeter?.Dispose();
         }
     }
 
-    private void CreateGauges()
+    // The metrics library reserves memory for all series when a gauge is created, so more jobs need new gauges. The
+    // spare series are for deleted jobs, which keep theirs for one more collection.
+    private void EnsureGaugesFit()
+    {
+        var count = latestSample?.JobCount ?? 0;
+        lock (gate)
+        {
+            if (isDisposed || currentMeter?.SeriesLimit >= count + count / 4)
+                return;
+            currentMeter?.Dispose();
+            currentMeter = new(Math.Max(MinSeriesLimit, 2 * count));
+            CreateGauges(currentMeter);
+        }
+    }
+
+    private void CreateGauges(Meter meter)
     {
         meter.CreateObservableGauge(
             "dcron.job.healthy",
@@ -95,13 +118,14 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
 
         // Without a scheduler the state is unknown, and a stale value would look healthy.
         if (jobs.Current is not { IsFullyLoaded: true, StaleSince: null } readModel)
-            return new Sample(0, [], [], [], []);
+            return new Sample(0, 0, [], [], [], []);
         var blockers = warningProvider.Value.GetBlockersFromCache();
 
         // The lines of a large group must not displace the other jobs.
         var measured = readModel.Jobs.OrderBy(job => job.Definition.IsLocal).Take(MaxJobs).ToList();
         return latestSample = new Sample(
             clock.GetTimestamp(),
+            measured.Count,
             Measure(job => GetHealthValue(job, blockers)),
             Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()),
             Measure(job => job.Counters.Durations.Last?.TotalSeconds),
@@ -143,9 +167,15 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
 
     private sealed record Sample(
         long TakenTimestamp,
+        int JobCount,
         Measurement<double>[] Health,
         Measurement<double>[] LastSuccessTimes,
         Measurement<double>[] LastDurations,
         Measurement<double>[] CrontabLines
     );
+
+    private sealed class SizedMeter(int seriesLimit) : Meter(MeterName)
+    {
+        public int SeriesLimit => seriesLimit;
+    }
 }

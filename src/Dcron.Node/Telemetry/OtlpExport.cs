@@ -41,7 +41,8 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         );
         StartExporter<MeterProvider>("metrics", settings.Metrics, log, (builder, aim) =>
             builder.WithMetrics(metrics => metrics.AddDcronMeters().AddOtlpExporter(aim))
-        );
+        )
+            ?.ReclaimUnobservedSeries();
         // Sampling happens before a span is created, so export every span.
         StartExporter<TracerProvider>("traces", settings.Traces, log, (builder, aim) =>
             builder.WithTracing(traces =>

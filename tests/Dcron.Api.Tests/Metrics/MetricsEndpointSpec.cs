@@ -13,6 +13,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+using OpenTelemetry.Exporter;
 
 namespace Dcron.Api.Tests.Metrics;
 
@@ -74,16 +76,7 @@ public sealed class MetricsEndpointSpec
         };
         client.SetJob(new JobView(line, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
         client.Nodes = [new("a", "", ["api"], job.Target.Tags, NodeStatus.Up, 0, 0, 0, TimeSpan.Zero)];
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Logging.ClearProviders();
-        builder
-            .Services.AddDcronMetrics("n1")
-            .AddJobMetrics()
-            .AddSingleton(TimeProvider.System)
-            .AddKeyedSingleton<IJobProjection>(Unguarded.ServiceKey, client.Projection)
-            .AddKeyedSingleton<IDcronClient>(Unguarded.ServiceKey, client);
-        await using var app = builder.Build().MapDcronMetrics();
+        await using var app = CreateApp(client, client.Projection, TimeProvider.System);
         await app.StartAsync();
         using var http = new HttpClient();
 
@@ -94,5 +87,53 @@ public sealed class MetricsEndpointSpec
             """dcron_job_crontab_info\{[^}]*job_name="rotate-fz57zas674ka",line="rotate",node="web1"\} 1""",
             metrics
         );
+    }
+
+    [Fact]
+    public async Task Reports_every_job_while_jobs_are_added_and_replaced()
+    {
+        var clock = new FakeTimeProvider(FakeClient.Now);
+        List<JobView> jobs = [];
+        await using var app = CreateApp(new FakeClient(), new FakeProjection(() => jobs), clock);
+        await app.StartAsync();
+        using var http = new HttpClient();
+        var schedule = ScheduleParser.Parse("@daily", null, JobId.Parse("any"));
+
+        foreach (var (round, count) in Enumerable.Repeat(21_000, 3).Prepend(10).Index())
+        {
+            jobs =
+            [
+                .. from i in Enumerable.Range(0, count)
+                let job = new JobDefinition
+                {
+                    Name = JobId.Parse($"round{round}-{i}"),
+                    Schedule = schedule,
+                    Work = new NoopWork(),
+                }
+                select new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []),
+            ];
+            clock.Advance(TimeSpan.FromMinutes(1));
+
+            var lines = (await http.GetStringAsync(new Uri(app.Urls.Single() + "/metrics"))).Split('\n');
+
+            Assert.Single(lines, "# TYPE dcron_job_healthy gauge");
+            var series = Array.FindAll(lines, line => line.StartsWith("dcron_job_healthy", StringComparison.Ordinal));
+            Assert.Equal((count, count), (series.Length, series.Count(line => line.Contains($"round{round}-"))));
+        }
+    }
+
+    private static WebApplication CreateApp(FakeClient client, FakeProjection jobs, TimeProvider clock)
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        builder
+            .Services.AddDcronMetrics("n1")
+            .AddJobMetrics()
+            .AddSingleton(clock)
+            .Configure<PrometheusAspNetCoreOptions>(options => options.ScrapeResponseCacheDurationMilliseconds = 0)
+            .AddKeyedSingleton<IJobProjection>(Unguarded.ServiceKey, jobs)
+            .AddKeyedSingleton<IDcronClient>(Unguarded.ServiceKey, client);
+        return builder.Build().MapDcronMetrics();
     }
 }
