@@ -107,6 +107,7 @@ internal static partial class WireMapper
         new(test.Channel, test.Job, test.Labels.ToCoreItems(), new Owner(test.OwnerName, test.OwnerEmail))
         {
             ShortName = test.ShortName,
+            LineNode = test.LineNode,
         };
 
     public static Proto.Alert ToProto(this Alert alert)

@@ -50,6 +50,7 @@ public sealed class AlertService(CallerContext callerContext, IAlertClient alert
         var test = new TestAlert(channel, job?.Name.Value ?? "", labels, job?.Owner ?? Owner.None)
         {
             ShortName = job?.Crontab is null ? "" : WatchedNames.GetShortName(job.Name.Value),
+            LineNode = job is { IsLocal: true } ? job.Crontab!.Nodes[0] : "",
         };
         var resource = channel.Length == 0 ? "cluster" : $"channel/{Excerpt.TruncateForErrorMessage(channel)}";
         var change = new Change("alert.test", resource);

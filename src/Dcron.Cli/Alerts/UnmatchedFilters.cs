@@ -16,12 +16,11 @@ internal static class UnmatchedFilters
         List<string> unmatched = [];
         foreach (var pattern in jobs)
         {
-            var filter = new JobFilter(Search: pattern.Split('*').MaxBy(part => part.Length));
+            var line = pattern.Split(WatchedNames.NodeSeparator)[0];
+            var filter = new JobFilter(Search: line.Split('*').MaxBy(part => part.Length));
             var names = api.ListJobsAsync(filter, cancel: cancel)
                 .Select(job => new JobOutline(job.Json))
-                .SelectMany(job =>
-                    job.Crontab is null ? [job.Name] : new[] { job.Name, WatchedNames.GetShortName(job.Name) }
-                );
+                .SelectMany(job => GetNames(job, withNode: line != pattern));
             if (!await names.AnyAsync(name => FileSystemName.MatchesSimpleExpression(pattern, name), cancel))
                 unmatched.Add($"job '{pattern}'");
         }
@@ -48,4 +47,12 @@ internal static class UnmatchedFilters
         );
         return [.. unmatched.Select(one => $"node '{one}'")];
     }
+
+    private static string[] GetNames(JobOutline job, bool withNode) =>
+        job.Crontab switch
+        {
+            null => [job.Name],
+            { PerNodeLineKey: not null } line when withNode => [WatchedNames.GetNameOnNode(job.Name, line.Nodes[0])],
+            _ => [job.Name, WatchedNames.GetShortName(job.Name)],
+        };
 }

@@ -110,9 +110,12 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
         };
 
     /// <param name="pattern">A name in which <c>*</c> is a wildcard.</param>
+    /// <remarks>Only a pattern with an <c>@</c> sees the node, so that <c>*db*</c> selects no line by its node.</remarks>
     internal bool MatchesName(string pattern) =>
-        FileSystemName.MatchesSimpleExpression(pattern, Subject)
-        || (ShortName.Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, ShortName));
+        FileSystemName.MatchesSimpleExpression(
+            pattern,
+            pattern.Contains(WatchedNames.NodeSeparator) ? DisplayName : Subject
+        ) || (ShortName.Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, ShortName));
 
     internal bool HasLabels(ImmutableArray<JobLabel> labels) =>
         labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);

@@ -26,6 +26,9 @@ public sealed record TestAlert(
 {
     /// <inheritdoc cref="Alert.ShortName"/>
     public string ShortName { get; init; } = "";
+
+    /// <inheritdoc cref="Alert.LineNode"/>
+    public string LineNode { get; init; } = "";
 }
 
 /// <summary>Records alerts that a node sent on its own during a scheduler or store outage, so that they are listed with

@@ -98,6 +98,7 @@ public static class Routing
             Labels = test.Labels,
             Owner = test.Owner,
             ShortName = test.ShortName,
+            LineNode = test.LineNode,
         };
         List<Delivery> tests =
         [

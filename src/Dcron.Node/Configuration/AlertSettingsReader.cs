@@ -2,6 +2,7 @@ using Dcron.Application.Alerts.Channels;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Alerts;
 using Dcron.Core.Channels;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.RunReports;
 using Dcron.Core.Schedules;
@@ -63,7 +64,9 @@ internal sealed class AlertSettingsReader(SettingsReader allSettings)
     private static readonly ValueConstraint ExpectedJobPatterns = new(
         "job names, with * as a wildcard",
         "[\"payroll-*\"]",
-        text => JobId.TryParse(text.Replace('*', 'x'), out _)
+        text =>
+            text.Split(WatchedNames.NodeSeparator) is ([_] or [_, { Length: > 0 }]) and var parts
+            && JobId.TryParse(parts[0].Replace('*', 'x'), out _)
     );
 
     private static readonly ValueConstraint ExpectedHeloName = new(

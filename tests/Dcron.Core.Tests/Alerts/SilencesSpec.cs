@@ -210,12 +210,20 @@ public sealed class SilencesSpec
     [InlineData("backup", true)]
     [InlineData("backup-fz57zas674ka", true)]
     [InlineData("back", false)]
+    [InlineData("backup@web1", true)]
+    [InlineData("*@web*", true)]
+    [InlineData("backup@web2", false)]
+    [InlineData("*web1", false)]
     public void Silences_and_channels_match_a_watched_crontab_job_name_with_or_without_its_hash(
         string name,
         bool matches
     )
     {
-        var failed = new Alert(AlertKind.Failed, "backup-fz57zas674ka", Story.Noon, "") { ShortName = "backup" };
+        var failed = new Alert(AlertKind.Failed, "backup-fz57zas674ka", Story.Noon, "")
+        {
+            ShortName = "backup",
+            LineNode = "web1",
+        };
 
         Assert.Equal(
             matches,

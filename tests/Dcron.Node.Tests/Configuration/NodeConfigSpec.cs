@@ -96,6 +96,16 @@ public sealed class NodeConfigSpec : IDisposable
     }
 
     [Fact]
+    public void Accepts_a_line_on_a_node_as_a_channel_filter()
+    {
+        loading.Set("dcron.alerts.channels.ops.type=webhook", "dcron.alerts.channels.ops.url=http://127.0.0.1/");
+
+        var config = loading.Set("dcron.alerts.channels.ops.jobs=rotate@web*.example.com").Load();
+
+        Assert.Equal("rotate@web*.example.com", Assert.Single(config.Alerts.Policy.Channels.Single().JobNamePatterns));
+    }
+
+    [Fact]
     public void Advertises_cluster_wide_settings_in_canonical_form()
     {
         var roles = loading
