@@ -139,11 +139,25 @@ public sealed class NodesApiSpec : ApiSpec
         Client.NodeRecords = [FakeClient.CreateAbsentNode("gone")];
 
         Assert.DoesNotContain("gone", (await Host.GetAsync("/api/nodes")).Text);
-        foreach (var path in new[] { "nodes?status=absent", "nodes/gone", "cluster" })
+        foreach (var path in new[] { "nodes?status=absent", "cluster" })
             Assert.Matches(
                 "gone.*absent.*2026-11-24T06:00:00Z.*it has crashed",
                 (await Host.GetAsync($"/api/{path}")).Text
             );
+
+        foreach (
+            var refused in new[]
+            {
+                await Host.GetAsync("/api/nodes/gone"),
+                await Host.SendAsync(HttpMethod.Post, "/api/nodes/gone/drain"),
+                await Host.SendAsync(HttpMethod.Post, "/api/cluster/down", """{"node":"gone"}"""),
+            }
+        )
+            Assert.Matches(
+                "absent since .*crashed.*dcron node retire gone",
+                refused.AssertProblem(404, "node-not-found")
+            );
+        Assert.Contains("1 of 2 nodes are up", (await Host.GetAsync("/health/ready")).Text);
 
         Assert.Equal(200, (await Host.SendAsync(HttpMethod.Post, "/api/nodes/gone/retire")).Status);
         Assert.DoesNotContain("gone", (await Host.GetAsync("/api/cluster")).Text);

@@ -64,6 +64,28 @@ public sealed class StatusSpec
     }
 
     [Fact]
+    public async Task Counts_absent_nodes_only_on_a_terminal()
+    {
+        const string Absent =
+            """[{"name":"b","status":"absent","since":"2026-11-24T06:00:00Z","reason":"it has crashed"}]""";
+        await using var server = await FakeServer.StartAsync(request =>
+            request == "GET /api/cluster"
+                ? (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"absent":{{Absent}} }""")
+                : (200, "{}")
+        );
+
+        foreach (var command in new string[][] { ["status"], ["cluster", "status"] })
+        {
+            var shown = await server.RunAsync("", command, terminal => terminal with { OutIsTerminal = true });
+            Assert.Contains("1 of 2 up", shown.Out);
+            Assert.Matches("1 of 1 up\nabsent +b is absent", (await server.RunAsync(command)).Out);
+        }
+
+        var json = JsonElement.Parse((await server.RunAsync("status", "-o", "json")).Out);
+        Assert.Equal((1, 1), (json.GetProperty("nodes").GetInt32(), json.GetProperty("nodesAbsent").GetInt32()));
+    }
+
+    [Fact]
     public async Task Exits_with_3_if_no_node_answers()
     {
         await using var proxy = await FakeServer.StartAsync(_ => (502, "Bad gateway"));

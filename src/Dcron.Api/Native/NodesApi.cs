@@ -69,7 +69,7 @@ internal static class NodesApi
             .Needs(Right.Administer)
             .Describe(
                 "retireNode",
-                "Retires an absent node. Its alerts end, its crontab lines move to the trash, and neither jobs nor a CA rotation wait for it. "
+                "Retires an absent node. Its alerts and its drain end, its crontab lines move to the trash, and neither jobs nor a CA rotation wait for it. "
                     + "Its certificate stays valid. Rejected for a node that is still in the cluster."
             )
             .WithOptionalBody("OperationReason")
@@ -119,7 +119,7 @@ internal static class NodesApi
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal)
             return refusal;
         var node = await nodes.GetAsync(name, http.RequestAborted);
-        var attempts = node.Offline is null ? await client.GetNodeAttemptsAsync(name, http.RequestAborted) : null;
+        var attempts = await client.GetNodeAttemptsAsync(name, http.RequestAborted);
         return JsonReply.Create(node.ToResponse(attempts));
     }
 

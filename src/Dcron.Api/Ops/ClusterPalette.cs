@@ -48,8 +48,9 @@ internal static class ClusterPalette
             + $"since {Instants.Format(cluster.Since)}";
         var up = cluster.Members.Count(m => m.Status == NodeStatus.Up);
         var writing = cluster.Partitions - cluster.PartitionsDown;
-        var total = cluster.Members.Length + cluster.GetAbsentNodes().Count;
-        yield return $"{up} of {total} nodes are up, {writing} of {cluster.Partitions} partitions can write";
+        yield return $"{up} of {cluster.Members.Length} nodes are up, {writing} of {cluster.Partitions} partitions can write";
+        if (cluster.GetAbsentNodes() is [_, ..] absent)
+            yield return $"absent: {NameList.Summarize(absent.ConvertAll(node => node.Name))}";
         foreach (var stall in cluster.Stalls ?? [])
             yield return stall.Summary;
         foreach (var pause in cluster.Pauses)

@@ -223,7 +223,7 @@ public sealed class GuardedClient(
         var change = new Change("node.drain", $"node/{drain.Node}", drain);
         access.RequirePermission(Right.Administer, change);
         var signed = drain with { By = access.WithCallerAsAuthor(new OperatorNote(drain.Reason, drain.By)).Author };
-        var node = (await unguardedClient.ListNodesAsync(cancel)).GetNodeByName(drain.Node, jobs);
+        var node = await unguardedClient.GetConnectedNodeAsync(drain.Node, jobs, cancel);
         if (!node.Roles.Contains(NodeRoles.Executor))
             throw new RefusalException(
                 ProblemKind.ClusterRefused,

@@ -31,11 +31,46 @@ public static class Lookups
             );
     }
 
+    /// <summary>Like <see cref="GetNodeByName"/>, but the error explains an absence.</summary>
+    public static async Task<NodeView> GetConnectedNodeAsync(
+        this IDcronClient client,
+        string name,
+        IJobProjection jobs,
+        CancellationToken cancel
+    )
+    {
+        var nodes = await client.ListNodesAsync(cancel);
+        var isKnown = nodes.Any(node => node.Name == name) || jobs.Current.AwaitedNodes.Any(node => node.Name == name);
+        if (isKnown || await FindAbsentNodeAsync(client, name, cancel) is not { } absent)
+            return nodes.GetNodeByName(name, jobs);
+        throw new RefusalException(
+            ProblemKind.NodeNotFound,
+            $"Node '{name}' is not in the cluster; it is absent since {Instants.Format(absent.Since)}: {absent.Reason}. "
+                + $"Start dcrond on it, or run 'dcron node retire {name}' if it is gone for good."
+        );
+    }
+
     public static async Task<CalendarCatalogue> ReadCalendarsAsync(this IDcronClient client, CancellationToken cancel)
     {
         var calendars = await client.ListCalendarsAsync(cancel);
         var found = await Task.WhenAll(calendars.Select(calendar => client.FindCalendarAsync(calendar.Name, cancel)));
         return CalendarCatalogue.Create(0, found.OfType<CalendarDefinition>());
+    }
+
+    private static async Task<NodeRecord?> FindAbsentNodeAsync(
+        IDcronClient client,
+        string name,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            return (await client.GetClusterStatusAsync(cancel)).GetAbsentNodes().Find(node => node.Name == name);
+        }
+        catch (SchedulerUnavailableException)
+        {
+            return null; // Node commands work without a scheduler.
+        }
     }
 
     private static string FormatUnknownNodeHint(string name, ImmutableArray<NodeView> nodes)

@@ -33,8 +33,8 @@ public sealed class ClusterHealthReader(
         if (store?.LatestStatus is { } status)
             found.Add(ClusterChecks.CheckStoreHealth(status));
         var shown = cluster.IsCompletedSuccessfully ? await cluster : null;
-        // The check ran without the scheduler, which alone knows the absent nodes.
-        if (nodes.IsCompletedSuccessfully && shown?.GetAbsentNodes() is { Count: > 0 } absent)
+        // The check ran without the scheduler, which alone knows the absent nodes. Probes count only members.
+        if (!isProbe && nodes.IsCompletedSuccessfully && shown?.GetAbsentNodes() is { Count: > 0 } absent)
             found[found.FindIndex(one => one.CheckName == "cluster")] = ClusterChecks.CheckMembership(
                 await nodes,
                 absent.Count

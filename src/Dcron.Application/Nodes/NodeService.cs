@@ -54,7 +54,7 @@ public sealed class NodeService(
     {
         var why = ValidateAndFormatNote(note);
         var nodes = await client.ListNodesAsync(cancel);
-        ThrowIfUnsafeUnlessForced(NodeRemovalChecks.WhyUnsafeToLeave(nodes.GetNodeByName(name, jobs), nodes), force);
+        ThrowIfUnsafeUnlessForced(NodeRemovalChecks.WhyUnsafeToLeave(await GetAsync(name, cancel), nodes), force);
         if (await client.RequestNodeLeaveAsync(name, rejoin: false, why, cancel))
             return;
         throw Refusal(
@@ -71,23 +71,9 @@ public sealed class NodeService(
                 : await client.ListNodesAsync(cancel)
         );
 
-    /// <summary>Finds a connected or absent node.</summary>
-    public async Task<NodeView> GetAsync(string name, CancellationToken cancel)
-    {
-        var nodes = await client.ListNodesAsync(cancel);
-        try
-        {
-            if (nodes.All(node => node.Name != name))
-                nodes = nodes.AddRange(
-                    (await client.GetClusterStatusAsync(cancel)).GetAbsentNodes().Select(node => node.ToView())
-                );
-        }
-        catch (SchedulerUnavailableException)
-        {
-            // Reading a node works without a scheduler, although only the connected nodes are known then.
-        }
-        return nodes.GetNodeByName(name, jobs);
-    }
+    /// <summary>An absent node is not found, because scripts wait for a node that way.</summary>
+    public Task<NodeView> GetAsync(string name, CancellationToken cancel) =>
+        client.GetConnectedNodeAsync(name, jobs, cancel);
 
     public async Task RetireAsync(string name, OperatorNote note, CancellationToken cancel)
     {
@@ -119,7 +105,7 @@ public sealed class NodeService(
 
         NodeView[] down = name is null
             ? [.. nodes.Where(node => node.Status == NodeStatus.Unreachable)]
-            : [nodes.GetNodeByName(name, jobs)];
+            : [await GetAsync(name, cancel)];
         ThrowIfUnsafeUnlessForced(NodeRemovalChecks.WhyUnsafeToDown(down, nodes), force);
         var names = Array.ConvertAll(down, node => node.Name);
         if (names.Length > 0)
@@ -185,7 +171,7 @@ public sealed class NodeService(
         // A drained node may have left the cluster, so check membership only if the node was not drained. The lookup
         // throws for an unknown name.
         if (answer.Drain is null)
-            _ = (await client.ListNodesAsync(cancel)).GetNodeByName(name, jobs);
+            _ = await GetAsync(name, cancel);
         return answer;
     }
 

@@ -60,9 +60,9 @@ internal static class ClusterStatus
             piped: "before",
             string.Join(", ", previous.Select(one => $"{one.Node} (term {one.Term})"))
         );
-        var absent = cluster.Absent ?? [];
-        facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count + absent.Count} up");
-        facts.Add("absent", string.Join('\n', NodeCommands.DescribeOffline(absent)));
+        var total = NodeCommands.ListCountedNodes(cluster, terminal).Count;
+        facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {total} up");
+        facts.Add("absent", string.Join('\n', NodeCommands.DescribeOffline(cluster.Absent ?? [])));
         facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(SummarizeStall)));
         facts.Add("not up", piped: "away", string.Join('\n', away.Select(node => $"{node.Name} is {node.Status}")));
         facts.Add("downed", piped: "taken out", string.Join('\n', DescribeDownedNodes(cluster)));

@@ -43,6 +43,10 @@ internal static class NodeCommands
         return grid;
     }
 
+    /// <summary>The total in "2 of 3 up". Scripts expect it to count only the nodes that are in the cluster.</summary>
+    public static List<NodeResponse> ListCountedNodes(ClusterResponse cluster, Terminal terminal) =>
+        [.. cluster.Members, .. terminal.OutIsTerminal ? cluster.Absent ?? [] : []];
+
     /// <summary>One line for each of the first absent or retired nodes.</summary>
     public static IEnumerable<string> DescribeOffline(IReadOnlyList<NodeResponse> nodes)
     {

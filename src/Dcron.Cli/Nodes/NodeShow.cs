@@ -40,8 +40,6 @@ internal static class NodeShow
         facts.Add("name", node.Name);
         facts.Add("address", node.Address);
         facts.Add("status", node.Status);
-        facts.Add("since", node.Since?.ToDisplayText());
-        facts.Add("reason", node.Reason);
         facts.Add("version", node.Version);
         facts.Add("roles", string.Join(", ", node.Roles));
         facts.Add("tags", node.Tags.ToDisplayText());

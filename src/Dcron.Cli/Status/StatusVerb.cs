@@ -87,7 +87,7 @@ internal static class StatusVerb
             var active = $"term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.ToDisplayText()}";
             facts.Add("scheduler", $"{cluster.Scheduler.Node} ({active})");
             var away = cluster.Awaited ?? [];
-            List<NodeResponse> nodes = [.. cluster.Members, .. cluster.Absent ?? []];
+            var nodes = NodeCommands.ListCountedNodes(cluster, terminal);
             var removed = away.Select(node => node.Node).Except(nodes.Select(node => node.Name)).Count();
             var moreOffline = removed == 0 ? "" : $", {removed} more offline";
             facts.Add("nodes", $"{report.NodesUp} of {nodes.Count} up{moreOffline}");

@@ -28,6 +28,10 @@ public sealed class FailoverSpec(UiCluster ui)
             await onOld.TakeScreenshotAsync("disconnected");
 
             await onOther.WaitForTextAsync("2 of 3 up");
+            await using (var ofOld = await ui.OpenAsync($"nodes/{old.Name}", node: other))
+                await Assertions
+                    .Expect(ofOld.Page.Locator("p.description:has-text('Since')"))
+                    .ToContainTextAsync("it ");
             await onOther.FindByRole(AriaRole.Button, $"Retire {old.Name}").WaitForAsync();
             await onOther.TakeScreenshotAsync("absent-node");
             await onOther.FindByRole(AriaRole.Button, $"Retire {old.Name}").ClickAsync();

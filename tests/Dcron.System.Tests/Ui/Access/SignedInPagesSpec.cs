@@ -122,7 +122,9 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
         await page.WaitForTextAsync("SQLite");
         await AssertLayoutAndAccessibilityAsync(page, "invite", dark: true);
         await page.FindByRole(AriaRole.Checkbox, "scheduler").UncheckAsync();
+        await page.Page.GetByLabel("Number of nodes").FillAsync("3");
         await ClickAsync(page, "Create invitation");
+        await page.WaitForTextAsync("3 nodes to join");
         await cluster.JoinAsync("third", await page.Page.Locator(".once code").InnerTextAsync());
         await ClickAsync(page, "Done");
 
