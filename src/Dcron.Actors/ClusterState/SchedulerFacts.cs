@@ -19,4 +19,7 @@ internal sealed record SchedulerFacts(MemberList? Members, ExecutorRegistry Exec
 
     /// <summary>Null until the node records are read.</summary>
     public ImmutableDictionary<string, NodeRecord>? Nodes { get; init; }
+
+    /// <summary>The records that have changed since the previous facts.</summary>
+    public ImmutableArray<NodeRecord> ChangedNodes { get; init; } = [];
 }

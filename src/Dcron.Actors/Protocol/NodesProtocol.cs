@@ -43,7 +43,9 @@ internal sealed record NodeRecordsChanged(
     ImmutableArray<NodeRecord> Changed
 ) : INoSerializationVerificationNeeded;
 
-/// <summary>Alert actor to the node record actor. Releases up to 0.4.0 listed the expected nodes in the alert state,
-/// and those that are offline during the upgrade need a record too.</summary>
-internal sealed record ImportNodes(ImmutableArray<(string Name, DateTimeOffset Since)> Nodes)
-    : INoSerializationVerificationNeeded;
+/// <summary>Alert actor or partition to the node record actor. A node that is offline during an upgrade from 0.4.0, or
+/// during a restore, has left an alert state or crontab lines, and needs a record too.</summary>
+internal sealed record ImportNodes(
+    ImmutableArray<(string Name, DateTimeOffset Since)> Nodes,
+    string Why = "it has not connected since the upgrade"
+) : INoSerializationVerificationNeeded;

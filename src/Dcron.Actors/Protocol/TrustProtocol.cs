@@ -23,4 +23,7 @@ public sealed record TrustAnswer(TrustState Book, string? Refusal, ImmutableArra
 {
     /// <summary>Whether the answer leaves out the executors and invitations that the command is not about.</summary>
     public bool IsExcerpt { get; init; }
+
+    /// <summary>Empty unless more nodes follow. See <see cref="TrustPages"/>.</summary>
+    public string ContinuesAfterKey { get; init; } = "";
 }

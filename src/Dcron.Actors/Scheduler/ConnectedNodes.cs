@@ -23,11 +23,25 @@ internal sealed class ConnectedNodes(IEnumerable<Member> initialMembers)
             lastExitedMember = process;
     }
 
-    public Dictionary<string, NodeRecord> ListByName(ExecutorRegistry registry)
+    public IEnumerable<string> ListNames(ExecutorRegistry registry) =>
+        members.Values.Select(NameOf).Concat(registry.AdmittedByName.Keys);
+
+    /// <summary>The executors that may have connected or disconnected.</summary>
+    public static IEnumerable<string> ListChangedNames(ExecutorRegistry before, ExecutorRegistry after)
+    {
+        if (after.LastChange is not { Since: > 0 } change || change.Since != before.Version)
+            return before.AdmittedByName.Keys.Concat(after.AdmittedByName.Keys);
+        var departed = change.Gone.Concat(change.Barred.Select(bar => bar.Process)).Where(before.Nodes.ContainsKey);
+        return change.Added.Concat(departed.Select(process => before.Nodes[process])).Select(node => node.Name);
+    }
+
+    /// <summary>The connected nodes among these names.</summary>
+    public Dictionary<string, NodeRecord> FindAll(HashSet<string> names, ExecutorRegistry registry)
     {
         Dictionary<string, NodeRecord> nodes = [];
+        var named = members.Values.Where(m => m.Status != MemberStatus.Joining && names.Contains(NameOf(m)));
         // A restarted node's old process may still be a member, so the newer process overwrites it.
-        foreach (var member in members.Values.Where(m => m.Status != MemberStatus.Joining).Order(Member.AgeOrdering))
+        foreach (var member in named.Order(Member.AgeOrdering))
             nodes[NameOf(member)] = new(
                 NameOf(member),
                 IncarnationOf(member),
@@ -38,11 +52,12 @@ internal sealed class ConnectedNodes(IEnumerable<Member> initialMembers)
             {
                 ForgetAfter = NodeRoles.DecodeForgetAfter(member.Roles),
             };
-        foreach (var node in registry.AdmittedByName.Values)
-            nodes[node.Name] = new(node.Name, node.Process, node.Address, LinkedRoles, node.Tags)
-            {
-                ForgetAfter = node.ForgetAfter,
-            };
+        foreach (var name in names)
+            if (registry.AdmittedByName.TryGetValue(name, out var node))
+                nodes[name] = new(name, node.Process, node.Address, LinkedRoles, node.Tags)
+                {
+                    ForgetAfter = node.ForgetAfter,
+                };
         return nodes;
     }
 

@@ -24,4 +24,13 @@ internal static class DrainRules
         known.Find(asked.Node) is { } drain
             ? new Decision(new DrainAnswer(JobChange.Deleted, drain), known.Without(asked.Node))
             : new Decision(new DrainAnswer(JobChange.None, null), null);
+
+    /// <summary>Ends the drains of decommissioned nodes, so that no new machine inherits one.</summary>
+    /// <returns>Null if nothing changes.</returns>
+    public static Drains? EndForDecommissioned(Drains known, ImmutableArray<NodeRecord> changed)
+    {
+        var gone = changed.Where(node => node.IsDecommissioned).Select(node => node.Name).ToHashSet();
+        var kept = gone.Count == 0 ? known.Nodes : known.Nodes.RemoveAll(drain => gone.Contains(drain.Node));
+        return kept.Length == known.Nodes.Length ? null : known with { Nodes = kept };
+    }
 }

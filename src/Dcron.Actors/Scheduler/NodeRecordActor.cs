@@ -1,11 +1,12 @@
 using Dcron.Actors.ClusterState;
+using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>Persists one record per node, as a child of the scheduler. Releases up to 0.4.0 never open this stream, so
-/// it needs no storage format. Each review starts from the connected nodes, which corrects outdated records.</summary>
+/// it needs no storage format. Its first review covers all nodes, which corrects outdated records.</summary>
 /// <param name="getTrust">Returns null if the cluster has no certificates.</param>
 internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> getTrust)
     : ClusterStateActor(Name, term.Number, term.Clock, schedulerFactsSource: term.Scheduler)
@@ -18,6 +19,8 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private ImmutableDictionary<string, NodeRecord> records = ImmutableDictionary<string, NodeRecord>.Empty;
+    private ImmutableHashSet<string> offlineNames = [];
+    private (ClusterTrust? Source, Func<string, bool>? Contains) revocations;
     private ConnectedNodes? connected;
     private int changesSinceSnapshot;
     private bool hasPublished;
@@ -40,6 +43,9 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
         if (entry is not NodeRecordEntry change)
             return false;
         records = change.ApplyTo(records);
+        offlineNames = offlineNames.Except(change.Dropped);
+        foreach (var node in change.Records)
+            offlineNames = node.IsOffline ? offlineNames.Add(node.Name) : offlineNames.Remove(node.Name);
         changesSinceSnapshot += change.Count;
         return true;
     }
@@ -49,7 +55,7 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
     protected override void OnFactsChanged(SchedulerFacts before)
     {
         if (!hasPublished || before.Executors != Facts.Executors)
-            Review();
+            Review(ConnectedNodes.ListChangedNames(before.Executors, Facts.Executors));
     }
 
     protected override bool TryHandleMessage(object message)
@@ -58,14 +64,15 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
         {
             case ClusterEvent.CurrentClusterState m:
                 connected = new(m.Members);
-                Review();
+                Review([]);
                 break;
             case ClusterEvent.IMemberEvent m:
                 connected?.Apply(m);
-                Review();
+                Review([ClusterMembers.NameOf(m.Member)]);
                 break;
+            // Time and revocations change only the records of offline nodes.
             case Wake:
-                Review();
+                Review(offlineNames);
                 break;
             case var _ when !hasPublished:
                 Stash.Stash();
@@ -85,24 +92,28 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
         return true;
     }
 
-    private void Review()
+    private void Review(IEnumerable<string> affected)
     {
         if (connected is not { } nodes || Facts.DepartedExecutors is null)
             return;
-        var revoked = new Lazy<Func<string, bool>?>(() => getTrust()?.CreateRevocationLookup());
+        var names = (hasPublished ? affected : records.Keys.Concat(nodes.ListNames(Facts.Executors))).ToHashSet();
+        var known = names.Where(records.ContainsKey).ToDictionary(name => name, name => records[name]);
         var seen = new NodeObservation(
-            nodes.ListByName(Facts.Executors),
+            nodes.FindAll(names, Facts.Executors),
             process => nodes.WhyGone(process, Facts),
-            name => revoked.Value?.Invoke(name) == true,
+            IsRevoked,
             term.StartedAt,
             Clock.Now()
         );
-        Save(NodeRecordRules.Review(records, seen), () =>
-        {
-            // Time and revocations change only the records of offline nodes.
-            if (records.Count > seen.Connected.Count)
-                Timer.WakeAtNextTick();
-        });
+        Save(NodeRecordRules.Review(known, seen));
+    }
+
+    private bool IsRevoked(string name)
+    {
+        var trust = getTrust();
+        if (!ReferenceEquals(trust, revocations.Source))
+            revocations = (trust, trust?.CreateRevocationLookup());
+        return revocations.Contains?.Invoke(name) == true;
     }
 
     // Gossip and the registry have only the tags that a process started with.
@@ -118,8 +129,12 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
 
     private void Retire(RetireNode asked, IActorRef asker)
     {
-        var known = records.GetValueOrDefault(asked.Node);
-        var next = known is null ? null : NodeRecordRules.Retire(known, asked.Why, asked.IsLeaving, Clock.Now());
+        var now = Clock.Now();
+        var key = asked.IsLeaving ? null : getTrust()?.FindOwnKey(asked.Node);
+        // A machine that joined but never started has a key and no record.
+        var known = records.GetValueOrDefault(asked.Node)
+            ?? (key is null ? null : NodeRecord.CreateAbsent(asked.Node, now, ""));
+        var next = known is null ? null : NodeRecordRules.Retire(known, asked.Why, asked.IsLeaving, now, key ?? "");
         Save(new(next == known ? [] : [next!], []), () => asker.Tell(new RetireAnswer(next)));
     }
 
@@ -128,13 +143,8 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
         var unknown =
             from node in asked.Nodes
             where !records.ContainsKey(node.Name)
-            select new NodeRecord(node.Name, default, "", [], ImmutableSortedDictionary<string, string>.Empty)
-            {
-                State = NodeState.Absent,
-                Since = node.Since,
-                Reason = "it has not connected since the upgrade",
-            };
-        Save(new([.. unknown], []), Timer.WakeAtNextTick);
+            select NodeRecord.CreateAbsent(node.Name, node.Since, asked.Why);
+        Save(new([.. unknown], []));
     }
 
     private void Save(NodeRecordEntry entry, Action? then = null)
@@ -155,6 +165,8 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
         {
             if (entry.Count > 0 || !hasPublished)
                 Publish(hasPublished ? entry.Records : [.. records.Values]);
+            if (!offlineNames.IsEmpty)
+                Timer.WakeAtNextTick();
             then?.Invoke();
         }
     }
@@ -170,8 +182,8 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
 
     private void Publish(ImmutableArray<NodeRecord> changed)
     {
-        var all = records;
-        var offline = new Lazy<ImmutableArray<NodeRecord>>(() => ListOffline(all.Values));
+        var (all, names) = (records, offlineNames);
+        var offline = new Lazy<ImmutableArray<NodeRecord>>(() => ListOffline(names.Select(name => all[name])));
         term.Scheduler.Tell(new NodeRecordsChanged(all, changed));
         term.Scheduler.Tell(new StatusPart(Name, status => status with { OfflineNodes = offline.Value }));
         if (!hasPublished)
@@ -179,12 +191,12 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
         hasPublished = true;
     }
 
-    private static ImmutableArray<NodeRecord> ListOffline(IEnumerable<NodeRecord> all)
+    private static ImmutableArray<NodeRecord> ListOffline(IEnumerable<NodeRecord> offline)
     {
         var room = MaxStatusBytes;
         return
         [
-            .. all.Where(node => node.IsOffline)
+            .. offline
                 .OrderByDescending(node => node.Since)
                 .TakeWhile(node => (room -= 200 + node.Reason.Length + LinkedNode.EstimateTagsSize(node.Tags)) > 0)
                 .OrderBy(node => node.Name, StringComparer.Ordinal),

@@ -430,9 +430,7 @@ internal sealed class SchedulerActor : JournaledActor
                 SetTimer();
                 break;
             case NodeRecordsChanged m:
-                nodeRecords = m.All;
-                partitions.TellAll(m);
-                featureRouter.Publish(FactsForFeatures);
+                OnNodeRecordsChanged(m);
                 break;
             case LinkRouted m:
                 executors.HandleLinkRouted(m);
@@ -532,22 +530,35 @@ internal sealed class SchedulerActor : JournaledActor
             return;
         }
 
-        Persist(next with { Term = state.Term }, drains =>
+        SaveDrains(next, () =>
         {
-            state.Apply(drains);
-            var node = decision.Answer.Drain!.Node;
-            if (drains.Find(node) is null)
-                log.Info("Node {0} is undrained.", node);
-            else
+            if (decision.Answer.Change != JobChange.Deleted)
                 log.Info(
                     "Node {0} is drained: it gets no new attempts, and its pending attempts move to other nodes.",
-                    node
+                    decision.Answer.Drain!.Node
                 );
+            asker.Tell(decision.Answer);
+        });
+    }
+
+    private void SaveDrains(Drains next, Action? then = null) => Persist(next with { Term = state.Term }, drains =>
+        {
+            foreach (var ended in state.Drains.Nodes.ExceptBy(drains.Nodes.Select(one => one.Node), one => one.Node))
+                log.Info("Node {0} is undrained.", ended.Node);
+            state.Apply(drains);
             partitions.TellAll(drains);
             foreach (var directory in new ClusterPeers(Context.System).GetNodeDirectories())
                 directory.Tell(drains, Self);
-            asker.Tell(decision.Answer);
+            then?.Invoke();
         });
+
+    private void OnNodeRecordsChanged(NodeRecordsChanged news)
+    {
+        nodeRecords = news.All;
+        partitions.TellAll(news);
+        featureRouter.Publish(FactsForFeatures with { ChangedNodes = news.Changed });
+        if (DrainRules.EndForDecommissioned(state.Drains, news.Changed) is { } drains)
+            SaveDrains(drains);
     }
 
     private void OnPartitionUp(PartitionUp up)

@@ -18,7 +18,6 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
     private const int MaxItemsOfSmallState = 64;
 
     private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan ClockSettlePeriod = TimeSpan.FromHours(1);
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly long startTimestamp = term.Clock.GetTimestamp();
@@ -66,7 +65,11 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
 
     protected override void OnFactsChanged(SchedulerFacts before)
     {
-        if (Facts.Nodes is { } records && records != before.Nodes)
+        // A node that only disconnects or reconnects changes no key.
+        bool MayChangeKey(NodeRecord node) =>
+            node.State == NodeState.Retired
+            || before.Nodes?.GetValueOrDefault(node.Name)?.State is null or NodeState.Retired;
+        if (Facts.Nodes is { } records && Facts.ChangedNodes.Any(MayChangeKey))
             PersistIfChanged(TrustRules.ApplyNodeRecords(state, records, Clock.Now()));
     }
 
@@ -90,6 +93,8 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
             case TrustReport m:
                 HandleReport(m);
                 return true;
+            case DrainAnswer:
+                return true;
             case Wake:
                 ForgetReportsOfOfflineNodes();
                 PersistIfChanged(Review(state), PublishAndSetTimer);
@@ -103,13 +108,11 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
     {
         if (Facts.Nodes is { } records)
             current = TrustRules.ApplyNodeRecords(current, records, Clock.Now());
-        // A clock that is far ahead would drop revocations that still matter. Ignore its jumps, and allow time to
-        // correct a clock that was wrong from the start.
-        var uptime = Clock.GetElapsedTime(startTimestamp);
-        var certainlyPast =
-            uptime < ClockSettlePeriod
-                ? DateTimeOffset.UnixEpoch
-                : Instants.Earlier(Clock.Now(), term.StartedAt + uptime);
+        var certainlyPast = TrustRules.GetCertainlyPastTime(
+            term.StartedAt,
+            Clock.GetElapsedTime(startTimestamp),
+            Clock.Now()
+        );
         return TrustRules.DropExpired(current, certificateLifetime, certainlyPast);
     }
 
@@ -138,7 +141,14 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
             command,
             new(Clock.Now(), connected, IsStoreShareable: !inFile)
         );
-        PersistIfChanged(next, () => asker.Tell(CreateAnswer(command, refusal)));
+        var before = state.Cluster;
+        PersistIfChanged(next, () =>
+        {
+            // A node that left has kept its drain, in case the same machine returns.
+            if (refusal is null && command is TrustCommand.Admit admit && before.IsReplacement(admit.Node))
+                term.Scheduler.Tell(new UndrainNode(admit.Node.Name), Self);
+            asker.Tell(CreateAnswer(command, refusal));
+        });
     }
 
     private TrustAnswer CreateAnswer(TrustCommand command, string? refusal)
@@ -152,18 +162,20 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
                 m.Id,
                 m.Node.Key
             ),
-            _ => new(
-                state,
-                refusal,
-                [
-                    .. state
-                        .Cluster.GetUnrevokedNodes()
-                        .Where(node => node.RetiredAt is null)
-                        .SelectMany(GetCertificateHolders)
-                        .Where(IsBehind),
-                ]
-            ),
+            // The joining node stores this list, so it must be whole.
+            TrustCommand.Admit => new(state with { Certificates = [] }, refusal, []),
+            _ => CreatePage((command as TrustCommand.Show)?.AfterKey ?? ""),
         };
+
+        TrustAnswer CreatePage(string afterKey)
+        {
+            var (page, lastKey) = TrustPages.Read(state, afterKey);
+            var expected = state.Cluster.GetUnrevokedNodes().Where(node => node.RetiredAt is null);
+            return new(page, refusal, [.. expected.SelectMany(GetCertificateHolders).Where(IsBehind)])
+            {
+                ContinuesAfterKey = lastKey,
+            };
+        }
 
         TrustAnswer CreateExcerpt(string id, string key)
         {

@@ -10,6 +10,19 @@ public interface ITrustClient
 
     /// <exception cref="SchedulerUnavailableException"/>
     Task<TrustAnswer> SendCommandAsync(TrustCommand command, CancellationToken cancel);
+
+    /// <summary>Completes an answer with the nodes that did not fit into it.</summary>
+    async Task<TrustState> ReadRemainingPagesAsync(TrustAnswer answer, CancellationToken cancel)
+    {
+        var state = answer.Book;
+        while (answer.ContinuesAfterKey.Length > 0)
+        {
+            answer = await SendCommandAsync(new TrustCommand.Show(AfterKey: answer.ContinuesAfterKey), cancel);
+            state = TrustPages.Join(state, answer.Book);
+        }
+
+        return state;
+    }
 }
 
 public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings settings) : ITrustClient

@@ -60,6 +60,7 @@ internal static partial class WireMapper
         new(RequireNotNull(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind])
         {
             IsExcerpt = answer.IsExcerpt,
+            ContinuesAfterKey = answer.ContinuesAfterKey,
         };
 
     private static TrustState ToCoreRequired(Proto.TrustBook? book) => RequireNotNull(book).ToCore();

@@ -45,7 +45,7 @@ public sealed record CertificateList(
         {
             { Next: { } next } =>
                 $"CA rotation is waiting for {string.Join(", ", trust.GetNodesBlockingRotation())} to {(next.Signs ? "get a certificate from the new CA" : "trust the new CA")}. "
-                    + "Start any stopped nodes, and revoke any that are permanently gone.",
+                    + "Start any stopped nodes, and retire or revoke any that are permanently gone.",
             { WantsAuthority: true } => "A new certificate authority (CA) is being created.",
             _ => null,
         };

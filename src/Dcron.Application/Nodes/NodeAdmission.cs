@@ -34,7 +34,7 @@ public sealed class NodeAdmission(
         access.RequirePermission(Right.See);
         if (!IsEnabled)
             return new(null, null, []);
-        return CertificateList.FromTrustState((await ShowTrustAsync(cancel)).Book, clock.GetUtcNow());
+        return CertificateList.FromTrustState(await ReadTrustAsync(cancel), clock.GetUtcNow());
     }
 
     /// <param name="roles">If empty, all roles that the store supports, or the executor role for several uses.</param>
@@ -96,7 +96,7 @@ public sealed class NodeAdmission(
     {
         access.RequirePermission(Right.Administer);
         return IsEnabled
-            ? (await ShowTrustAsync(cancel)).Book.Invitations.Where(one => one.IsOpen(clock.GetUtcNow()))
+            ? (await ShowWithoutNodesAsync(cancel)).Book.Invitations.Where(one => one.IsOpen(clock.GetUtcNow()))
             : [];
     }
 
@@ -126,8 +126,9 @@ public sealed class NodeAdmission(
         access.RequirePermission(Right.Administer);
         if (name == TrustClient.NodeName)
             throw Refusal($"{name} cannot revoke itself. Send the request to another node.");
-        var known = (await ShowTrustAsync(cancel)).Book.Cluster;
-        var node = known.Nodes.LastOrDefault(n => n.Name == name)
+        var known = (await ReadTrustAsync(cancel)).Cluster;
+        var node = known.FindByName(name)
+            ?? known.Nodes.LastOrDefault(n => n.Name == name)
             ?? throw new RefusalException(
                 ProblemKind.NodeNotFound,
                 $"No certificate was found for node '{Excerpt.TruncateForErrorMessage(name)}'. Run 'dcron node certificates' to list them."
@@ -162,16 +163,25 @@ public sealed class NodeAdmission(
     }
 
     /// <summary>Starts a CA rotation, unless one is in progress.</summary>
-    public async Task<CertificateList> RotateCaAsync(CancellationToken cancel) =>
-        CertificateList.FromTrustState(
-            (await SendAuditedCommandAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book,
+    public async Task<CertificateList> RotateCaAsync(CancellationToken cancel)
+    {
+        var answer = await SendAuditedCommandAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel);
+        return CertificateList.FromTrustState(
+            await TrustClient.ReadRemainingPagesAsync(answer, cancel),
             clock.GetUtcNow()
         );
+    }
 
     private static RefusalException Refusal(string why) => new(ProblemKind.ClusterRefused, why);
 
-    private async Task<TrustAnswer> ShowTrustAsync(CancellationToken cancel) =>
-        await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel);
+    private async Task<TrustAnswer> ShowWithoutNodesAsync(CancellationToken cancel) =>
+        await TrustClient.SendCommandAsync(new TrustCommand.Show(AfterKey: TrustPages.AfterAllKeys), cancel);
+
+    private async Task<TrustState> ReadTrustAsync(CancellationToken cancel)
+    {
+        var first = await TrustClient.SendCommandAsync(new TrustCommand.Show(), cancel);
+        return await TrustClient.ReadRemainingPagesAsync(first, cancel);
+    }
 
     private async Task<ImmutableArray<string>> DownAndAwaitConfirmationsAsync(
         string name,
@@ -187,7 +197,7 @@ public sealed class NodeAdmission(
             while (behind.Any(up.Contains) && clock.GetElapsedTime(began) < ConfirmationTimeout)
             {
                 await Task.Delay(PollInterval, clock, cancel);
-                behind = [.. behind.Intersect((await ShowTrustAsync(cancel)).Behind)];
+                behind = [.. behind.Intersect((await ShowWithoutNodesAsync(cancel)).Behind)];
             }
         }
         catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)

@@ -12,8 +12,9 @@ public static class NodeRecordRules
     // No node could return while there was no scheduler.
     private static readonly TimeSpan ReconnectPeriod = TimeSpan.FromMinutes(5);
 
-    /// <summary>The changes that follow from the connected nodes and from the time.</summary>
-    public static NodeRecordEntry Review(ImmutableDictionary<string, NodeRecord> records, NodeObservation seen)
+    /// <summary>The changes that follow from the connected nodes and from the time. Both lists may be limited to
+    /// the same names.</summary>
+    public static NodeRecordEntry Review(IReadOnlyDictionary<string, NodeRecord> records, NodeObservation seen)
     {
         List<NodeRecord> changed = [];
         List<string> dropped = [];
@@ -22,7 +23,7 @@ public static class NodeRecordRules
                 changed.Add(node with { Since = seen.Now });
         foreach (var record in records.Values.Where(record => !seen.Connected.ContainsKey(record.Name)))
         {
-            if (record.State != NodeState.Retired && ReviewDisconnected(record, seen) is { } next)
+            if (ReviewDisconnected(record, seen) is { } next)
                 changed.Add(next);
             else if (record.State == NodeState.Retired && HasLasted(record, RetiredRetention, seen))
                 dropped.Add(record.Name);
@@ -31,11 +32,22 @@ public static class NodeRecordRules
     }
 
     /// <param name="isLeaving">Whether a connected node is about to shut down. Otherwise it stays as it is.</param>
-    public static NodeRecord Retire(NodeRecord record, string why, bool isLeaving, DateTimeOffset now) =>
+    /// <param name="key">As in <see cref="NodeRecord.RetiredKey"/>.</param>
+    public static NodeRecord Retire(
+        NodeRecord record,
+        string why,
+        bool isLeaving,
+        DateTimeOffset now,
+        string key = ""
+    ) =>
         record.State switch
         {
-            NodeState.Absent => Enter(record, NodeState.Retired, why, now),
-            NodeState.Retired when !ReleasesKey(record) => Enter(record, NodeState.Retired, why, now),
+            _ when record.IsDecommissioned && record.RetiredKey == key => record,
+            _ when record.IsOffline => Enter(record, NodeState.Retired, why, now) with
+            {
+                IsDecommissioned = true,
+                RetiredKey = key,
+            },
             NodeState.Connected when isLeaving => Enter(record, NodeState.Leaving, why, now),
             _ => record,
         };
@@ -57,10 +69,26 @@ public static class NodeRecordRules
         var limit = record.ForgetAfter > TimeSpan.Zero ? record.ForgetAfter : MaxAbsence;
         return record.State switch
         {
-            _ when seen.IsRevoked(record.Name) => Enter(record, NodeState.Retired, "it was revoked", seen.Now),
-            NodeState.Leaving => Enter(record, NodeState.Retired, record.Reason, seen.Now),
+            _ when record.IsDecommissioned => null,
+            _ when seen.IsRevoked(record.Name) => Enter(record, NodeState.Retired, "it was revoked", seen.Now) with
+            {
+                IsDecommissioned = true,
+            },
+            NodeState.Retired => null,
+            NodeState.Leaving => Enter(record, NodeState.Retired, record.Reason, seen.Now) with
+            {
+                IsDecommissioned = record.ForgetAfter > TimeSpan.Zero,
+            },
             NodeState.Connected => Enter(record, NodeState.Absent, seen.WhyGone(record.Process), seen.Now),
-            _ when HasLasted(record, limit, seen) => Enter(record, NodeState.Retired, DescribeAbsence(limit), seen.Now),
+            _ when HasLasted(record, limit, seen) => Enter(
+                record,
+                NodeState.Retired,
+                DescribeAbsence(limit),
+                seen.Now
+            ) with
+            {
+                IsDecommissioned = record.ForgetAfter > TimeSpan.Zero,
+            },
             _ => null,
         };
     }

@@ -34,6 +34,15 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
 
     public TrustedNode? FindByName(string name) => GetUnrevokedNodes().FirstOrDefault(node => node.Name == name);
 
+    /// <summary>Null if the name has no valid key, or is that of a certificate that several nodes share.</summary>
+    public string? FindOwnKey(string name) =>
+        FindByName(name) is { } node && node.ToIdentity(this).GetSharedNamePrefix() is null ? node.Key : null;
+
+    /// <summary>Whether this is a new machine with the name of a retired or revoked one.</summary>
+    public bool IsReplacement(TrustedNode joining) =>
+        FindByKey(joining.Key) is null
+        && Nodes.LastOrDefault(node => node.Name == joining.Name) is { RetiredAt: not null } or { RevokedAt: not null };
+
     public TrustedNode? FindByKey(string key) => Nodes.FirstOrDefault(node => node.Key == key);
 
     /// <summary>Returns a test of whether a node name has only revoked certificates, its own or shared ones.</summary>

@@ -20,6 +20,8 @@ public static class TrustRules
     // For this long, an invitation is refused as expired rather than as unknown.
     private static readonly TimeSpan ExpiredInvitationRetention = TimeSpan.FromDays(7);
 
+    private static readonly TimeSpan ClockSettlePeriod = TimeSpan.FromHours(1);
+
     /// <returns>The same state instance if nothing changes.</returns>
     public static (TrustState Book, string? Refusal) ApplyCommand(
         TrustState state,
@@ -112,10 +114,12 @@ public static class TrustRules
             (node, records.GetValueOrDefault(node.Name)?.State) switch
             {
                 ({ RevokedAt: not null }, _) => node,
-                // A key that was never used belongs to a new machine with the retired node's name.
+                // Unless an operator retired it, an unused key belongs to a new machine with the same name.
                 ({ RetiredAt: null }, NodeState.Retired)
                     when NodeRecordRules.ReleasesKey(records[node.Name])
-                        && state.FindReportedCertificate(node) is not null => node with
+                        && (
+                            records[node.Name].RetiredKey == node.Key || state.FindReportedCertificate(node) is not null
+                        ) => node with
                 {
                     RetiredAt = now,
                 },
@@ -123,6 +127,12 @@ public static class TrustRules
                 _ => node,
             };
     }
+
+    /// <summary>The time for <see cref="DropExpired"/>. A clock that is far ahead would drop revocations that still
+    /// matter, so this ignores its jumps, and allows time to correct a clock that was wrong from the start.</summary>
+    /// <param name="uptime">Measured by a monotonic clock.</param>
+    public static DateTimeOffset GetCertainlyPastTime(DateTimeOffset startedAt, TimeSpan uptime, DateTimeOffset now) =>
+        uptime < ClockSettlePeriod ? DateTimeOffset.UnixEpoch : Instants.Earlier(now, startedAt + uptime);
 
     /// <summary>Drops old invitations, and revoked or retired executors whose certificates have all expired.</summary>
     /// <returns>The same state instance if nothing changes.</returns>

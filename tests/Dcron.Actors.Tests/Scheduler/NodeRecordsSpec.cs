@@ -50,6 +50,26 @@ public sealed class NodeRecordsSpec(ITestOutputHelper output) : SingleNodeTest(o
         await ExpectAsync("n1", "old Absent it has not connected since the upgrade");
     }
 
+    [Fact]
+    public async Task A_drain_survives_leaving_and_ends_when_the_node_is_retired()
+    {
+        await StartAsync();
+        var registry = ExecutorRegistry.Empty.WithChange(new(0, 1, [Linked(1, "web")], [], []));
+        scheduler.Tell(new RegistryPersisted(registry, []));
+        await ExpectAsync("n1 web", "");
+        await scheduler.Ask<DrainAnswer>(new DrainNode("web", "", ""), Patience);
+        await scheduler.Ask<RetireAnswer>(new RetireNode("web", "patching", IsLeaving: true), Patience);
+        registry = registry.WithChange(new(1, 2, [], [], [new(1)]));
+        scheduler.Tell(new RegistryPersisted(registry, [new(new(1), Clock.GetUtcNow(), HasLeft: true)]));
+        await ExpectAsync("n1", "web Retired patching");
+        Assert.NotNull((await GetSchedulerStatusAsync(scheduler)).OfflineNodes!.Value[0].Drain);
+
+        await scheduler.Ask<RetireAnswer>(new RetireNode("web", "sold"), Patience);
+        scheduler.Tell(new RegistryPersisted(registry.WithChange(new(2, 3, [Linked(2, "web")], [], [])), []));
+
+        await ExpectAsync("n1 web", "");
+    }
+
     private static LinkedNode Linked(int process, string name) =>
         new(new(process), name, "", NodeRoles.DecodeTags([]), "", TimeSpan.Zero);
 

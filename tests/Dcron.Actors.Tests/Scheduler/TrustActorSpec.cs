@@ -10,10 +10,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>What joins and revocations cost in the journal and in messages.</summary>
-public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(output), IStoreFormatMarker
+public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(output), IStoreFormatMarker, ITrustClient
 {
     private volatile StoreFormat format = StoreFormat.V4;
     private IActorRef scheduler = ActorRefs.Nobody;
+
+    string ITrustClient.NodeName => "n1";
+
+    Task<TrustAnswer> ITrustClient.SendCommandAsync(TrustCommand command, CancellationToken cancel) =>
+        SendAsync(command);
 
     Task<StoreFormat> IStoreFormatMarker.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
 
@@ -53,7 +58,50 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
         Assert.Equal(50, Assert.IsType<TrustState>(Journal.Entries("trust")[^1]).Cluster.Nodes.Length);
     }
 
+    [Fact]
+    public async Task Lists_and_revokes_among_more_keys_than_fit_into_a_message()
+    {
+        TrustedNode[] nodes =
+        [
+            .. Enumerable.Range(0, 25_000).Select(i => CreateExecutor($"web{i}", $"{i}".PadRight(124, 'k'))),
+        ];
+        await StartAsync("setting:formats-5=on", nodes);
+
+        var answer = await SendAsync(new TrustCommand.Revoke("web9999"));
+        var all = await ((ITrustClient)this).ReadRemainingPagesAsync(answer, CancellationToken.None);
+
+        Assert.InRange(MessageSize.MaxBytes, SizeOf(answer), SizeOf(all));
+        Assert.Equal(nodes.Select(node => node.Name).Order(), all.Cluster.Nodes.Select(node => node.Name).Order());
+        Assert.Null(all.Cluster.FindByName("web9999"));
+    }
+
+    [Fact]
+    public async Task A_new_machine_does_not_inherit_the_drain_of_a_retired_name()
+    {
+        await StartAsync(
+            "",
+            CreateExecutor("web1", "old") with
+            {
+                RetiredAt = Clock.GetUtcNow(),
+            },
+            CreateExecutor("web2", "key2") with
+            {
+                RetiredAt = Clock.GetUtcNow(),
+            }
+        );
+        for (var i = 1; i <= 2; i++)
+        {
+            await scheduler.Ask<DrainAnswer>(new DrainNode($"web{i}", "", ""), Patience);
+            await InviteAndAdmitAsync(i);
+        }
+
+        Assert.Null((await scheduler.Ask<DrainAnswer>(new UndrainNode("web1"), Patience)).Drain);
+        Assert.NotNull((await scheduler.Ask<DrainAnswer>(new UndrainNode("web2"), Patience)).Drain);
+    }
+
     private static int SizeOf(object message) => WireTable.ByType[message.GetType()].Serialize(message).Length;
+
+    private static TrustedNode CreateExecutor(string name, string key) => new(name, key, ["executor"], "host:4053", "");
 
     private static TrustCommand.Invite Invite(string id) => new(id, "hash", ["executor"], TimeSpan.FromHours(1));
 
@@ -62,7 +110,7 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
     private async Task<TrustAnswer> InviteAndAdmitAsync(int number)
     {
         await SendAsync(Invite($"{number}"));
-        var node = new TrustedNode($"web{number}", $"key{number}", ["executor"], "host:4053", "");
+        var node = CreateExecutor($"web{number}", $"key{number}");
         var answer = await SendAsync(
             new TrustCommand.Admit($"{number}", "hash", node, Replace: false) { AcceptsExcerpt = true }
         );
@@ -70,7 +118,7 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
         return answer;
     }
 
-    private async Task StartAsync(string role)
+    private async Task StartAsync(string role, params TrustedNode[] nodes)
     {
         var lifetime = CertificateAuthority.DefaultNodeCertificateLifetime;
         var authority = CertificateAuthority.Create("test", Clock.GetUtcNow());
@@ -79,7 +127,7 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
         );
         var credentials = NodeCredentials.ForBuiltInAuthority(
             own,
-            new("c1", 1, Pem.Export([authority.Certificate]), [])
+            new("c1", 1, Pem.Export([authority.Certificate]), [.. nodes])
         );
         Features.Add(TrustActor.CreateFeature(new(credentials, Clock), lifetime));
         Options = new(new FormatGate(this, () => [new HashSet<string> { role }], NullLogger.Instance, Clock));

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
+using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 using static Dcron.Actors.Tests.Wire.SampleValues;
@@ -55,6 +56,11 @@ internal static class TrustSamples
             ("trp", new TrustCommand.Propose(next, 7)),
             ("trd", new TrustChange(changed, ["old"], ["two"], ["older"])),
             ("tra.excerpt", new TrustAnswer(changed, null, []) { IsExcerpt = true }),
+            ("tra.page", new TrustAnswer(changed, null, []) { ContinuesAfterKey = "key" }),
+            (
+                "pe.retired-line",
+                new PartitionEvents([new JobEvent.Deleted(BackupId, BeforeNoon, DiscardsOutcomes: true)])
+            ),
             ("trw", new TrustCommand.RevokeInvitation("one")),
             ("nre", new NodeRecordEntry([record], ["node-2"])),
             ("nrt", new RetireNode("node-1", "sold", IsLeaving: true)),

@@ -12,17 +12,25 @@ public sealed class NodeRecordRulesSpec
     [InlineData("+R-dddddd", 0, "Absent it has crashed")]
     [InlineData("+-ddddddd", 0, "Retired it was absent for 7d")]
     [InlineData("+-m", 2, "Absent it has crashed")]
-    [InlineData("+-mm", 2, "Retired it was absent for 2m")]
+    [InlineData("+-mm", 2, "Retired it was absent for 2m", true)]
     [InlineData("+-mTm", 2, "Absent it has crashed")]
-    [InlineData("+-R", 0, "Retired sold")]
+    [InlineData("+-R", 0, "Retired sold", true)]
     [InlineData("+-R+", 0, "Connected")]
     [InlineData("+-Rh", 0, "")]
     [InlineData("+Lm", 0, "Leaving sold")]
     [InlineData("+LT-", 0, "Retired sold")]
+    [InlineData("+L-R", 0, "Retired sold", true)]
+    [InlineData("+L-V", 0, "Retired it was revoked", true)]
+    [InlineData("+-Vh", 0, "")]
     [InlineData("+L+-", 0, "Absent it has crashed")]
-    [InlineData("+V-", 0, "Retired it was revoked")]
-    [InlineData("+-V", 0, "Retired it was revoked")]
-    public void Follows_a_node_through_its_life(string steps, int forgetAfterMinutes, string expected)
+    [InlineData("+V-", 0, "Retired it was revoked", true)]
+    [InlineData("+-V", 0, "Retired it was revoked", true)]
+    public void Follows_a_node_through_its_life(
+        string steps,
+        int forgetAfterMinutes,
+        string expected,
+        bool endsDrain = false
+    )
     {
         var records = ImmutableDictionary<string, NodeRecord>.Empty;
         Dictionary<string, NodeRecord> connected = [];
@@ -51,6 +59,7 @@ public sealed class NodeRecordRulesSpec
             Assert.Equal(0, NodeRecordRules.Review(records, seen).Count);
         }
 
+        Assert.Equal(endsDrain, records.Values.Any(node => node.IsDecommissioned));
         Assert.Equal(expected, string.Concat(records.Values.Select(node => $"{node.State} {node.Reason}".Trim())));
     }
 

@@ -222,6 +222,40 @@ public sealed class TrustRulesSpec
         Assert.True(new TrustExcerpts(state.Cluster).GetVersion("new") > after.Version);
     }
 
+    [Theory]
+    [InlineData("key c", false)]
+    [InlineData("the key of an earlier machine", true)]
+    public void A_machine_that_never_started_blocks_a_rotation_until_it_is_retired(string retiredKey, bool blocks)
+    {
+        Execute(new TrustCommand.Rotate());
+        Propose(state.Cluster.Version);
+        var record = NodeRecordRules.Retire(NodeRecord.CreateAbsent("c", Now, ""), "", false, Now, retiredKey);
+
+        state = TrustRules.ApplyNodeRecords(state, new Dictionary<string, NodeRecord> { ["c"] = record }, Now);
+
+        Assert.Equal(blocks, state.GetNodesBlockingRotation().Contains("c"));
+    }
+
+    [Theory]
+    [InlineData(0, 2, 365, false)] // The clock jumped during the term.
+    [InlineData(365, 0.5, 365, false)] // It may have been wrong from the start.
+    [InlineData(365, 2, 0, false)] // It was corrected.
+    [InlineData(365, 2, 365, true)]
+    [InlineData(0, 2400, 100, true)]
+    public void A_clock_that_is_ahead_drops_no_revocation(int startDay, double uptimeHours, int day, bool isDropped)
+    {
+        Execute(new TrustCommand.Revoke("c"));
+        var past = TrustRules.GetCertainlyPastTime(
+            Now.AddDays(startDay),
+            TimeSpan.FromHours(uptimeHours),
+            Now.AddDays(day)
+        );
+
+        state = TrustRules.DropExpired(state, TimeSpan.FromDays(90), past);
+
+        Assert.Equal(isDropped, state.Cluster.FindByKey(C.Key) is null);
+    }
+
     private void SetStateOfC(NodeState next)
     {
         var record = new NodeRecord("c", default, "", C.Roles, NodeRoles.DecodeTags([])) { State = next };

@@ -323,24 +323,37 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
     [Fact]
     public async Task Executors_behind_NAT_join_with_one_invitation_and_retire_in_each_way()
     {
-        var made = await first.JsonAsync("node invite --uses 3");
+        var made = await first.JsonAsync("node invite --uses 4");
         var (id, token) = (made.GetProperty("id").GetString(), made.GetProperty("token").GetString()!);
         await using TestMachine web = new("web"),
-            pod = new("pod");
+            pod = new("pod"),
+            member = new("spot");
         using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var unreachable = $"akka.remote.dot-netty.tcp.public-port={((IPEndPoint)closed.LocalEndPoint!).Port}";
         AssertSucceeded(await web.JoinAsync(first.Address, token, "--set", unreachable));
         AssertSucceeded(await pod.JoinAsync(first.Address, token, "--set", "dcron.node.forget-after=1s"));
-        await UntilPrintsAsync("node invitations", $@"{id}\s+executor\s+2\s+3");
+        AssertSucceeded(
+            await member.JoinAsync(
+                first.Address,
+                token,
+                "--set",
+                "dcron.node.forget-after=1s",
+                "--set",
+                "dcron.node.connection=member"
+            )
+        );
+        await UntilPrintsAsync("node invitations", $@"{id}\s+executor\s+3\s+4");
         AssertSucceeded(await first.DcronAsync($"node revoke-invitation {id}"));
         AssertRejected(await JoinAsync(token), NodeExitCode.Refused, "may have been revoked");
 
-        await Task.WhenAll(web.StartAsync(), pod.StartAsync());
-        await Task.WhenAll(web.StopAsync(), pod.StopAsync());
-        await UntilPrintsAsync("status", "1 of 2 up.*web is absent since .*: it was shut down");
+        await UntilPrintsAsync("node retire web", "retired web"); // It has never started.
+        await Task.WhenAll(web.StartAsync(), pod.StartAsync(), member.StartAsync());
+        await Task.WhenAll(web.StopAsync(), pod.StopAsync(), member.StopAsync());
+        await UntilPrintsAsync("node list --status retired", "pod.*spot");
+        await UntilPrintsAsync("status", "1 of 1 up.*web is absent since .*: it was shut down");
         AssertSucceeded(await first.DcronAsync("node retire web"));
-        await UntilPrintsAsync("status", "1 of 1 up");
+        await UntilPrintsAsync("status", "1 of 1 up(?!.*is absent)");
 
         await Task.WhenAll(web.StartAsync(), pod.StartAsync());
         await UntilPrintsAsync("status", "3 of 3 up");
