@@ -71,6 +71,9 @@ internal sealed class SimulatedScheduler
 
     public Partition Partition { get; }
 
+    /// <summary>The nodes for which the partition has requested a record.</summary>
+    public List<string> ImportedNodes { get; } = [];
+
     /// <summary>Injected fault: the timer for due jobs never fires.</summary>
     public bool IsTimerStuck { get; set; }
 
@@ -112,6 +115,9 @@ internal sealed class SimulatedScheduler
         if (!conclude)
             return;
         round.SendOrdersAndReplies(self);
+        ImportedNodes.AddRange(
+            round.MessagesToScheduler.OfType<ImportNodes>().SelectMany(m => m.Nodes, (_, node) => node.Name)
+        );
         if (round.SlotReport is { } slots)
             UpdateSlotQueue(slots.LastAppliedGrantNumber, slots.JobSlotUsage, now);
         // The real scheduler routes dependency messages between partitions. The simulation has only one partition, so

@@ -31,7 +31,7 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
             .LinesInPartition.Values.Select(line => line.Job)
             .Where(line => partition.Jobs.Find(line.Name) is { Definition.Crontab: null })
             .ToList();
-        var duplicates = partition.Crontabs.HasPossibleDuplicates ? FindDuplicates().ToList() : [];
+        var duplicates = partition.Crontabs.HasPossibleDuplicates(node) ? FindDuplicates().ToList() : [];
         var problems = taken
             .Select(line =>
                 $"{FormatLocation(line)}: another job has this line's name. Delete the job {line.Name}, or rename the line"

@@ -1,17 +1,14 @@
+using Dcron.Actors.Protocol;
+
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Synchronizes the jobs of watched crontab lines with their nodes' reports.</summary>
 internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
 {
     private static readonly TimeSpan DeclarationTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
-    private static readonly TimeSpan AbsentNodeRetention = TimeSpan.FromDays(7);
 
     private readonly HashSet<Incarnation> nodesAskedToSync = [];
-
-    // For each job, the time since which none of its nodes has been connected.
-    private Dictionary<JobId, DateTimeOffset> nodesAbsentSinceByJob = [];
-    private DateTimeOffset nextSweepAt;
+    private ImmutableDictionary<string, NodeRecord>? nodeRecords;
 
     /// <summary>Until then, a node that has not declared its lines in this term probably still has them.</summary>
     public DateTimeOffset DeclarationDeadline => partition.ActiveSince + DeclarationTimeout;
@@ -119,7 +116,9 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
             round.ApplyRuleToJob(id, decision =>
                 MirrorJobRules.EndExecutionsUnknownToNode(decision, IsUnknown, report.Clock)
             );
-            if (line is null)
+            if (line is null && node.MayBeReplaced)
+                round.ApplyRuleToJob(id, DeleteWithoutOutcomes);
+            else if (line is null)
                 round.DeleteJob(id);
             else
                 round.SaveCrontabLineJob(line, round.Now);
@@ -127,6 +126,12 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
                 MirrorJobRules.SkipUnreportedDueTimes(decision, report.Clock, paused.Contains(id))
             );
         }
+    }
+
+    private static void DeleteWithoutOutcomes(Decision decision)
+    {
+        if (decision.State is { Deleted: false })
+            JobDecisions.DeleteAndRevokeAttempts(decision, discardsOutcomes: true);
     }
 
     // Returns the line's pause only if it was set on the job itself. The node reports drains and pause rules as pauses
@@ -190,19 +195,35 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     }
 
     // The node no longer watches crontabs, for example because cron was reinstalled, so remove its lines.
-    public void DeleteCrontabJobsOfNode(PartitionRound round, NodeInfo node)
+    public void DeleteCrontabJobsOfNode(PartitionRound round, NodeInfo node, bool mayBeReplaced = false)
     {
         if (table.GetJobsOfNode(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation))
             return;
-        var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true);
+        var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true) { MayBeReplaced = mayBeReplaced };
         RegisterDeclaredLines(round, empty);
         var report = new CrontabReport(0, node.Incarnation, 0, 0, round.Now, LocalResults.None) { IsComplete = true };
         Reconcile(round, empty, report);
         table.RemoveNode(empty);
     }
 
-    public void RetireNode(PartitionRound round, string name) =>
-        DeleteCrontabJobsOfNode(round, new NodeInfo(name, default, ImmutableSortedDictionary<string, string>.Empty));
+    /// <summary>Removes the lines of nodes that are retired, or have returned without the executor role.</summary>
+    public void HandleNodeRecords(PartitionRound round, NodeRecordsChanged news)
+    {
+        nodeRecords = news.All;
+        foreach (var node in news.Changed.Where(HasNoLines))
+        {
+            // A new process may have declared its lines before its record was written.
+            if (table.FindNode(node.Name) is not { } watching || watching.Node.Incarnation == node.Process)
+                DeleteCrontabJobsOfNode(
+                    round,
+                    new NodeInfo(node.Name, default, node.Tags),
+                    NodeRecordRules.ReleasesKey(node)
+                );
+        }
+
+        static bool HasNoLines(NodeRecord node) =>
+            node.State == NodeState.Retired || (!node.IsOffline && !node.Roles.Contains(NodeRoles.Executor));
+    }
 
     public void RemoveDeclarationOfProcess(PartitionRound round, Incarnation gone)
     {
@@ -225,34 +246,35 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     private bool IsPerNodeJobOf(string node, JobId id) =>
         partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
 
-    /// <summary>Re-elects the active variant of changed <c>once</c> lines, and moves the jobs of long-absent nodes
-    /// to the trash. It runs after the <see cref="PartitionRound"/> has handled its messages.</summary>
+    /// <summary>Re-elects the active variant of changed <c>once</c> lines, and requests records for the nodes of
+    /// abandoned jobs. It runs after the <see cref="PartitionRound"/> has handled its messages.</summary>
     public void ReviewConflictsAndAbandonedJobs(PartitionRound round)
     {
         Elections.ElectAllDue(round);
-        if (!round.Now.HasReachedDeadline(nextSweepAt, SweepInterval))
-            return;
-        nextSweepAt = round.Now + SweepInterval;
-        var before = nodesAbsentSinceByJob;
-        nodesAbsentSinceByJob = table
-            .CrontabJobIds.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(table.HasDeclaredLines))
-            .ToDictionary(id => id, id => before.GetValueOrDefault(id, round.Now));
-        foreach (var (id, since) in nodesAbsentSinceByJob.Where(absent => before.ContainsKey(absent.Key)))
-            RemoveIfAbandoned(round, partition.Jobs.Find(id)!, since);
+        if (nodeRecords is not null && table.NewlyListedNodes.Count > 0)
+            RequestMissingRecords(round, nodeRecords);
     }
 
-    // A failover resets the absence time, but a per-node job's first unreported due time still shows how long its node
-    // has been absent.
-    private void RemoveIfAbandoned(PartitionRound round, JobState job, DateTimeOffset since)
+    // Only a retirement removes an absent node's lines, and that takes a record. A once line may still list nodes that
+    // went long ago, which matter only if it has no others.
+    private void RequestMissingRecords(PartitionRound round, ImmutableDictionary<string, NodeRecord> records)
     {
-        var unreported = job is { Definition.IsLocal: true, Pause: null } ? job.Definition.NextDue(job.Cursor) : null;
-        if (round.Now - Instants.Earliest(since, unreported) < AbsentNodeRetention)
-            return;
-        if (job.Definition.IsLocal)
-            round.ApplyRuleToJob(job.Name, decision =>
-                MirrorJobRules.EndExecutionsUnknownToNode(decision, _ => true, job.Cursor)
-            );
-        round.DeleteJob(job.Name);
+        bool IsKnown(string node) => table.HasDeclaredLines(node) || records.ContainsKey(node);
+        ImmutableArray<(string, DateTimeOffset)> unknown =
+        [
+            .. table
+                .NewlyListedNodes.Where(node => !IsKnown(node))
+                .SelectMany(table.GetJobsOfNode)
+                .Distinct()
+                .Select(id => partition.Jobs.Find(id)!.Definition.Crontab!.Nodes)
+                .Where(nodes => !nodes.Any(IsKnown))
+                .SelectMany(nodes => nodes)
+                .Distinct()
+                .Select(node => (node, round.Now)),
+        ];
+        table.NewlyListedNodes.Clear();
+        if (!unknown.IsEmpty)
+            round.SendToScheduler(new ImportNodes(unknown, "it has crontab lines, but has not connected"));
     }
 
     public void RequestSyncFromAffectedNodes(JobState? job, JobEvent e)

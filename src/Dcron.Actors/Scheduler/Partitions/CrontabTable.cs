@@ -14,11 +14,25 @@ internal sealed class CrontabTable(JobTable jobs)
 
     // Built on demand, because most clusters watch no crontabs.
     private MultiMap<LineKey, JobId>? nonCrontabJobsByLine;
+    private long lineIndexVersion;
 
-    public IEnumerable<JobId> CrontabJobIds => jobsByNode.Values.Distinct();
+    /// <summary>The nodes of the jobs that were loaded or saved since this set was cleared.</summary>
+    public HashSet<string> NewlyListedNodes { get; } = [];
 
-    /// <summary>False only if no line can equal an ordinary job. It spares most reports a lookup of each line.</summary>
-    public bool HasPossibleDuplicates => nonCrontabJobsByLine is not { IsEmpty: true };
+    /// <summary>Whether an ordinary job has the schedule and command of one of the node's lines.</summary>
+    public bool HasPossibleDuplicates(WatchingNode node)
+    {
+        if (node.DuplicateFreeAtVersion == lineIndexVersion)
+            return false;
+        if (
+            node.Declaration.Lines.Any(line =>
+                ImportedLines.GetMatchKey(line.Job) is { } key && FindNonCrontabJobsMatching(key).Count > 0
+            )
+        )
+            return true;
+        node.DuplicateFreeAtVersion = lineIndexVersion;
+        return false;
+    }
 
     public WatchingNode? FindNode(string node) => nodes.GetValueOrDefault(node);
 
@@ -69,6 +83,8 @@ internal sealed class CrontabTable(JobTable jobs)
             UpdateIndexEntries(before, isPresent: false);
         if (after is not null)
             UpdateIndexEntries(after, isPresent: true);
+        if (after?.Crontab is { } source)
+            NewlyListedNodes.UnionWith(source.Nodes);
     }
 
     /// <summary>Why none of the job's nodes can read its line. Null if one can, or if none reports a cause.</summary>
@@ -94,7 +110,10 @@ internal sealed class CrontabTable(JobTable jobs)
         foreach (var node in job.Crontab?.Nodes ?? [])
             jobsByNode.AddOrRemove(node, job.Name, isPresent);
         if (nonCrontabJobsByLine is not null && job.Crontab is null && ImportedLines.GetMatchKey(job) is { } key)
+        {
             nonCrontabJobsByLine.AddOrRemove(key, job.Name, isPresent);
+            lineIndexVersion++;
+        }
     }
 
     private void UpdateIndexEntries(WatchingNode node, bool isPresent)
@@ -110,10 +129,6 @@ internal sealed class CrontabTable(JobTable jobs)
         where TKey : notnull
     {
         private readonly Dictionary<TKey, HashSet<TValue>> sets = [];
-
-        public IEnumerable<TValue> Values => sets.Values.SelectMany(set => set);
-
-        public bool IsEmpty => sets.Count == 0;
 
         public IReadOnlyCollection<TValue> this[TKey key] =>
             sets.TryGetValue(key, out var set) ? set : Array.Empty<TValue>();
@@ -150,6 +165,12 @@ internal sealed class WatchingNode(NodeInfo node, CrontabDeclaration declaration
     /// <summary>If the node's clock was set back, the time until which it runs no per-node lines. Otherwise null. See
     /// <see cref="IOutcomeContext.GetClockSuspensionEnd"/>.</summary>
     public DateTimeOffset? SuspendedUntil { get; set; }
+
+    /// <summary>Set while a retired node's lines are removed, if another machine may take its name.</summary>
+    public bool MayBeReplaced { get; init; }
+
+    /// <summary>Spares each report a lookup of every line, until an ordinary job changes.</summary>
+    public long? DuplicateFreeAtVersion { get; set; }
 
     public bool MustResetClock { get; set; }
 

@@ -139,11 +139,5 @@ internal sealed class DeletedJobs(TimeSpan retention)
             deletionsByName.Remove(name);
     }
 
-    private static JobState WithoutOutcomes(JobState job) =>
-        job with
-        {
-            Last = [],
-
-            Counters = Counters.None,
-        };
+    private static JobState WithoutOutcomes(JobState job) => job with { Last = [], Counters = Counters.None };
 }

@@ -205,10 +205,9 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
             hasNewNodes = true; // Jobs stop waiting for it.
             partition.StoppedNodes.Forget(node.Name);
             partition.Adoption.HandleNodeRetired(round, node);
-            // A new process may have declared its lines before its record was written.
-            if (partition.Crontabs.FindNode(node.Name) is not { } watching || watching.Node.Incarnation == node.Process)
-                partition.CrontabReconciler.RetireNode(round, node.Name);
         }
+
+        partition.CrontabReconciler.HandleNodeRecords(round, news);
     }
 
     public void HandleNodesAwaited(NodesAwaited awaited)

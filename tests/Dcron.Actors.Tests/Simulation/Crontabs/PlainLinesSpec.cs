@@ -262,22 +262,43 @@ public sealed class PlainLinesSpec : IDisposable
         Assert.Equal(1, world.FindJob(Id)!.Counters.Succeeded);
     }
 
-    [Fact]
-    public void Jobs_of_an_absent_node_are_deleted_after_a_week_and_restored_on_return()
+    [Theory]
+    [InlineData("it was absent for 7d", true)]
+    [InlineData("sold", false)]
+    public void A_node_without_a_record_gets_one_and_its_lines_return_after_its_retirement(
+        string why,
+        bool keepsOutcomes
+    )
     {
+        var once = new Line("shared") { IsOnce = true };
         var a = world.AddMachine("a", Tick);
+        var b = world.AddMachine("b", once);
+        world.AddMachine("c", once);
         world.Run(15);
         a.LosePower();
-        for (var day = 0; day < 8; day++)
-        {
-            Assert.Equal(CrontabWorld.Origin.AddSeconds(10), world.FindJob(Id)!.Cursor);
-            world.Now = world.Now.AddHours(23);
-            world.Run(1);
-        }
-
-        Assert.Null(world.FindJob(Id));
-        a.Start();
+        b.LosePower();
+        world.FailOver();
+        world.Run(3);
+        var records = ImmutableDictionary<string, NodeRecord>.Empty;
+        world.Scheduler.Tell(new NodeRecordsChanged(records, []));
         world.Run(2);
+        Assert.Equal(["a"], world.Scheduler.ImportedNodes);
+        Assert.NotEmpty(world.FindJob(Id)!.Last);
+
+        var retired = NodeRecord.CreateAbsent("a", world.Now, why) with { State = NodeState.Retired };
+        world.Scheduler.Tell(new NodeRecordsChanged(records.Add("a", retired), [retired]));
+        world.Run(1);
+        Assert.Null(world.FindJob(Id));
+
+        world.FailOver();
+        Assert.Equal(
+            keepsOutcomes,
+            world.Scheduler.Partition.DeletedJobs.Find(Id, world.Now)!.RunStatistics is not null
+        );
+
+        // The node reports its last result again, which must not count twice.
+        a.Start();
+        world.Run(3);
         Assert.Equal(1, world.FindJob(Id)!.Counters.Succeeded);
     }
 
