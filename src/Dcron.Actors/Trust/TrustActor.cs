@@ -162,6 +162,15 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
                 m.Id,
                 m.Node.Key
             ),
+            TrustCommand.Show { Node.Length: > 0 } m => new(
+                new(state.Cluster with { Nodes = state.Cluster.Nodes.RemoveAll(node => node.Name != m.Node) }, [], []),
+                refusal,
+                []
+            )
+            {
+                IsExcerpt = true,
+            },
+            TrustCommand.Revoke when IsLarge => CreatePage(TrustPages.AfterAllKeys),
             // The joining node stores this list, so it must be whole.
             TrustCommand.Admit => new(state with { Certificates = [] }, refusal, []),
             _ => CreatePage((command as TrustCommand.Show)?.AfterKey ?? ""),

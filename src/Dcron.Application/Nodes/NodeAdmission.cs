@@ -126,7 +126,7 @@ public sealed class NodeAdmission(
         access.RequirePermission(Right.Administer);
         if (name == TrustClient.NodeName)
             throw Refusal($"{name} cannot revoke itself. Send the request to another node.");
-        var known = (await ReadTrustAsync(cancel)).Cluster;
+        var known = (await TrustClient.SendCommandAsync(new TrustCommand.Show(Node: name), cancel)).Book.Cluster;
         var node = known.FindByName(name)
             ?? known.Nodes.LastOrDefault(n => n.Name == name)
             ?? throw new RefusalException(

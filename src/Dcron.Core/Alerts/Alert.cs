@@ -110,7 +110,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
         };
 
     /// <param name="pattern">A name in which <c>*</c> is a wildcard.</param>
-    /// <remarks>Only a pattern with an <c>@</c> sees the node, so that <c>*db*</c> selects no line by its node.</remarks>
+    /// <remarks>Only a pattern with an <c>@</c> sees the node, so <c>*db*</c> selects no line by its node.</remarks>
     internal bool MatchesName(string pattern) =>
         FileSystemName.MatchesSimpleExpression(
             pattern,

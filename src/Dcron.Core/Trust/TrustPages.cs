@@ -14,6 +14,8 @@ public static class TrustPages
     /// <returns>The key after which the next page begins is empty on the last page.</returns>
     public static (TrustState Page, string LastKey) Read(TrustState state, string afterKey)
     {
+        if (afterKey == AfterAllKeys)
+            return (state with { Cluster = state.Cluster with { Nodes = [] }, Certificates = [] }, "");
         var certificates = state.IndexCertificatesByKey();
         var rest = state.Cluster.Nodes.RemoveAll(node => string.CompareOrdinal(node.Key, afterKey) <= 0);
         var isLast = rest.Sum(EstimateBytes) <= MaxBytes;

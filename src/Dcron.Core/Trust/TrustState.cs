@@ -91,7 +91,9 @@ public abstract record TrustCommand
     /// <summary>Reads the state without changing it.</summary>
     /// <param name="Invitation">If set, the answer has only what validates this invitation for the key.</param>
     /// <param name="AfterKey">Selects a page. See <see cref="TrustPages"/>.</param>
-    public sealed record Show(string Invitation = "", string Key = "", string AfterKey = "") : TrustCommand;
+    /// <param name="Node">If set, the answer may leave out the nodes with other names.</param>
+    public sealed record Show(string Invitation = "", string Key = "", string AfterKey = "", string Node = "")
+        : TrustCommand;
 
     /// <param name="Roles">Empty for all roles that the store allows.</param>
     public sealed record Invite(string Id, string Hash, ImmutableArray<string> Roles, TimeSpan Lasts) : TrustCommand

@@ -40,7 +40,9 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
         Assert.InRange(SizeOf(await InviteAndAdmitAsync(1000)), 1, 2000);
         Assert.InRange(SizeOf(Journal.Entries("trust")[^1]), 1, 200);
 
-        var before = (await SendAsync(new TrustCommand.Revoke("web7"))).Book;
+        Assert.Equal("key7", (await SendAsync(new TrustCommand.Show(Node: "web7"))).Book.Cluster.Nodes.Single().Key);
+        Assert.Empty((await SendAsync(new TrustCommand.Revoke("web7"))).Book.Cluster.Nodes);
+        var before = (await SendAsync(new TrustCommand.Show())).Book;
         await StopAsync(scheduler);
         Assert.NotNull((await StoredTrust.ReadAsync(Sys))!.FindByKey("key7")!.RevokedAt);
         scheduler = StartScheduler();
@@ -67,7 +69,8 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
         ];
         await StartAsync("setting:formats-5=on", nodes);
 
-        var answer = await SendAsync(new TrustCommand.Revoke("web9999"));
+        await SendAsync(new TrustCommand.Revoke("web9999"));
+        var answer = await SendAsync(new TrustCommand.Show());
         var all = await ((ITrustClient)this).ReadRemainingPagesAsync(answer, CancellationToken.None);
 
         Assert.InRange(MessageSize.MaxBytes, SizeOf(answer), SizeOf(all));
