@@ -20,7 +20,10 @@ namespace Dcron.Benchmarks;
 /// <summary>A linked executor with the real actors and its own connections, but no start ledger and no port.</summary>
 internal sealed class SimulatedNode
 {
-    public static readonly TimeProvider Clock = new ThreadlessClock();
+    public static readonly TimeProvider Clock = new SimulatorClock(TimeSpan.FromSeconds(1));
+
+    // The housekeeping of a crontab's executor sends nothing to the cluster.
+    private static readonly TimeProvider LocalClock = new SimulatorClock(TimeSpan.FromSeconds(10));
 
     private readonly ActorSystem system;
     private readonly string name;
@@ -76,7 +79,16 @@ internal sealed class SimulatedNode
         var runners = new RunnerSet(new NoopRunner(), shell) { MeasureOpenFiles = _ => null };
         return system.ActorOf(
             Props.Create(() =>
-                new ExecutorActor(settings, self, peers, runners, Clock, new BootClock(), null, crontabs)
+                new ExecutorActor(
+                    settings,
+                    self,
+                    peers,
+                    runners,
+                    peers.IsLocalPlannerOnly ? LocalClock : Clock,
+                    new BootClock(),
+                    null,
+                    crontabs
+                )
             )
         );
     }
@@ -114,8 +126,4 @@ internal sealed class SimulatedNode
         system.Stop(executor);
         Crontab?.Dispose();
     }
-
-    /// <summary>With the system clock, each executor would have its own timer thread. Thousands of those starve the
-    /// scheduler nodes of CPU.</summary>
-    private sealed class ThreadlessClock : TimeProvider;
 }
