@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -374,5 +375,29 @@ public sealed class ReturnGraceSpec
             story.RemoveProcess(A);
 
         Assert.Equal(isLost ? Outcome.Lost : null, story.Outcome);
+    }
+
+    [Fact]
+    public void Every_run_that_an_absent_independent_node_has_queued_waits_for_that_node()
+    {
+        var story = new ReturnGraceScenario(schedule: "0 * * * * *", change: job =>
+            job with
+            {
+                Target = job.Target with { Nodes = null, Independent = true },
+                Overlap = OverlapPolicy.Queue,
+                Misfire = new(CatchUp.All, TimeSpan.FromHours(1)),
+            }
+        );
+        var node = new NodeRecord("n3", C, "", [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty)
+        {
+            State = NodeState.Absent,
+        };
+        story.RunRound(new NodeRecordsChanged(ImmutableDictionary<string, NodeRecord>.Empty.Add("n3", node), [node]));
+
+        story.AdvanceTo(130);
+
+        var runs = JobViews.CreateOpenExecutionViews(story.Partition.Jobs.Find(Job)!, story.Partition, story.Now);
+        Assert.Equal(["n1", "n2"], runs[0].Attempts.Select(a => a.Id.Node)); // n2 connected after this run was armed.
+        Assert.Equal(2, runs.SelectMany(run => run.Attempts).Count(a => a.Reason == StoredReason.FormatAwaited("n3")));
     }
 }

@@ -130,7 +130,13 @@ internal static class JobViews
         DateTimeOffset? started = partition.AttemptStartTimes.TryGetValue(attempt.Id, out var at)
             ? at
             : attempt.Result?.StartedAt;
-        var waits = started is null ? OverlapRules.WhyWaiting(job, open, attempt, now) : null;
+        // An independent node that is absent waits for its return, rather than for its own earlier attempts.
+        var isAwaited =
+            attempt.Phase == AttemptPhase.Unplaced
+            && job.Definition.Target.Independent
+            && NodeGroups.IsBoundToNode(job, open, attempt.Id)
+            && Targeting.FindNode(partition.Nodes.EligibleNodes, attempt.Id.Node) is null;
+        var waits = started is null && !isAwaited ? OverlapRules.WhyWaiting(job, open, attempt, now) : null;
         var state = attempt.Phase switch
         {
             AttemptPhase.Armed when started is not null => AttemptState.Running,
