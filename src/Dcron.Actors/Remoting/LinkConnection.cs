@@ -9,6 +9,7 @@ namespace Dcron.Actors.Remoting;
 internal sealed class LinkConnection : IDisposable
 {
     private const int HeaderBytes = 12;
+    private const int MaxHeartbeatJitterSeconds = 2;
     private const int MaxBodyBytes = 4 << 20;
     private const int MaxQueuedBytes = 32 << 20;
 
@@ -26,6 +27,7 @@ internal sealed class LinkConnection : IDisposable
     private readonly byte[] headerBuffer = new byte[HeaderBytes];
     private readonly BufferedStream inputStream;
     private int queuedBytes;
+    private int lastUnreadBytes;
     private int secondsSinceReceive;
     private int secondsSinceSend;
 
@@ -101,6 +103,17 @@ internal sealed class LinkConnection : IDisposable
     public void CheckLivenessAndSendHeartbeat(int brokenAfter)
     {
         Interlocked.Increment(ref secondsSinceReceive);
+        // An overloaded process reads late. Blaming the peers would add all of their handshakes to its load.
+        if (
+            HeartbeatOverdueSeconds > MaxHeartbeatJitterSeconds
+            && Peer.CountUnreadBytes() is var unread
+            && unread > lastUnreadBytes
+        )
+        {
+            lastUnreadBytes = unread;
+            secondsSinceReceive = 0;
+        }
+
         if (HeartbeatOverdueSeconds > brokenAfter)
             Dispose();
         else if (Interlocked.Increment(ref secondsSinceSend) > LeaseRenewalSeconds)
@@ -140,6 +153,7 @@ internal sealed class LinkConnection : IDisposable
             if (read == 0)
                 throw new EndOfStreamException("The peer closed the connection.");
             rest = rest[read..];
+            lastUnreadBytes = 0;
             secondsSinceReceive = 0;
         }
     }

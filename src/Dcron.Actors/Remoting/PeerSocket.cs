@@ -27,6 +27,19 @@ internal sealed class PeerSocket : IDisposable
     /// <summary>Null for an outbound connection.</summary>
     public ConnectionLimit.Slot? Slot { get; set; }
 
+    /// <summary>The bytes that have arrived and wait to be read. Zero once the socket is closed.</summary>
+    public int CountUnreadBytes()
+    {
+        try
+        {
+            return socket.Available;
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Half-closes the socket: the peer reads all sent data and then end-of-stream.</summary>
     public void ShutdownSend() => socket.Shutdown(SocketShutdown.Send);
 

@@ -8,6 +8,7 @@ public sealed class LeaseRenewalPacer(int intervalSeconds)
     private const int ClockJumpThresholdMilliseconds = 50;
 
     private int secondsUntilRenewal;
+    private long renewedAt;
     private long reportedClockOffset;
 
     /// <summary>Three renewals per lease period, so that one may be lost.</summary>
@@ -21,8 +22,11 @@ public sealed class LeaseRenewalPacer(int intervalSeconds)
     {
         var offset = now.ToUnixTimeMilliseconds() - stamp;
         var isClockSteady = Math.Abs(offset - reportedClockOffset) < ClockJumpThresholdMilliseconds;
-        if (--secondsUntilRenewal > 0 && hasLease && isClockSteady)
+        // A busy node's ticks are late and merged, so counting them alone would stretch the interval.
+        var isDue = --secondsUntilRenewal <= 0 || stamp - renewedAt >= intervalSeconds * 1000L;
+        if (!isDue && hasLease && isClockSteady)
             return false;
+        renewedAt = stamp;
         secondsUntilRenewal = intervalSeconds;
         reportedClockOffset = offset;
         return true;

@@ -154,6 +154,7 @@ public sealed class UplinkSpec : IAsyncDisposable
         Start();
         var line = await AcceptConnectionAsync(0, LinkOffer.Open);
         line.LeaseRenewalSeconds = pace;
+        await line.ReadAsync(cancel: timeout.Token);
         for (var second = 0; second < 7; second++)
             line.CheckLivenessAndSendHeartbeat(brokenAfter: 9);
         Assert.Equal(quiet, line.HeartbeatOverdueSeconds);
@@ -219,6 +220,19 @@ public sealed class UplinkSpec : IAsyncDisposable
         }
 
         Assert.InRange(attempts, least, most);
+    }
+
+    [Fact]
+    public async Task Data_that_waits_to_be_read_counts_once_as_a_heartbeat()
+    {
+        Start();
+        var line = await AcceptConnectionAsync(0, LinkOffer.Open);
+        await Until.TrueAsync("the link request arrives", () => line.Peer.CountUnreadBytes() > 0);
+
+        for (var second = 0; second < 7; second++)
+            line.CheckLivenessAndSendHeartbeat(brokenAfter: 9);
+
+        Assert.Equal(4, line.HeartbeatOverdueSeconds);
     }
 
     public async ValueTask DisposeAsync()

@@ -34,4 +34,16 @@ public sealed class LeaseRenewalRateSpec
 
         Assert.Equal(seconds, string.Join(' ', asked));
     }
+
+    [Fact]
+    public void Keeps_its_interval_when_ticks_are_merged()
+    {
+        var pace = new LeaseRenewalPacer(5);
+        int[] ticks = [0, 3, 6, 9, 12];
+
+        Assert.Equal(
+            [0, 6, 12],
+            Array.FindAll(ticks, s => pace.TryBeginRenewal(true, DateTimeOffset.UnixEpoch.AddSeconds(s), s * 1000L))
+        );
+    }
 }
