@@ -46,8 +46,11 @@ public sealed partial class MainLayout : IDisposable
         if (!firstRender)
             return;
         jsReference = DotNetObjectReference.Create(this);
-        await Script.InvokeVoidAsync("dcron.watch", jsReference);
-        await Script.InvokeVoidAsync("dcron.keys", jsReference);
+        // Both calls begin at once, because leaving the page disposes the reference.
+        await Task.WhenAll(
+            Script.InvokeVoidAsync("dcron.watch", jsReference).AsTask(),
+            Script.InvokeVoidAsync("dcron.keys", jsReference).AsTask()
+        );
     }
 
     [JSInvokable]

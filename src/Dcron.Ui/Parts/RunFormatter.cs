@@ -46,7 +46,10 @@ internal static class RunFormatter
         var started = run.Attempts.Where(a => a.StartedAt is not null).ToList();
         if (started.Count == 0)
             return null;
-        var end = started.Exists(a => a.Result is null) ? now : started.Max(a => a.Result?.FinishedAt);
+        var end =
+            started.Exists(a => a.Result is null) || run is { Outcome: null, Summary.IsFinished: false }
+                ? now
+                : started.Max(a => a.Result?.FinishedAt);
         return end - started.Min(a => a.StartedAt);
     }
 
