@@ -162,6 +162,7 @@ internal class AlertFactsReader(IReadOnlyList<IActorRef> partitions, TimeSpan ti
                     missed.RemoveAll(partition.ExpectedNodes.IsRetired)
                 )
                 : null,
+            AreFailedNodesSettled = partition.OutcomeMonitor.AreFailedNodesSettled(job),
             AreMissedNodesRetired = partition.OutcomeMonitor.AreMissedNodesRetired(job),
             DurationStatistics = durations,
             CurrentProblem = partition.OutcomeMonitor.GetCurrentProblem(job, now),

@@ -155,6 +155,8 @@ internal static partial class WireMapper
             proto.StartedThroughAt = ToMillis(state.StartedThrough);
         if (state.FailuresByNode is { } failures)
             proto.FailuresByNode.Add(failures);
+        if (state.RepairedNodeNames is { } repaired)
+            proto.RepairedNodes.Add(repaired.Order(StringComparer.Ordinal));
         if (state.NodesToRepair is { } nodes)
         {
             proto.FailedNodes.Add(nodes.Failed);
@@ -193,6 +195,7 @@ internal static partial class WireMapper
             LastNode = state.LastNode,
             Rate = state.Rate is { } rate ? new JobRate(ToInstant(rate.SinceAt), rate.Count) : JobRate.None,
             FailuresByNode = state.FailuresByNode.Count == 0 ? null : state.FailuresByNode.ToImmutableDictionary(),
+            RepairedNodeNames = state.RepairedNodes.Count == 0 ? null : [.. state.RepairedNodes],
             NodesToRepair = NodesToRepair.Create([.. state.FailedNodes], [.. state.MissedNodes]),
             DependentInbox = state.Following.ToCore(),
             ParentOutbox = state.Telling.ToCore(),

@@ -46,6 +46,7 @@ internal static partial class WireMapper
             Problem = view.Problem is { } problem ? ToProto(problem) : null,
             HasClosedAlert = view.HasClosedAlert,
             AreMissedNodesRetired = view.AreMissedNodesRetired,
+            AreFailedNodesSettled = view.AreFailedNodesSettled,
             Recent = view.RecentOutcomes.Packed,
             ConsecutiveFailures = EncodeConsecutiveFailures(
                 view.ConsecutiveFailures,
@@ -95,6 +96,7 @@ internal static partial class WireMapper
                 : null,
             HasClosedAlert = view.HasClosedAlert,
             AreMissedNodesRetired = view.AreMissedNodesRetired,
+            AreFailedNodesSettled = view.AreFailedNodesSettled,
             RecentOutcomes = recent,
             ConsecutiveFailures = DecodeConsecutiveFailures(view.ConsecutiveFailures, last, recent),
             QuarantineReason = view.HasFault ? view.Fault : null,

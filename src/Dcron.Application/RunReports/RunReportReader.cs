@@ -279,7 +279,11 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         return group with
         {
             Cause = IsLabelRestricted ? chains.RedactHiddenUpstreamJob(group.Cause) : group.Cause,
-            NodeSummary = failed?.Summary ?? root.Entry.Summary,
+            // Only the execution's summary has all errors, and only the entry's includes partial reruns.
+            NodeSummary =
+                root.Entry.Summary?.GetNodesToRerun().Length < failed?.Summary?.GetNodesToRerun().Length
+                    ? root.Entry.Summary
+                    : failed?.Summary ?? root.Entry.Summary,
             Workflow = await workflowReader.ReadAsync(chains, root.RerunTarget, sameRun, cancel),
             LastSuccessComparison = failed is null
                 ? null

@@ -142,9 +142,29 @@ internal static class JobRun
                     && execution.Attempts.MaxBy(a => a.Number) is { Node: not "" } last => [last.Node],
             _ => [],
         };
+        nodes.RemoveAll((await FindRepairedNodesAsync(session, execution, cancel)).Contains);
         return nodes.Count > 0
             ? nodes
-            : throw Failure.CreateRefused($"{id} lists no failed or absent nodes, so nothing was started.", []);
+            : throw Failure.CreateRefused($"{id} has no failed or absent nodes left, so nothing was started.", []);
+    }
+
+    // The nodes on which a later rerun has succeeded. An unfinished rerun does not show which execution it replaces.
+    private static async Task<HashSet<string>> FindRepairedNodesAsync(
+        Session session,
+        ExecutionResponse execution,
+        CancellationToken cancel
+    )
+    {
+        var due = Instants.Format(execution.Due);
+        var began = execution.Attempts.Min(attempt => attempt.StartedAt);
+        return await session
+            .Api.ListExecutionsAsync(new(execution.Job, Trigger: "backfill", From: due, To: due), cancel: cancel)
+            .Select(rerun => rerun.Value)
+            .Where(rerun => rerun.InPlaceOf is null || rerun.InPlaceOf == (execution.InPlaceOf ?? execution.Id))
+            .SelectMany(rerun => rerun.Attempts)
+            .Where(attempt => attempt.Outcome == "Succeeded" && !(attempt.StartedAt < began))
+            .Select(attempt => attempt.Node)
+            .ToHashSetAsync(cancellationToken: cancel);
     }
 
     private static void PrintExecutionId(Session session, Response<RunStartedResponse> started) =>

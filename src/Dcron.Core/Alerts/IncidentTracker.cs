@@ -54,6 +54,8 @@ internal sealed class IncidentTracker(Watch known, Alert template, DateTimeOffse
             State = State with { Seen = at };
     }
 
+    public void MarkSeen(DateTimeOffset at) => State = State with { Seen = at };
+
     public void AwaitSuccess()
     {
         State = State with { Closed = State.Closed.RemoveAll(closed => closed.IsOngoing) };

@@ -17,6 +17,9 @@ internal interface IFindingLog
     /// <summary>Makes an ongoing problem end with the next success instead.</summary>
     void AwaitSuccess();
 
+    /// <summary>Records that the results up to this time need no finding.</summary>
+    void MarkSeen(DateTimeOffset at);
+
     bool IsOpen(AlertKind kind);
 
     /// <summary>Applies a result. If that changes the log, later evaluations skip results up to this time.</summary>

@@ -57,6 +57,9 @@ public sealed record JobAlertFacts(
     /// <inheritdoc cref="JobView.AreMissedNodesRetired"/>
     public bool AreMissedNodesRetired { get; init; }
 
+    /// <inheritdoc cref="RepairedNodes.CoverAllFailures"/>
+    public bool AreFailedNodesSettled { get; init; }
+
     /// <summary>The unfinished runs and the latest finished ones. Empty if they are not known for certain.</summary>
     public ImmutableArray<RunTimes> RunTimings { get; init; } = [];
 

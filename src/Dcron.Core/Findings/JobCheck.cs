@@ -85,7 +85,10 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
                 continue;
             if (failure is not null && index == latest && end.At >= seen)
                 log.ApplyResult(end.At, () => log.Update(failure.ToFinding()));
-            if (failure is not null && end.At > seen)
+            // A settled failure is only marked as seen, or it would alert after the next run.
+            if (failure?.Kind == AlertKind.Failed && job.AreFailedNodesSettled && end.At > seen)
+                log.MarkSeen(end.At);
+            else if (failure is not null && end.At > seen)
                 log.ApplyResult(end.At, () => log.Open(failure.ToFinding()));
             else if (end.At > seen)
                 log.ApplyResult(end.At, () => log.End(open => IsResolvedBy(open, end), end.At, end.Execution));
@@ -93,6 +96,11 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
 
         if (JobFindings.FromOverlaps(job.LastOutcomes) is { Since: { } at } streak && at > seen)
             log.ApplyResult(at, () => log.Open(streak));
+        if (job.AreFailedNodesSettled)
+            log.Withdraw(
+                open => open.Kind is AlertKind.Failed or AlertKind.Lost,
+                "the failed nodes were repaired or retired"
+            );
         if (job.AreMissedNodesRetired)
             log.Withdraw(open => open.Reason == MissReason.NodesSkipped, "the skipped nodes were retired");
         else if (JobFindings.FromSkippedNodes(job.LastOutcomes) is { Since: { } ended } partial && ended >= seen)

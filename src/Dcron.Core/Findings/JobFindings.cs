@@ -81,6 +81,8 @@ public static class JobFindings
                 : null;
         if (last.Outcome != Outcome.Skipped && job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures)
             return null;
+        if (last.Outcome != Outcome.Skipped && job.AreFailedNodesSettled)
+            return null;
         if (IsFromEarlierBoot(job.Definition, last.Execution, job.OpenExecutions.Select(open => open.Id)))
             return null;
         var successes = job.Counters.Durations.Samples;

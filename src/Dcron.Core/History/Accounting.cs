@@ -62,7 +62,17 @@ public static class Accounting
         var ranked = ended
             .OrderBy(e => e.Outcome == DueTimeOutcome.Skipped && !e.IsMarkedSucceeded())
             .ThenByDescending(e => marked.Contains(e.Due) ? e.DecidedAt : null);
-        foreach (var entry in ranked)
+        var named = recorded
+            .Executions.Where(e => e.Attempts.Any(a => a.ManualRunRequest is { Overrides.Nodes.IsEmpty: false }))
+            .Select(e => e.Id)
+            .ToHashSet();
+        var latest =
+            named.Count == 0 || job.Definition.Target.Nodes is not null
+                ? ranked
+                : ranked
+                    .GroupBy(e => (e.Due, e.Suffix), e => (e, named.Contains(e.Execution!.Value)))
+                    .Select(same => PartialReruns.Combine(same));
+        foreach (var entry in latest)
             account.Add(entry);
         foreach (var skip in recorded.Skips)
             AddSkippedEntries(account, job.Definition, skip, candidateHistory.GetCandidatesAt(skip.At));

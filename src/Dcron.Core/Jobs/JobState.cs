@@ -69,6 +69,9 @@ public sealed record JobState
 
     public NodesToRepair? NodesToRepair { get; init; }
 
+    /// <summary>See <see cref="RepairedNodes"/>.</summary>
+    public ImmutableHashSet<string>? RepairedNodeNames { get; init; }
+
     public Counters Counters { get; init; } = Counters.None;
 
     /// <summary>Recent manual runs, newest first, kept to deduplicate repeated requests.</summary>
@@ -369,6 +372,7 @@ public sealed record JobState
         {
             Open = ReplaceOpenAttempt(attempt),
             Counters = isOrphan ? Counters : Counters.Add(e.Result),
+            RepairedNodeNames = isOrphan ? RepairedNodeNames : RepairedNodes.Apply(this, open, e),
             FailuresByNode = isOrphan ? FailuresByNode : NodeFailures.Apply(this, open, e),
             StartedThrough = mayHaveStarted ? AdvanceStartedThrough(open) : StartedThrough,
         };
@@ -435,6 +439,7 @@ public sealed record JobState
         {
             Recent = Recent,
             NodesToRepair = null,
+            RepairedNodeNames = null,
             DependentInbox = DependentInbox.SettleJoinForManualRun(due, suffix, e.At, Parents),
             ParentOutbox = ParentOutbox.Enqueue(result),
         };

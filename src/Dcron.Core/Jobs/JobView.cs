@@ -46,6 +46,9 @@ public sealed record JobView(
     /// <summary>Whether its latest run missed nodes, all of which have since been retired.</summary>
     public bool AreMissedNodesRetired { get; init; }
 
+    /// <inheritdoc cref="RepairedNodes.CoverAllFailures"/>
+    public bool AreFailedNodesSettled { get; init; }
+
     /// <summary>Whether its recent failures may only mean that it had nothing to do.</summary>
     public bool HasExpectedFailures =>
         HasClosedAlert || LastOutcomes.Any(end => StoredReason.IsUnmetCondition(end.Reason));

@@ -108,7 +108,7 @@ internal static class AbsentNodes
     {
         var target = job.Definition.EffectiveTarget;
         var from = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
-        var wait = target.Wait ?? GetMisfireAllowance(job.Definition, open);
+        var wait = target.Wait ?? GetMisfireAllowance(job.Definition, open, from);
         if (hasNoNode)
             return context.GetNodeWaitStart(target, from) + (wait ?? context.DefaultNodeWaitTimeout);
         // Dependent jobs wait for the whole execution, so only an explicit wait may delay them.
@@ -120,12 +120,18 @@ internal static class AbsentNodes
             + (wait ?? context.DefaultNodeWaitTimeout);
     }
 
-    private static TimeSpan? GetMisfireAllowance(JobDefinition job, OpenExecution open)
+    private static TimeSpan? GetMisfireAllowance(JobDefinition job, OpenExecution open, DateTimeOffset from)
     {
-        if (!job.Target.Independent || !open.IsScheduled)
+        if (!job.Target.Independent || !FollowsMisfirePolicy(open))
             return null;
-        return job.Misfire.Policy == CatchUp.Skip ? MisfirePolicy.MisfireThreshold : job.Misfire.Window;
+        var window = job.Misfire.Policy == CatchUp.Skip ? MisfirePolicy.MisfireThreshold : job.Misfire.Window;
+        var left = open.IsScheduled ? window : window - (from - open.Due);
+        return left > TimeSpan.Zero ? left : null;
     }
+
+    // The rerun of a due time has what is left of that due time's window.
+    private static bool FollowsMisfirePolicy(OpenExecution open) =>
+        open is { IsScheduled: true } or { IsManual: true, InPlaceOf: "" };
 
     // The wait for one node must not cost the other nodes their next run.
     private static bool HoldsBackLaterRuns(JobState job, OpenExecution open, DateTimeOffset now) =>
@@ -137,7 +143,8 @@ internal static class AbsentNodes
     private static bool IsSuperseded(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)
     {
         var runsOnlyLatest =
-            open.IsScheduled && job.Definition is { Target.Independent: true, Misfire.Policy: not CatchUp.All };
+            FollowsMisfirePolicy(open)
+            && job.Definition is { Target.Independent: true, Misfire.Policy: not CatchUp.All };
         var max = runsOnlyLatest ? 1 : NodeGroups.GetMaxBacklog(open);
         return job.Open.Length > max && job.Open.Count(IsLaterAndDue) >= max;
 

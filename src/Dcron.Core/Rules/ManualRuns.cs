@@ -18,6 +18,13 @@ internal static class ManualRuns
             && AbsentNodes.AreAllThatIsLeft(decision.Job, decision.Context, open)
         )
         {
+            var dropped = open.Attempts.Unplaced.Select(a => a.Id.Node).Except(run.Overrides.Nodes).ToList();
+            if (!run.Overrides.Nodes.IsEmpty && dropped.Count > 0)
+                return decision.WithReply(
+                    new JobReply.Refused(
+                        $"{open.Id} still waits for {NameList.Summarize(dropped)}; name those nodes too, or use --failed-nodes"
+                    )
+                );
             // Clients cannot see which execution an unfinished rerun replaces.
             if (open is { IsManual: true, InPlaceOf: { } original })
                 run = run with { InPlaceOf = replaced with { Suffix = original } };

@@ -107,17 +107,31 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         var isMarked = own.Exists(IsMark);
         // Include all unfinished backfill runs, because an unfinished rerun does not record which execution it
         // replaces.
-        var latest = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))
-            .MaxBy(run => (run.Outcome is null, run.Outcome != Outcome.Skipped || IsMark(run), TimeOf(run)))!;
-        var node = RunComparison.FindDecidingAttempt(latest)?.Id.Node;
-        var outcome = (DueTimeOutcome?)latest.Outcome ?? DueTimeOutcome.Open;
-        var entry = new AccountingEntry(latest.Id.Due, outcome, latest.Reason, node is "" ? null : node, latest.Id)
+        var ranked = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))
+            .OrderByDescending(run =>
+                (run.Outcome is null, run.Outcome != Outcome.Skipped || IsMark(run), TimeOf(run))
+            );
+        return FromEntry(
+            job,
+            PartialReruns.Combine(
+                ranked.Select(run =>
+                    (ToEntry(run), job.Definition.Target.Nodes is null && !run.Request.Overrides.Nodes.IsEmpty)
+                )
+            ),
+            now
+        );
+
+        AccountingEntry ToEntry(ExecutionView run)
         {
-            Suffix = suffix,
-            Summary = latest.Summary ?? ExecutionSummaries.Summarize(latest.Attempts),
-            StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt),
-        };
-        return FromEntry(job, entry, now);
+            var node = RunComparison.FindDecidingAttempt(run)?.Id.Node;
+            var outcome = (DueTimeOutcome?)run.Outcome ?? DueTimeOutcome.Open;
+            return new(run.Id.Due, outcome, run.Reason, node is "" ? null : node, run.Id)
+            {
+                Suffix = suffix,
+                Summary = run.Summary ?? ExecutionSummaries.Summarize(run.Attempts),
+                StartedAt = run.Attempts.Min(attempt => attempt.StartedAt),
+            };
+        }
 
         static bool IsMark(ExecutionView run) => StoredReason.IsMarkedSucceeded(run.Outcome, run.Reason);
 

@@ -51,7 +51,7 @@ public sealed class GroupAlertsSpec
         End(100, "c");
         End(120, "abc");
 
-        Assert.Equal(["91 Failed", "120 Recovered"], notifications);
+        Assert.Equal(["91 Failed", "92 Recovered"], notifications);
     }
 
     [Theory]
@@ -142,6 +142,22 @@ public sealed class GroupAlertsSpec
             )
         );
 
+    [Fact]
+    public void Retiring_the_last_failed_node_ends_the_alert_but_hides_no_later_failure()
+    {
+        End(60, "ab", Outcome.Failed);
+        End(60, "c");
+        story.At(65).RunOn("a");
+        End(65, "a");
+
+        story.DrainNode("b");
+        End(70, "");
+        End(120, "a", Outcome.Failed);
+        End(120, "c");
+
+        Assert.Equal(["60 Failed", "70 Recovered", "120 Failed"], notifications);
+    }
+
     private void End(int second, string nodes, Outcome outcome = Outcome.Succeeded)
     {
         var before = story.At(second).Plan().Job;
@@ -156,6 +172,9 @@ public sealed class GroupAlertsSpec
         {
             EarlyFailures = EarlyFailures.Find(story.Job, story.Now),
             NodesToRepair = story.Job.NodesToRepair,
+            AreFailedNodesSettled = RepairedNodes.CoverAllFailures(story.Job, name =>
+                !story.Expected.Exists(node => node.Name == name)
+            ),
         };
         var entry = JobAlerts.Evaluate(facts, watch, Story.Noon, story.Now, (alert, _) =>
             AlertFormatter.WithSummary(alert, runs[alert.Execution], quotesOutput: true)

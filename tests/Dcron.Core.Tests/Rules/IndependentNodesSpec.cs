@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -123,5 +124,29 @@ public sealed class IndependentNodesSpec
         story.At(60).End("ab");
 
         Assert.Equal(skipped, story.Skipped("absent"));
+    }
+
+    [Theory]
+    [InlineData(100, "c60")]
+    [InlineData(125, "c120")]
+    public void A_rerun_keeps_an_absent_node_s_catch_up_until_the_next_due_time(int returnsAt, string armed)
+    {
+        var story = Start(Job with { Misfire = new(CatchUp.Latest, TimeSpan.FromHours(1)) });
+        story.RemoveNode("c");
+        story.At(60).End("ab", Outcome.Failed);
+
+        story
+            .At(70)
+            .Send(
+                new JobCommand.Run(story.Job.Name, "m1")
+                {
+                    InPlaceOf = story.FirstAttempt(60).Execution,
+                    Overrides = RunOverrides.None with { Nodes = ["a", "c"] },
+                }
+            );
+        story.At(returnsAt).End("ab");
+        story.Return("c");
+
+        Assert.Equal(armed, story.Armed());
     }
 }

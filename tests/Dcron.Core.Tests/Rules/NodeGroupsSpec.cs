@@ -211,6 +211,7 @@ public sealed class NodeGroupsSpec
 
     [Theory]
     [InlineData(true, "b c", "c60")]
+    [InlineData(true, "b", "")]
     [InlineData(true, "x", "")]
     [InlineData(false, "b c", "")]
     public void An_accepted_rerun_takes_over_the_wait_for_absent_nodes(

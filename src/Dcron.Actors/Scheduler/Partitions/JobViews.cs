@@ -36,6 +36,7 @@ internal static class JobViews
             Problem = partition.OutcomeMonitor.GetCurrentProblem(job, now),
             Alerts = partition.Alerts.GetAlertsForJob(job),
             HasClosedAlert = partition.Alerts.HasClosedAlert(job.Name),
+            AreFailedNodesSettled = partition.OutcomeMonitor.AreFailedNodesSettled(job),
             AreMissedNodesRetired = partition.OutcomeMonitor.AreMissedNodesRetired(job),
             NextExcludedDueTimes = excluded,
             CooldownUntil = job.CooldownUntil,

@@ -14,7 +14,7 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     private Dictionary<JobId, DateTimeOffset> problemFirstSeenAt = [];
     private Dictionary<JobId, JobProblem> confirmedProblems = [];
     private readonly HashSet<JobId> jobsWithEarlyFailures = [];
-    private HashSet<JobId> jobsWithRetiredNodes = [];
+    private HashSet<(JobId Job, bool Missed, bool Failed)> jobsWithRetiredNodes = [];
     private bool wasFullScan;
 
     public DateTimeOffset Now { get; private set; }
@@ -80,6 +80,9 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         return misses.DrainToImmutable();
     }
 
+    public bool AreFailedNodesSettled(JobState job) =>
+        job.Definition.Target.Nodes is null && RepairedNodes.CoverAllFailures(job, partition.ExpectedNodes.IsRetired);
+
     public bool AreMissedNodesRetired(JobState job) =>
         job.NodesToRepair is { Missed: [_, ..] missed } && missed.All(partition.ExpectedNodes.IsRetired);
 
@@ -135,9 +138,13 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         );
 
         var changed = jobsWithRetiredNodes;
-        jobsWithRetiredNodes = [.. jobs.Where(AreMissedNodesRetired).Select(job => job.Name)];
+        jobsWithRetiredNodes =
+        [
+            .. jobs.Where(job => job.NodesToRepair is not null)
+                .Select(job => (job.Name, AreMissedNodesRetired(job), AreFailedNodesSettled(job))),
+        ];
         changed.SymmetricExceptWith(jobsWithRetiredNodes);
-        foreach (var job in changed)
+        foreach (var (job, _, _) in changed)
             partition.JobFeed.MarkChanged(job);
     }
 
