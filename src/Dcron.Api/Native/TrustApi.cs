@@ -114,10 +114,12 @@ internal static class TrustApi
             invitation.Token,
             invitation.Roles,
             invitation.ExpiresAt,
-            invitation.Notes,
-            invitation.Id,
-            invitation.Uses
-        );
+            invitation.Notes
+        )
+        {
+            Id = invitation.Id,
+            Uses = invitation.Uses,
+        };
 
     private static OpenInvitationResponse ToResponse(Invitation open) =>
         new(open.Id, open.Roles, open.ExpiresAt, Math.Max(1, open.MaxUses), open.UseCount);

@@ -33,7 +33,7 @@ internal static class NodeInvitations
             async (parsed, session, cancel) =>
             {
                 session.Print(
-                    await session.Api.InviteNodeAsync(
+                    await session.Api.InviteNodesAsync(
                         parsed.GetValue(roles),
                         parsed.GetValue(validFor),
                         parsed.GetValue(uses),

@@ -647,7 +647,14 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
     public Task<Response<InvitationResponse>> InviteNodeAsync(
         string? roles,
         string? lifetime,
-        int? uses = null,
+        CancellationToken cancel = default
+    ) => InviteNodesAsync(roles, lifetime, uses: null, cancel);
+
+    /// <summary>As <see cref="InviteNodeAsync"/>, for up to <paramref name="uses"/> executors.</summary>
+    public Task<Response<InvitationResponse>> InviteNodesAsync(
+        string? roles,
+        string? lifetime,
+        int? uses,
         CancellationToken cancel = default
     )
     {

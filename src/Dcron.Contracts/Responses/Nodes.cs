@@ -142,10 +142,15 @@ public sealed record InvitationResponse(
     string Token,
     IReadOnlyList<string> Roles,
     DateTimeOffset ExpiresAt,
-    [Description("Human-readable notes.")] IReadOnlyList<string> Notes,
-    [Description("Identifies the invitation in lists and in the audit log. It is not secret.")] string Id,
-    [Description("How many nodes it admits.")] int Uses
-);
+    [Description("Human-readable notes.")] IReadOnlyList<string> Notes
+)
+{
+    [Description("Identifies the invitation in lists and in the audit log. It is not secret.")]
+    public string Id { get; init; } = "";
+
+    [Description("How many nodes it admits.")]
+    public int Uses { get; init; }
+}
 
 [Description("An invitation, without its token.")]
 public sealed record OpenInvitationResponse(

@@ -1,0 +1,14 @@
+using Dcron.Contracts.Client;
+
+namespace Dcron.Contracts.Tests;
+
+public sealed class PublicSurfaceSpec
+{
+    private readonly PublicSurface surface = new(typeof(DcronApiClient).Assembly);
+
+    [Fact]
+    public void No_listed_public_API_is_removed() => surface.AssertNothingIsRemoved();
+
+    [Fact]
+    public void All_public_API_is_listed() => surface.AssertAllIsListed();
+}
