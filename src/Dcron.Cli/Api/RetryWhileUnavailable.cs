@@ -6,11 +6,13 @@ namespace Dcron.Cli.Api;
 /// <summary>Lets polling survive a failover or restart. Use only after the server has responded once.</summary>
 internal static class RetryWhileUnavailable
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    /// <summary>The longest wait is short, because a person may be watching.</summary>
+    public static ResendBackoff CreateBackoff() => new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4), Random.Shared);
 
     /// <exception cref="Failure">The server rejected the request.</exception>
     public static async Task<T> RunAsync<T>(Terminal terminal, Func<Task<T>> request, CancellationToken cancel)
     {
+        var backoff = CreateBackoff();
         for (var warned = false; ; warned = true)
         {
             try
@@ -23,7 +25,7 @@ internal static class RetryWhileUnavailable
                     terminal.PrintNote(failure.Message + " Retrying until the server responds.");
             }
 
-            await Task.Delay(RetryDelay, terminal.Clock, cancel);
+            await backoff.WaitAsync(terminal.Clock, cancel);
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Dcron.Cli.Api;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 
@@ -13,25 +14,26 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> openStr
 {
     // The server sends a keep-alive line every 15 s.
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(45);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private string? lastEventId;
 
     /// <exception cref="Failure">The server rejected the request, or the first connection failed.</exception>
     public async IAsyncEnumerable<JsonElement> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
     {
+        var backoff = RetryWhileUnavailable.CreateBackoff();
         for (var first = true; ; first = false)
         {
             using var response = await OpenAsync(first);
             if (response is not null)
             {
+                backoff.Clear();
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
                 while (await ReadEventAsync(lines, cancel) is { } next)
                     yield return next;
                 terminal.PrintNote("Connection lost. Reconnecting.");
             }
 
-            await Task.Delay(RetryDelay, terminal.Clock, cancel);
+            await backoff.WaitAsync(terminal.Clock, cancel);
         }
     }
 

@@ -1,3 +1,4 @@
+using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Executions;
 using Dcron.Cli.Primitives;
@@ -10,7 +11,6 @@ internal static class JobRun
     private const string ArgumentsHint = "Arguments for the job go after '--'.";
 
     private static readonly TimeSpan FailoverTimeout = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     public static Verb Build(GlobalOptions options)
     {
@@ -182,6 +182,7 @@ internal static class JobRun
         run = run with { IdempotencyKey = run.IdempotencyKey ?? Guid.NewGuid().ToString() };
         var clock = session.Terminal.Clock;
         var began = clock.GetTimestamp();
+        var backoff = RetryWhileUnavailable.CreateBackoff();
         for (var first = true; ; first = false)
         {
             try
@@ -204,7 +205,7 @@ internal static class JobRun
                     );
             }
 
-            await Task.Delay(RetryDelay, clock, cancel);
+            await backoff.WaitAsync(clock, cancel);
         }
     }
 

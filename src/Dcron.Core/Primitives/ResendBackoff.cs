@@ -1,8 +1,8 @@
-namespace Dcron.Actors.Primitives;
+namespace Dcron.Core.Primitives;
 
 /// <summary>Exponential backoff for resending unacknowledged messages, so that a lagging receiver is not flooded.
 /// Jitter separates the senders that began to wait together. It resets when there is nothing to resend.</summary>
-internal sealed class ResendBackoff(TimeSpan initialBackoff, TimeSpan maxBackoff, Random random)
+public sealed class ResendBackoff(TimeSpan initialBackoff, TimeSpan maxBackoff, Random random)
 {
     public static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(2);
 
@@ -28,6 +28,14 @@ internal sealed class ResendBackoff(TimeSpan initialBackoff, TimeSpan maxBackoff
 
     /// <summary>Starts the wait after a message was sent. The first wait is the shortest.</summary>
     public void RecordSend(DateTimeOffset now) => ScheduleNext(any: NextResendAt != default, now);
+
+    /// <summary>Waits before the next try of a request that has failed.</summary>
+    public Task WaitAsync(TimeProvider clock, CancellationToken cancel)
+    {
+        var now = clock.GetUtcNow();
+        RecordSend(now);
+        return Task.Delay(NextResendAt - now, clock, cancel);
+    }
 
     /// <summary>Forgets all sends, so that the next one is due at once.</summary>
     public void Clear() => NextResendAt = default;

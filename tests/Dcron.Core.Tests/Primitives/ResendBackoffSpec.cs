@@ -1,6 +1,6 @@
-using Dcron.Actors.Primitives;
+using Dcron.Core.Primitives;
 
-namespace Dcron.Actors.Tests.Primitives;
+namespace Dcron.Core.Tests.Primitives;
 
 public sealed class ResendBackoffSpec
 {
