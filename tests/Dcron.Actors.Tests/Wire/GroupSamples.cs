@@ -33,6 +33,14 @@ internal static class GroupSamples
                 }
             ),
             (
+                "js.repaired",
+                NewJobState with
+                {
+                    NodesToRepair = new(["web1", "web2"], ["web3"]),
+                    RepairedNodeNames = ["web1"],
+                }
+            ),
+            (
                 "pe.node-killed",
                 new PartitionEvents([
                     new JobEvent.ExecutionKilled(ManualRun.Job, Noon, ManualRun, "replaced") { Node = "web1" },
