@@ -2,7 +2,7 @@ namespace Dcron.Actors.Protocol;
 
 /// <summary>
 /// Sent periodically by every node to the trust actor. Answered by the <see cref="ClusterTrust"/> as soon as a newer
-/// version exists.
+/// version exists. Of a long list, a member gets the <see cref="TrustChange"/> since its version, or the first page.
 /// </summary>
 /// <param name="Certificate">The certificate and its intermediates, as PEM.</param>
 /// <param name="Version">Version of the trust data in the node's file.</param>
@@ -14,7 +14,11 @@ public sealed record TrustReport(
     string Trusts,
     string Remoting,
     string Https
-);
+)
+{
+    /// <summary>If set, asks only for that page of the list. A member may lack the role for a command.</summary>
+    public string AfterKey { get; init; } = "";
+}
 
 /// <summary>The answer to every <see cref="TrustCommand"/>.</summary>
 /// <param name="Refusal">Why the command was rejected. Null on success.</param>

@@ -24,6 +24,7 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
     private readonly Dictionary<string, long> versionByNode = [];
     private readonly Dictionary<string, TrustReport> appliedReportByNode = [];
     private readonly Dictionary<string, IActorRef> waitingMembers = [];
+    private readonly RecentTrustChanges recentChanges = new();
     private TrustState state = new(trust.Current.Cluster, [], []);
     private bool isStateStored;
     private int eventsSinceSnapshot;
@@ -89,6 +90,9 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
                 return true;
             case TrustCommand m:
                 HandleTrustCommand(m, Sender);
+                return true;
+            case TrustReport { AfterKey.Length: > 0 } m when !LinkedExecutors.ContainsKey(m.Node):
+                Sender.Tell(CreateKeysPage(m.AfterKey));
                 return true;
             case TrustReport m:
                 HandleReport(m);
@@ -171,8 +175,8 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
                 IsExcerpt = true,
             },
             TrustCommand.Revoke when IsLarge => CreatePage(TrustPages.AfterAllKeys),
-            // The joining node stores this list, so it must be whole.
-            TrustCommand.Admit => new(state with { Certificates = [] }, refusal, []),
+            // A signing node of an earlier release would store the first page as the whole list.
+            TrustCommand.Admit { AcceptsExcerpt: false } => new(state with { Certificates = [] }, refusal, []),
             _ => CreatePage((command as TrustCommand.Show)?.AfterKey ?? ""),
         };
 
@@ -223,14 +227,16 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
         versionByNode[report.Node] = report.Version;
         // Linked executors get their updates from a gateway.
         var isMember = !LinkedExecutors.ContainsKey(report.Node);
-        if (isMember)
+        if (isMember && !IsBehind(report.Node))
             waitingMembers[report.Node] = Sender;
+        else
+            waitingMembers.Remove(report.Node);
         // Only a change to the CAs can change the verdict on a repeated report.
         var content = report with { Version = state.Cluster.ExcerptVersion };
         if (IsBehind(report.Node))
         {
             if (isMember)
-                Sender.Tell(state.Cluster);
+                Sender.Tell(CreateUpdate(report.Version));
         }
         else if (appliedReportByNode.GetValueOrDefault(report.Node) != content)
         {
@@ -286,6 +292,7 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
             var before = state.Cluster;
             var changedNodes = change?.Changed.Cluster.Nodes ?? [.. next.Cluster.Nodes.Except(before.Nodes)];
             TryApplyStoredEntry(entry);
+            recentChanges.Record(before.Version, change);
             LogChanges(before, changedNodes);
             // Members accept a new executor by its certificate, except during a rotation, so that news can wait.
             if (
@@ -315,9 +322,21 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
         if (publishedVersion == state.Cluster.Version)
             return;
         publishedVersion = state.Cluster.Version;
-        foreach (var waiting in waitingMembers.Values)
-            waiting.Tell(state.Cluster);
+        foreach (var (member, waiting) in waitingMembers)
+            if (versionByNode[member] < publishedVersion)
+                waiting.Tell(CreateUpdate(versionByNode[member]));
         waitingMembers.Clear();
+    }
+
+    private object CreateUpdate(long memberVersion) =>
+        IsLarge && term.StoreFormatGate?.AllMembersAccept(StoreFormat.V5) != false
+            ? recentChanges.GetChangeSince(memberVersion, state.Cluster) ?? (object)CreateKeysPage("")
+            : state.Cluster;
+
+    private TrustAnswer CreateKeysPage(string afterKey)
+    {
+        var (page, lastKey) = TrustPages.Read(new(state.Cluster, [], []), afterKey);
+        return new(page, null, []) { ContinuesAfterKey = lastKey };
     }
 
     private void LogChanges(ClusterTrust before, ImmutableArray<TrustedNode> changed)

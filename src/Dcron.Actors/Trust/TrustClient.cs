@@ -12,17 +12,8 @@ public interface ITrustClient
     Task<TrustAnswer> SendCommandAsync(TrustCommand command, CancellationToken cancel);
 
     /// <summary>Completes an answer with the nodes that did not fit into it.</summary>
-    async Task<TrustState> ReadRemainingPagesAsync(TrustAnswer answer, CancellationToken cancel)
-    {
-        var state = answer.Book;
-        while (answer.ContinuesAfterKey.Length > 0)
-        {
-            answer = await SendCommandAsync(new TrustCommand.Show(AfterKey: answer.ContinuesAfterKey), cancel);
-            state = TrustPages.Join(state, answer.Book);
-        }
-
-        return state;
-    }
+    Task<TrustState> ReadRemainingPagesAsync(TrustAnswer answer, CancellationToken cancel) =>
+        TrustClient.ReadPagesAsync(answer, key => SendCommandAsync(new TrustCommand.Show(AfterKey: key), cancel));
 }
 
 public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings settings) : ITrustClient
@@ -33,15 +24,48 @@ public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings s
 
     public string NodeName => settings.NodeName;
 
-    public async Task<TrustAnswer> SendCommandAsync(TrustCommand command, CancellationToken cancel) =>
-        await TryAskAsync<TrustAnswer>(command, settings.ClientTimeout, cancel)
+    public Task<TrustAnswer> SendCommandAsync(TrustCommand command, CancellationToken cancel) =>
+        AskAsync(command, cancel);
+
+    /// <param name="own">The list whose version is reported.</param>
+    /// <returns>Null if nothing changed within the report interval, or no scheduler answered.</returns>
+    public async Task<ClusterTrust?> SendReportAsync(TrustReport report, ClusterTrust own, CancellationToken cancel) =>
+        await TryAskAsync<object>(report, ReportInterval, cancel) is { } answer
+            ? await ResolveUpdateAsync(answer, own, key => AskAsync(report with { AfterKey = key }, cancel))
+            : null;
+
+    internal static async Task<ClusterTrust> ResolveUpdateAsync(
+        object answer,
+        ClusterTrust own,
+        Func<string, Task<TrustAnswer>> readAfterKey
+    ) =>
+        answer switch
+        {
+            TrustChange change => change.ApplyTo(new(own, [], [])).Cluster,
+            TrustAnswer firstPage => (await ReadPagesAsync(firstPage, readAfterKey)).Cluster,
+            _ => (ClusterTrust)answer,
+        };
+
+    internal static async Task<TrustState> ReadPagesAsync(
+        TrustAnswer answer,
+        Func<string, Task<TrustAnswer>> readAfterKey
+    )
+    {
+        var state = answer.Book;
+        while (answer.ContinuesAfterKey.Length > 0)
+        {
+            answer = await readAfterKey(answer.ContinuesAfterKey);
+            state = TrustPages.Join(state, answer.Book);
+        }
+
+        return state;
+    }
+
+    private async Task<TrustAnswer> AskAsync(object message, CancellationToken cancel) =>
+        await TryAskAsync<TrustAnswer>(message, settings.ClientTimeout, cancel)
         ?? throw new SchedulerUnavailableException(
             $"No scheduler responded within {settings.ClientTimeout.TotalSeconds:0} s. The request may or may not have been applied; it is safe to retry."
         );
-
-    /// <returns>Null if nothing changed within the report interval, or no scheduler answered.</returns>
-    public Task<ClusterTrust?> SendReportAsync(TrustReport report, CancellationToken cancel) =>
-        TryAskAsync<ClusterTrust>(report, ReportInterval, cancel);
 
     private async Task<T?> TryAskAsync<T>(object message, TimeSpan within, CancellationToken cancel)
         where T : class

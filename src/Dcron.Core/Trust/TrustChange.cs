@@ -1,7 +1,7 @@
 namespace Dcron.Core.Trust;
 
 /// <summary>
-/// A journal entry with only the changed parts of a <see cref="TrustState"/>. Needs storage format 5.
+/// The changed parts of a <see cref="TrustState"/>, for the journal or a member. Needs storage format 5.
 /// </summary>
 /// <param name="Changed">The new versions, and the added or changed items. The CAs are omitted.</param>
 public sealed record TrustChange(

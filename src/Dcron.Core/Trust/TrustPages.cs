@@ -44,10 +44,11 @@ public static class TrustPages
                 .Sum(seen => seen.Key.Length + seen.Serial.Length + seen.Issuer.Length + seen.Trusts.Length);
     }
 
+    /// <summary>Keeps the first page's version, because that page lacks the changes made since it was read.</summary>
     public static TrustState Join(TrustState first, TrustState next) =>
-        next with
+        first with
         {
-            Cluster = next.Cluster with { Nodes = first.Cluster.Nodes.AddRange(next.Cluster.Nodes) },
+            Cluster = first.Cluster with { Nodes = first.Cluster.Nodes.AddRange(next.Cluster.Nodes) },
             Certificates = first.Certificates.AddRange(next.Certificates),
         };
 }

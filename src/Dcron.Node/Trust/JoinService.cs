@@ -132,7 +132,7 @@ internal sealed class JoinService(
         if (answer.Refusal is { } refusal)
             throw new RefusalException(ProblemKind.ClusterRefused, refusal);
         if (!answer.IsExcerpt)
-            folder.ApplyUpdate(answer.Book.Cluster);
+            folder.ApplyUpdate((await trustClient.ReadRemainingPagesAsync(answer, cancel)).Cluster);
         var issued = folder.IssueCertificate(
             node.Key,
             request.Hosts,

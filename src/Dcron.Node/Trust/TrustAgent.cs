@@ -19,6 +19,11 @@ internal sealed class TrustAgent(
 {
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
+    private readonly ResendBackoff renewalBackoff = new(
+        TrustClient.ReportInterval,
+        TimeSpan.FromMinutes(1),
+        Random.Shared
+    );
     private long? lastWarningAt;
 
     // A linked executor has no Cluster extension, so its actor system is checked instead.
@@ -47,12 +52,13 @@ internal sealed class TrustAgent(
         // Nodes with a shared certificate accept no incoming connections, so their host is not checked.
         var isShared = trust.Identity.GetSharedNamePrefix() is not null;
         var host = isShared ? null : NodeAddress.GetAdvertisedHost(config.RawSettings);
+        var backoff = new ResendBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10), Random.Shared);
         for (var round = 0; WhyRejected() is { } unfit; round++)
         {
             try
             {
                 if (round > 0)
-                    await Task.Delay(TimeSpan.FromSeconds(Math.Min(round, 10)), TimeProvider.System, stop);
+                    await backoff.WaitAsync(TimeProvider.System, stop);
                 if (!await files.RefreshAsync(stop))
                     throw new TrustException($"Other nodes would reject this node: {unfit}");
                 log.Information("Renewed this node's certificate because {Reason:l}", unfit);
@@ -75,7 +81,7 @@ internal sealed class TrustAgent(
         var refreshing = Task.CompletedTask;
         while (GetRevocationMessage(config) is null)
         {
-            if (refreshing.IsCompleted)
+            if (refreshing.IsCompleted && renewalBackoff.IsDue(clock.GetUtcNow()))
             {
                 await refreshing;
                 refreshing = RunAndLogFailureAsync(RefreshCredentialsAsync, stoppingToken);
@@ -95,11 +101,15 @@ internal sealed class TrustAgent(
 
     private async Task RefreshCredentialsAsync(CancellationToken cancel)
     {
+        // Only a renewal by another node is a request. Files of this node are read again without a longer wait.
+        if (files is BuiltInCaTrustFiles { CanSign: false })
+            renewalBackoff.RecordSend(clock.GetUtcNow());
         if (await files.RefreshAsync(cancel))
             log.LogInformation(
                 "This node has a new certificate, valid until {End:u}",
                 CertificateChains.ValidUntil(files.Trust.Certificate)
             );
+        renewalBackoff.Clear();
         if ((files as BuiltInCaTrustFiles)?.CreateNextAuthorityProposal() is { } proposal)
             await trustClient.SendCommandAsync(proposal, cancel);
     }
@@ -115,7 +125,7 @@ internal sealed class TrustAgent(
             config.RemotingAddress,
             config.HttpsAddress
         );
-        if (await trustClient.SendReportAsync(report, cancel) is { } update)
+        if (await trustClient.SendReportAsync(report, own.Cluster, cancel) is { } update)
             files.ApplyUpdate(update);
     }
 

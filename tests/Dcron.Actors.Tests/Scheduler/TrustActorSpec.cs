@@ -76,6 +76,27 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
         Assert.InRange(MessageSize.MaxBytes, SizeOf(answer), SizeOf(all));
         Assert.Equal(nodes.Select(node => node.Name).Order(), all.Cluster.Nodes.Select(node => node.Name).Order());
         Assert.Null(all.Cluster.FindByName("web9999"));
+
+        var member = await UpdateMemberAsync(all.Cluster with { Version = 0, Nodes = [] }, MessageSize.MaxBytes);
+        Assert.Equal(all.Cluster.ToProto(), member.ToProto());
+        await InviteAndAdmitAsync(30_000);
+        await SendAsync(new TrustCommand.Revoke("web1"));
+        await SendAsync(new TrustCommand.Revoke("web2"));
+        member = await UpdateMemberAsync(member, maxBytes: 1000);
+        Assert.Equal(
+            ["web1", "web2", "web9999"],
+            member.Nodes.Except(member.GetUnrevokedNodes()).Select(node => node.Name).Order()
+        );
+        Assert.Equal(("key30000", all.Cluster.Authority), (member.FindByName("web30000")?.Key, member.Authority));
+
+        await SendAsync(Invite("api") with { Roles = ["api"] });
+        var joining = CreateExecutor("api1", "api-key") with { Roles = ["api"] };
+        var admitted = await SendAsync(
+            new TrustCommand.Admit("api", "hash", joining, Replace: false) { AcceptsExcerpt = true }
+        );
+        Assert.InRange(SizeOf(admitted), 1, MessageSize.MaxBytes);
+        all = await ((ITrustClient)this).ReadRemainingPagesAsync(admitted, CancellationToken.None);
+        Assert.Equal(nodes.Length + 2, all.Cluster.Nodes.Length);
     }
 
     [Fact]
@@ -109,6 +130,16 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
     private static TrustCommand.Invite Invite(string id) => new(id, "hash", ["executor"], TimeSpan.FromHours(1));
 
     private Task<TrustAnswer> SendAsync(TrustCommand command) => scheduler.Ask<TrustAnswer>(command, Patience);
+
+    private async Task<ClusterTrust> UpdateMemberAsync(ClusterTrust own, int maxBytes)
+    {
+        var report = new TrustReport("n2", "", own.Version, "", "", "");
+        var answer = await scheduler.Ask<object>(report, Patience);
+        Assert.InRange(SizeOf(answer), 1, maxBytes);
+        return await TrustClient.ResolveUpdateAsync(answer, own, key =>
+            scheduler.Ask<TrustAnswer>(report with { AfterKey = key }, Patience)
+        );
+    }
 
     private async Task<TrustAnswer> InviteAndAdmitAsync(int number)
     {
