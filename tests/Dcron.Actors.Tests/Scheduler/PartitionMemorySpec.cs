@@ -166,4 +166,18 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         Assert.Single(closed.GetForJob(id.Job, Due.AddSeconds(9)));
         Assert.Equal(retained, closed.GetForJob(id.Job, Due.AddSeconds(10)).Count());
     }
+
+    [Fact]
+    public void An_expired_execution_is_dropped_before_the_cache_is_full()
+    {
+        var closed = new ClosedExecutions();
+        var job = JobId.Parse("backup");
+        DateTimeOffset[] ends = [Due, Due.AddMinutes(5), Due.AddMinutes(5).AddSeconds(1)];
+
+        foreach (var end in ends)
+            closed.Add(new OpenExecution(new(job, end, ""), Trigger.Schedule, 1, []), end);
+
+        // At the earlier time, none of the stored executions would be hidden as expired.
+        Assert.Equal(ends[1..], closed.GetForJob(job, Due).Select(run => run.Due).Order());
+    }
 }

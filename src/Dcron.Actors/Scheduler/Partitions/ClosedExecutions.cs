@@ -68,6 +68,7 @@ internal sealed class ClosedExecutions
 
     public void Add(OpenExecution ended, DateTimeOffset at)
     {
+        RemoveExpired(at);
         if (executions.TryAdd(ended.Id, new EndedExecution(ended, at)))
             evictionQueue.Enqueue(ended.Id);
         else
@@ -160,6 +161,15 @@ internal sealed class ClosedExecutions
         foreach (var id in executions.Keys.Where(id => id.Job == job).ToList())
             Remove(id);
         fastPathResults = new Queue<SteadyEnd>(fastPathResults.Where(end => end.Job != job));
+    }
+
+    private void RemoveExpired(DateTimeOffset now)
+    {
+        while (
+            evictionQueue.TryPeek(out var oldest)
+            && !(executions.TryGetValue(oldest, out var closed) && IsRetained(closed, now))
+        )
+            Remove(evictionQueue.Dequeue());
     }
 
     private void Remove(ExecutionId id)
