@@ -106,13 +106,14 @@ internal sealed class Fleet(int nodeCount, Timing timing) : Scenario
     {
         var wanted = Minutes * ReplacementsPerMinute;
         var replaced = 0;
-        for (; replaced < wanted && GetElapsedSeconds() < window.DurationSeconds; replaced++)
+        while (replaced < wanted && GetElapsedSeconds() < window.DurationSeconds)
         {
             await (window with { DurationSeconds = 2 + (replaced * 60 / ReplacementsPerMinute) }).WaitForEndAsync();
             if (GetElapsedSeconds() > MinutesBeforeFailover * 60 && schedulers.FirstNode.ProcessId is not null)
             {
                 var since = Stopwatch.StartNew();
                 await fleet.FailOverAsync(schedulers.FirstNode);
+                report.AddFigure("nodes replaced before the failover", replaced);
                 report.AddFigure(
                     "from kill -9 until the next scheduler has reached all",
                     since.Elapsed.TotalSeconds,
@@ -120,7 +121,10 @@ internal sealed class Fleet(int nodeCount, Timing timing) : Scenario
                 );
             }
 
-            await fleet.ReplaceOldestAsync();
+            var due = (int)((GetElapsedSeconds() - 2) * ReplacementsPerMinute / 60) + 1;
+            var count = Math.Clamp(due - replaced, 1, wanted - replaced);
+            await fleet.ReplaceOldestAsync(count);
+            replaced += count;
         }
 
         report.AddFigure("nodes replaced", replaced, atLeast: Math.Floor(0.95 * wanted));

@@ -53,19 +53,23 @@ internal sealed class SimulatedFleet(NodeUnderTest apiNode, bool watchesCrontab)
             await process.ScanCrontabsAsync();
     }
 
-    /// <summary>Stops and revokes the oldest node, and enrols a new one.</summary>
-    public async Task ReplaceOldestAsync()
+    /// <summary>Stops and revokes the oldest nodes, and enrols new ones.</summary>
+    public async Task ReplaceOldestAsync(int count)
     {
-        var (number, process) = running.Dequeue();
-        var name = SimulatedNode.GetName(number);
-        Lifetimes[name] = (Lifetimes[name].From, Now);
-        await process.StopAsync(number);
-        await Task.WhenAll(
-            AddAsync(process, 1),
-            apiNode.UntilAsync($"{name} is revoked", Schedulers.WaitTimeout, RevokeAsync)
-        );
+        var host = running.Peek().Process;
+        List<Task> revocations = [];
+        while (revocations.Count < count)
+        {
+            var (number, process) = running.Dequeue();
+            var name = SimulatedNode.GetName(number);
+            Lifetimes[name] = (Lifetimes[name].From, Now);
+            await process.StopAsync(number);
+            revocations.Add(apiNode.UntilAsync($"{name} is revoked", Schedulers.WaitTimeout, () => RevokeAsync(name)));
+        }
 
-        async Task<bool> RevokeAsync()
+        await Task.WhenAll([AddAsync(host, count), .. revocations]);
+
+        async Task<bool> RevokeAsync(string name)
         {
             using var answer = await apiNode.Http.PostAsync($"api/nodes/{name}/revoke", null);
             return answer.IsSuccessStatusCode;
