@@ -113,7 +113,7 @@ public sealed class FormatGate(
     private static string DescribeRemedy(string action, StoreFormat format, IReadOnlyList<string> holders) =>
         holders.Count > 0
             ? $"That format is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}. "
-                + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. {action} then rules out a rollback to 0.{(int)format - 1}.0"
+                + $"Upgrade all nodes and turn dcron.cluster.allow-rollback off. {action} then rules out a rollback to 0.{(int)format - 1}.0"
             : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
 
     /// <summary>Describes the store's format, the possible rollbacks, and the nodes blocking newer formats.</summary>
@@ -133,7 +133,7 @@ public sealed class FormatGate(
             .Select(format =>
                 GetBlockingNodes(format) is { Count: > 0 } holders
                     ? $"; format {format:D} is held back by {NameList.Summarize([.. holders.Order(StringComparer.Ordinal)])}"
-                    : $"; format {format:D} begins when it is needed, unless dcron.cluster.keep-way-back prevents it"
+                    : $"; format {format:D} begins when it is needed, unless dcron.cluster.allow-rollback prevents it"
             );
         return $"Storage format {stored:D}: {rollback}{string.Concat(newer)}";
     }

@@ -82,7 +82,7 @@ internal static class Format4Migration
         if (freeBytes < needed)
             throw new StoreUnavailableException(
                 $"Upgrading {database.Location} to storage format 4 needs {needed >> 20} MiB of free space, but its disk has {freeBytes >> 20} MiB. "
-                    + "Free up space, or set dcron.cluster.keep-way-back = 0.3.0 to keep the current format."
+                    + "Free up space, or set dcron.cluster.allow-rollback = 0.3.0 to keep the current format."
             );
     }
 

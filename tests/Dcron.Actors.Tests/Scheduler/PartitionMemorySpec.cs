@@ -175,7 +175,7 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         DateTimeOffset[] ends = [Due, Due.AddMinutes(5), Due.AddMinutes(5).AddSeconds(1)];
 
         foreach (var end in ends)
-            closed.Add(new OpenExecution(new(job, end, ""), Trigger.Schedule, 1, []), end);
+            closed.Add(new OpenExecution(ExecutionId.Scheduled(job, end), Trigger.Schedule, 1, []), end);
 
         // At the earlier time, none of the stored executions would be hidden as expired.
         Assert.Equal(ends[1..], closed.GetForJob(job, Due).Select(run => run.Due).Order());

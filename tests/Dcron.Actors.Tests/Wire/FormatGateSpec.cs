@@ -53,7 +53,7 @@ public sealed class FormatGateSpec
         await WaitForUpgradeAsync(gate, StoreFormat.V3);
 
         Assert.Equal(
-            "Storage format 3: rollback to 0.3.0 or later is possible; format 5 begins when it is needed, unless dcron.cluster.keep-way-back prevents it",
+            "Storage format 3: rollback to 0.3.0 or later is possible; format 5 begins when it is needed, unless dcron.cluster.allow-rollback prevents it",
             await gate.DescribeStoreFormatAsync(TestContext.Current.CancellationToken)
         );
     }

@@ -127,7 +127,7 @@ public sealed class Format4Spec : ExecutionStoreSpec
             (expected, accepts) switch
             {
                 (StoreFormat.V4, _) => "Storage format 4: rollback to 0.4.0 is possible",
-                (_, true) => "format 4 begins when it is needed, unless dcron.cluster.keep-way-back prevents it",
+                (_, true) => "format 4 begins when it is needed, unless dcron.cluster.allow-rollback prevents it",
                 _ => "format 4 is held back by a",
             } + "; format 5 is held back by a",
             await CreateGate(store, accepts).DescribeStoreFormatAsync(Cancel),

@@ -16,7 +16,7 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
         var problem =
             "Per-node lines run without history, and once lines do not run, "
             + $"because storage format 3 is held back by {NameList.Summarize(holders)}. "
-            + "Upgrade all nodes and turn dcron.cluster.keep-way-back off";
+            + "Upgrade all nodes and turn dcron.cluster.allow-rollback off";
         return new(orders with { Problems = [problem] });
     }
 
