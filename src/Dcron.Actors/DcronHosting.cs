@@ -284,7 +284,13 @@ public static class DcronHosting
             new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)
         );
         var executor = system.ActorOf(props, ClusterPeers.ExecutorName);
-        ShutdownDrain.RegisterShutdownTask(system, executor, settings, clock);
+        ShutdownDrain.RegisterShutdownTask(
+            system,
+            executor,
+            settings,
+            clock,
+            peers.IsLocalPlannerOnly ? null : crontabs
+        );
         return executor;
 
         void WarmUp() =>

@@ -127,8 +127,14 @@ internal sealed class NodeLifecycle(
 
     // A container is killed soon after SIGTERM, and its replacement may already run the same lines. A machine's service
     // keeps starting its lines instead: nothing else runs them, and a long drain would turn them into misfires.
+    // A disposable machine could not report a line that it starts now.
     private bool BlocksStartsAtSignal(NodeConfig config) =>
-        !isRestartRequested() && (config.Crontabs.StandaloneCrontabPath is not null || ApplicationContainer.IsDetected);
+        !isRestartRequested()
+        && (
+            config.Crontabs.StandaloneCrontabPath is not null
+            || ApplicationContainer.IsDetected
+            || config.ActorSettings.ForgetAfter > TimeSpan.Zero
+        );
 
     // Per-node lines must survive any cluster failure, so a node with crontabs retries instead of exiting. Any
     // other node retries only until it has reported that its store is down.

@@ -26,7 +26,7 @@ internal sealed class SimulatedNode
     private static readonly TimeProvider LocalClock = new SimulatorClock(TimeSpan.FromSeconds(10));
 
     private readonly ActorSystem system;
-    private readonly string name;
+    private readonly DcronSettings settings;
     private readonly IActorRef executor;
     private readonly IActorRef uplink;
     private readonly TaskCompletionSource downed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -44,7 +44,7 @@ internal sealed class SimulatedNode
     )
     {
         this.system = system;
-        name = settings.NodeName;
+        this.settings = settings;
         Crontab = crontab;
         trustVersion = contact.Trust?.Current.Cluster.Version ?? 0;
         var self = LinkHosting.CreateLinkedNodeIdentity(settings, tags);
@@ -97,7 +97,14 @@ internal sealed class SimulatedNode
     public void StartTrustReports(NodeTrust trust, string address)
     {
         var authority = CertificateChains.GetSubjectName(trust.Current.Roots[^1]);
-        var report = new TrustReport(name, Pem.Export([trust.Certificate]), trustVersion, authority, address, "");
+        var report = new TrustReport(
+            settings.NodeName,
+            Pem.Export([trust.Certificate]),
+            trustVersion,
+            authority,
+            address,
+            ""
+        );
         trustReports = Clock.CreateTimer(
             _ => uplink.Tell(report with { Version = trustVersion }, ActorRefs.Nobody),
             null,
@@ -112,13 +119,15 @@ internal sealed class SimulatedNode
     {
         await Task.WhenAny(downed.Task, hello.Task);
         if (downed.Task.IsCompleted)
-            throw new BenchException($"{name} was downed");
+            throw new BenchException($"{settings.NodeName} was downed");
     }
 
     /// <summary>Shuts down gracefully.</summary>
     public async Task StopAsync()
     {
         await executor.Ask<WorkStopped>(StopWork.Instance);
+        if (Crontab is not null)
+            await CrontabDrain.WaitAsync(Crontab.Shared, settings, Clock);
         await uplink.Ask<Done>(new LinkShutdown(await executor.Ask<DateTimeOffset>(AskStopTime.Instance)));
         if (trustReports is not null)
             await trustReports.DisposeAsync();

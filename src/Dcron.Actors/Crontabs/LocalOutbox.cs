@@ -32,6 +32,8 @@ internal sealed class LocalOutbox
                 Enqueue(new Entry(lastEntryNumber = number) { Bytes = (int)file.Length });
     }
 
+    public bool IsEmpty => entries.Count == 0;
+
     public bool HasUnwrittenEntries => entries.Any(entry => entry.UnwrittenContent is not null);
 
     public void MoveTo(LocalOutbox other, bool onlyUnwritten = false)

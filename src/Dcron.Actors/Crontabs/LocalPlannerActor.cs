@@ -137,6 +137,7 @@ internal sealed class LocalPlannerActor : UntypedActor
         var now = clock.Now();
         isSaving = false;
         diskProblem = saved.CommitResult.SaveError;
+        crontabs.HasUnreportedResults = store.HasResults || pendingRecordBatches.Count > 0;
         crontabs.DuplicateLines = planner.DuplicateLines;
         crontabs.UnfinishedLocalAttempts = planner.UnfinishedAttempts;
         saved.Round.Round.SendOrdersAndReplies(Self);

@@ -60,6 +60,15 @@ internal sealed class LocalStore : IDisposable
         }
     }
 
+    public bool HasResults
+    {
+        get
+        {
+            lock (gate)
+                return !outbox.IsEmpty;
+        }
+    }
+
     private string OutdatedStateFile => StateFile + ".outdated";
 
     /// <exception cref="IOException">Another process of this node is running.</exception>

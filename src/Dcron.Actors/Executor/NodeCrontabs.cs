@@ -37,6 +37,8 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
     /// <summary>The local executor's latest report of its load and its shim.</summary>
     internal PulseRequest? LocalExecutorHeartbeat { get; set; }
 
+    internal bool HasUnreportedResults { get; set; }
+
     internal string? PlannerProblem { get; set; }
 
     internal string? ScanProblem { get; set; }
@@ -65,13 +67,15 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
         Planner.Tell(scan, ActorRefs.NoSender);
     }
 
+    internal WatchedLine? FindLine(JobId job) => linesByJob.GetValueOrDefault(job);
+
     /// <summary>Finds the line that an order refers to in this node's own files. Returns null if the attempt must be
     /// skipped.</summary>
     internal WatchedLine? ResolveLine(ArmedAttempt attempt, out string whySkipped)
     {
         var job = attempt.Id.Execution.Job;
         var node = attempt.Id.Node;
-        var line = linesByJob.GetValueOrDefault(job);
+        var line = FindLine(job);
         var duplicate = attempt.Trigger == Trigger.Manual ? null : DuplicateLines.FirstOrDefault(one => one.Job == job);
         if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest)
             whySkipped = StoredReason.FormatDeclined(node);

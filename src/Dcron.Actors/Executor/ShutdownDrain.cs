@@ -13,7 +13,7 @@ internal static class ShutdownDrain
 {
     private static readonly TimeSpan KillGracePeriod = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan FinalReportTimeout = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan FinalReportTimeout = TimeSpan.FromSeconds(5);
 
     public static TimeSpan GetMaxDuration(DcronSettings settings) =>
         settings.DrainTimeout + KillGracePeriod + FinalReportTimeout + TimeSpan.FromSeconds(5);
@@ -28,16 +28,21 @@ internal static class ShutdownDrain
         ActorSystem system,
         IActorRef executor,
         DcronSettings settings,
-        TimeProvider clock
+        TimeProvider clock,
+        NodeCrontabs? relayedCrontabs = null
     ) =>
         CoordinatedShutdown
             .Get(system)
-            .AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () =>
+            .AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", async () =>
             {
                 if (NodeRemoval.IsSelfDowned(system))
-                    return DrainAsync(executor, StopWork.AfterDowning, TimeSpan.Zero, clock);
-                var stop = WillRestart(system) ? StopWork.ForRestart : StopWork.Instance;
-                return DrainAsync(executor, stop, settings.DrainTimeout, clock);
+                    return await DrainAsync(executor, StopWork.AfterDowning, TimeSpan.Zero, clock);
+                if (WillRestart(system))
+                    return await DrainAsync(executor, StopWork.ForRestart, settings.DrainTimeout, clock);
+                var draining = DrainAsync(executor, StopWork.Instance, settings.DrainTimeout, clock);
+                if (relayedCrontabs is not null)
+                    await CrontabDrain.WaitAsync(relayedCrontabs, settings, clock);
+                return await draining;
             });
 
     /// <summary>Reports the executor's stop time as the node leaves. A slow scheduler may not have revoked the armed

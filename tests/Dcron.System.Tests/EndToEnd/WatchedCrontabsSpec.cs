@@ -31,6 +31,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
             ports[2],
             ports[3],
             "executor.conf",
+            "dcron.node.forget-after=1h",
             $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{ports[0]}"
         );
         await UntilAsync("plain lines run offline", () =>
@@ -89,8 +90,8 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
             TestMachine.AssertSucceeded(await RunCliAsync(command));
         Assert.NotNull(JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/jobs/{plain}"))!["paused"]);
 
-        foreach (var node in new[] { x, Scheduler })
-            Assert.Equal(0, await node.TerminateAsync());
+        await StopDisposableNodeDuringRunAsync(x);
+        Assert.Equal(0, await Scheduler.TerminateAsync());
         // A startup retry also stops the cluster's .NET host. The node must not report that as STOPPING=1, or systemd
         // would stop the service.
         Assert.Equal(["READY=1"], ReadSystemdNotifications().Distinct());
@@ -104,6 +105,25 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
             await node.DisposeAsync();
         systemd.Dispose();
         await Folders.DeleteAsync(folder);
+    }
+
+    private async Task StopDisposableNodeDuringRunAsync(TestNode node)
+    {
+        var command =
+            $"echo $DCRON_EXECUTION_ID x >>{folder}/runs; echo begun; until [ -e {folder}/end ]; do sleep 1; done; sleep 2; echo ended";
+        DeployCrontab(
+            node.Name,
+            "v2",
+            $"# dcron: name=last overlap=skip\n@every 2s {Environment.UserName} {command}\n"
+        );
+        await UntilAsync("the last line runs", () => ReadRuns("last").Count > 0);
+        await UntilOutputAsync(ReadRuns("last")[0], "begun\n");
+
+        await node.SignalAsync("TERM");
+        await File.WriteAllTextAsync(Path.Combine(folder, "end"), "");
+
+        Assert.Equal(0, await node.ExitCodeAsync());
+        await UntilOutputAsync(ReadRuns("last")[0], "begun\nended\n");
     }
 
     private async Task AssertDataIsPrivateAsync()
