@@ -49,6 +49,10 @@ internal static class CommandLine
                 return 0;
             }
 
+            // A script without a command still gets the usage error.
+            if (args is [] && terminal.OutIsTerminal)
+                args = ["--help"];
+
             // 'dcron help job' means 'dcron job --help'.
             if (args is ["help", ..])
                 args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-')), "--help"];
