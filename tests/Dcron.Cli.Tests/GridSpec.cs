@@ -62,6 +62,30 @@ public sealed class GridSpec
         Assert.Equal(expected, output.ToString());
     }
 
+    [Theory]
+    [InlineData(0, "backup  after 夜間, extract, transform  UTC            active")]
+    [InlineData(61, "backup  after 夜間, extract, transform  UTC            active")]
+    [InlineData(60, "backup  after 夜間, extract, transform  UTC   active")]
+    [InlineData(36, "backup  after 夜間, e…  UTC   active")]
+    [InlineData(35, "backup  after 夜間, extrac…  active")]
+    [InlineData(10, "backup  after 夜間, e…  active")]
+    public void Drops_empty_columns_then_shortens_and_then_drops_minor_ones(int width, string expected)
+    {
+        var output = CliRun.CreateWriter();
+        var grid = new Grid("Name", "Schedule", "Zone", "Warning", "State")
+        {
+            Fit = new("Zone") { Shortened = ["Schedule"] },
+        };
+        grid.AddRow("backup", "after 夜間, extract, transform", "UTC", "", "active");
+
+        grid.Print(Terminal(output, width));
+        grid.Print(Terminal(output, width) with { OutIsTerminal = false });
+
+        var lines = output.ToString().Split('\n');
+        Assert.Equal(expected, lines[1]);
+        Assert.Equal("backup  after 夜間, extract, transform  UTC   -        active", lines[3]);
+    }
+
     [Fact]
     public void Colours_status_words()
     {

@@ -60,7 +60,11 @@ internal static class AlertCommands
                     throw Failure.CreateUsageError($"--limit must be from 1 to 100, not {wanted}.");
                 var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
                 var answer = await session.Api.ListAlertsAsync(name, wanted, cancel);
-                var grid = new Grid("At", "Alert", "Told", "Cause") { HasReasonColumn = true };
+                var grid = new Grid("At", "Alert", "Told", "Cause")
+                {
+                    Fit = new("Told") { Shortened = ["Alert"] },
+                    HasReasonColumn = true,
+                };
                 foreach (var alert in answer.Select(item => item.Value))
                 {
                     var notified = (alert.Deliveries ?? [])
@@ -147,7 +151,10 @@ internal static class AlertCommands
 
     private static void PrintDeliveries(Session session, IReadOnlyList<Response<DeliveryResponse>> answer)
     {
-        var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail");
+        var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail")
+        {
+            Fit = new("Tries") { Shortened = ["Message"] },
+        };
         foreach (var one in answer.Select(item => item.Value))
             grid.AddRow(
                 Instants.Format(one.ChangedAt),
@@ -189,7 +196,7 @@ internal static class AlertCommands
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
         var channels = new Grid("Channel", "Type", "Gets");
-        var open = new Grid("Since", "Not over", "Cause") { HasReasonColumn = true };
+        var open = new Grid("Since", "Not over", "Cause") { Fit = new("Since"), HasReasonColumn = true };
         foreach (var one in status.Channels)
             channels.AddRow(one.Name, one.Type, one.Gets);
         foreach (var one in status.Open)

@@ -181,7 +181,10 @@ internal static class SilenceCommands
         new("list", "Lists the active silences.", "dcron alert silence list", options, async (_, session, cancel) =>
         {
             var answer = await session.Api.ListSilencesAsync(cancel);
-            var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
+            var grid = new Grid("Id", "Until", "Matches", "By", "Reason")
+            {
+                Fit = new("By") { Shortened = ["Matches"] },
+            };
             foreach (var one in answer.Select(item => item.Value))
                 grid.AddRow(one.Id, Instants.Format(one.Until), one.Description, one.By, one.Reason);
             AlertCommands.PrintGridOrEmptyMessage(session, answer, one => one.Id, grid, "No silences are active.");

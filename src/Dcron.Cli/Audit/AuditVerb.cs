@@ -89,7 +89,10 @@ internal static class AuditVerb
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<AuditEntryResponse>> entries)
     {
-        var grid = new Grid("At", "Who", "From", "Door", "Action", "Thing", "Outcome", "Detail");
+        var grid = new Grid("At", "Who", "From", "Door", "Action", "Thing", "Outcome", "Detail")
+        {
+            Fit = new("Door", "From", "Detail"),
+        };
         await foreach (var entry in entries.Select(item => item.Value))
         {
             var outcome = entry.Outcome + (entry.Count == 1 ? "" : $" ({entry.Count} times)");

@@ -14,7 +14,10 @@ internal static class CalendarReadVerbs
                 calendar => calendar.Name,
                 () =>
                 {
-                    var grid = new Grid("Name", "Kind", "Zone", "Weekly", "Dates", "Yearly", "Windows", "Description");
+                    var grid = new Grid("Name", "Kind", "Zone", "Weekly", "Dates", "Yearly", "Windows", "Description")
+                    {
+                        Fit = new("Description", "Zone") { Shortened = ["Weekly"] },
+                    };
                     foreach (var c in calendars.Select(calendar => calendar.Value))
                     {
                         var kind = c.Blackout ? "blackout" : "named";

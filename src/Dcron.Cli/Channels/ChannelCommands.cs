@@ -40,7 +40,10 @@ internal static class ChannelCommands
                 var answer = await session.Api.ListChannelsAsync(cancel);
                 session.PrintArray(answer, answer.Select(item => item.Value.Name).Distinct(), channels =>
                 {
-                    var grid = new Grid("Channel", "Type", "Source", "Status", "Receives");
+                    var grid = new Grid("Channel", "Type", "Source", "Status", "Receives")
+                    {
+                        Fit = new("Source") { Shortened = ["Status"] },
+                    };
                     foreach (var one in channels)
                         grid.AddRow(one.Name, one.Type, one.Source, one.Status, one.Receives);
                     if (grid.RowCount == 0)

@@ -116,6 +116,7 @@ internal static class ExecutionCommands
 
         var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason")
         {
+            Fit = new("Memory", "CPU", "Exit", "Started"),
             HasReasonColumn = true,
         };
         if (terminal.OutIsTerminal && execution.Summary is { NodeCount: > MaxNodesInTable } summary)

@@ -62,6 +62,7 @@ internal static class JobHistory
     {
         var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason")
         {
+            Fit = new("Exit", "Started", "Took", "Attempt", "Node"),
             HasReasonColumn = true,
         };
         await foreach (var item in executions)

@@ -162,7 +162,10 @@ internal static class JobList
         var columns = headings.Length;
         if (!rows.Exists(row => row[^1].Length > 0))
             columns -= rows.Exists(row => row[^2].Length > 0) ? 1 : 2;
-        var grid = new Grid(headings[..columns]);
+        var grid = new Grid(headings[..columns])
+        {
+            Fit = new("Source", "Zone", "Schedule", "Next due") { Shortened = ["Schedule", "Warning"] },
+        };
         foreach (var row in rows)
             grid.AddRow(row[..columns]);
         grid.Print(terminal);

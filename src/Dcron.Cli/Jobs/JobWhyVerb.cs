@@ -59,7 +59,11 @@ internal static class JobWhyVerb
     private static void PrintDueTimeTable(Terminal terminal, WhyResponse answer, bool hasRange)
     {
         PrintCurrentState(terminal, answer);
-        var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why") { HasReasonColumn = true };
+        var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why")
+        {
+            Fit = new("Candidates", "Late") { Shortened = ["Node"] },
+            HasReasonColumn = true,
+        };
         foreach (var due in answer.Items)
         {
             var candidates = FormatCandidateNodes(due, maxNames: 3);

@@ -79,7 +79,10 @@ internal static class NodeCertificates
 
     private static void PrintCertificates(Terminal terminal, CertificatesResponse list)
     {
-        var grid = new Grid("Name", "Address", "Roles", "State", "Expires", "Issuer");
+        var grid = new Grid("Name", "Address", "Roles", "State", "Expires", "Issuer")
+        {
+            Fit = new("Issuer", "Address", "Roles"),
+        };
         foreach (var node in list.Items)
             grid.AddRow(node.Name, node.Address, string.Join(',', node.Roles), node.State, node.ExpiresAt, node.Issuer);
         if (grid.RowCount > 0)

@@ -24,7 +24,10 @@ internal static class NodeCommands
 
     public static Grid CreateGrid(IEnumerable<NodeResponse> nodes)
     {
-        var grid = new Grid("Name", "Address", "Status", "Roles", "Tags", "Armed", "Running", "Queued", "Clock");
+        var grid = new Grid("Name", "Address", "Status", "Roles", "Tags", "Armed", "Running", "Queued", "Clock")
+        {
+            Fit = new("Armed", "Address", "Clock", "Queued", "Tags") { Shortened = ["Tags"] },
+        };
         foreach (var node in nodes)
         {
             grid.AddRow(

@@ -55,7 +55,7 @@ internal static class NodeShow
         facts.Add("crontabs", string.Join('\n', NodeProblems.Split(node.Problems?.GetValueOrDefault("crontabs"))));
         facts.Print(terminal);
 
-        var grid = new Grid("Execution", "Attempt", "State", "Starts", "Started");
+        var grid = new Grid("Execution", "Attempt", "State", "Starts", "Started") { Fit = new("Attempt", "Starts") };
         foreach (var attempt in node.Attempts ?? [])
             grid.AddRow(attempt.ExecutionId, attempt.Attempt, attempt.State, attempt.StartAt, attempt.StartedAt);
         if (grid.RowCount == 0)

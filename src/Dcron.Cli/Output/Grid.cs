@@ -1,14 +1,9 @@
 namespace Dcron.Cli.Output;
 
-/// <summary>A text table. On a terminal it has colours and wraps the last column. When redirected, each row is one line
+/// <summary>A text table. On a terminal it has colours and fits the window. When redirected, each row is one line
 /// for grep, awk and cut, with a dash for an empty cell.</summary>
 internal sealed class Grid(params string[] headings)
 {
-    private const string ColumnSeparator = "  ";
-
-    // A narrower column would be harder to read than the terminal's own line wrapping.
-    private const int MinWrapWidth = 20;
-
     // Clearer column headings for terminals. Redirected output keeps the headings of earlier releases, because scripts
     // read them.
     private static readonly Dictionary<string, string> TerminalHeadingOverrides = new()
@@ -33,6 +28,8 @@ internal sealed class Grid(params string[] headings)
     /// stored when the output is redirected.</summary>
     public bool HasReasonColumn { get; init; }
 
+    public ColumnFit Fit { get; init; } = new();
+
     public void AddRow(params object?[] cells) =>
         rows.Add([.. cells.Select(cell => ValueText.Format(cell).ReplaceControlCharacters())]);
 
@@ -50,16 +47,34 @@ internal sealed class Grid(params string[] headings)
             for (var column = 0; column < widths.Length; column++)
                 widths[column] = Math.Max(widths[column], TextWidth.Measure(row[column]));
         if (terminal.OutIsTerminal)
-            PrintForTerminal(terminal, shown, cells, widths);
+            PrintFitted(terminal, shown, cells, widths);
         else
             PrintForRedirectedOutput(terminal.Out, widths);
     }
 
+    private void PrintFitted(Terminal terminal, string[] shown, List<string[]> body, int[] widths)
+    {
+        var all = headings.Select(
+            (heading, i) =>
+                new TableColumn(i, heading, widths[i], body.Count > 0 && body.TrueForAll(row => row[i].Length == 0))
+        );
+        var columns = Fit.Apply(all, terminal.GetWindowSize().Width);
+        PrintForTerminal(
+            terminal,
+            SelectCells(shown),
+            body.ConvertAll(SelectCells),
+            [.. columns.Select(column => column.Width)]
+        );
+
+        string[] SelectCells(string[] row) =>
+            [.. columns.Select(column => TextWidth.Shorten(row[column.Index], column.Width))];
+    }
+
     private static void PrintForTerminal(Terminal terminal, string[] shown, List<string[]> body, int[] widths)
     {
-        var before = widths[..^1].Sum(width => width + ColumnSeparator.Length);
+        var before = widths[..^1].Sum(width => width + ColumnFit.Separator.Length);
         var room = terminal.GetWindowSize().Width - before;
-        var fold = room >= MinWrapWidth && room < widths[^1] ? room : int.MaxValue;
+        var fold = room >= ColumnFit.MinWrapWidth && room < widths[^1] ? room : int.MaxValue;
         PrintLine(terminal.Out, widths, shown, heading => AnsiStyle.ApplyStyle(terminal, AnsiStyle.Heading, heading));
         foreach (var row in body)
         {
@@ -82,7 +97,7 @@ internal sealed class Grid(params string[] headings)
     private static void PrintLine(TextWriter output, int[] widths, string[] cells, Func<string, string>? paint = null)
     {
         var padded = cells.Select((cell, column) => (paint?.Invoke(cell) ?? cell) + GetPadding(cell, column, widths));
-        output.WriteLine(string.Join(ColumnSeparator, padded).TrimEnd());
+        output.WriteLine(string.Join(ColumnFit.Separator, padded).TrimEnd());
     }
 
     private static string GetPadding(string cell, int column, int[] widths) =>

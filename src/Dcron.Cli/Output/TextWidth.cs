@@ -8,6 +8,12 @@ internal static class TextWidth
     public static int Measure(string text) =>
         Ascii.IsValid(text) ? text.Length : text.EnumerateRunes().Sum(MeasureRune);
 
+    /// <summary>Ends a text that is too wide with an ellipsis.</summary>
+    public static string Shorten(string text, int width) =>
+        Measure(text) <= width
+            ? text
+            : string.Concat(text.EnumerateRunes().TakeWhile(rune => (width -= MeasureRune(rune)) > 0)) + "…";
+
     private static int MeasureRune(Rune rune)
     {
         var category = Rune.GetUnicodeCategory(rune);

@@ -46,7 +46,11 @@ internal static class QueueVerb
             terminal.Out.WriteLine("No concurrency limits are configured. Set dcron.limits on the scheduler nodes.");
         else
             limits.Print(terminal);
-        var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason") { HasReasonColumn = true };
+        var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason")
+        {
+            Fit = new("Priority", "Since"),
+            HasReasonColumn = true,
+        };
         foreach (var one in queue.Items)
             waiting.AddRow(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);
         if (waiting.RowCount == 0)

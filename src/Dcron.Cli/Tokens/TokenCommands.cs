@@ -113,7 +113,10 @@ internal static class TokenCommands
 
     private static void PrintTokens(Terminal terminal, List<TokenResponse> tokens)
     {
-        var grid = new Grid("Name", "Id", "Kind", "Role", "Labels", "State", "Expires", "Last used", "Made by");
+        var grid = new Grid("Name", "Id", "Kind", "Role", "Labels", "State", "Expires", "Last used", "Made by")
+        {
+            Fit = new("Made by", "Last used", "Kind", "Expires") { Shortened = ["Labels"] },
+        };
         foreach (var one in tokens)
         {
             var labels = one.Labels.ToDisplayText();
