@@ -50,10 +50,11 @@ public sealed class PublicSurface(Assembly package, [CallerFilePath] string spec
             yield return $"{type.FullName}: {FormatTypeName(one)}";
         foreach (var method in type.GetMembers(Declared).OfType<MethodBase>().Where(m => IsPublicApi(m, type)))
         {
+            var parameters = string.Join(", ", method.GetParameters().Select(FormatParameter));
             var result = method is MethodInfo info
                 ? $": {(info.IsStatic ? "static " : "")}{FormatTypeName(info.ReturnType)}"
                 : "";
-            yield return $"{type.FullName}{(method.IsConstructor ? "" : ".")}{method.Name}({string.Join(", ", method.GetParameters().Select(FormatParameter))}){result}";
+            yield return $"{type.FullName}{(method.IsConstructor ? "" : ".")}{method.Name}({parameters}){result}";
         }
     }
 
