@@ -81,7 +81,7 @@ public static class LinkHosting
     )
     {
         var backoff = GatewayEndpoint.CreateJoinBackoff();
-        for (var (hangUps, reportedAt) = (0, clock.GetTimestamp()); ; await WaitAsync())
+        for (var (hangUps, reportedAt) = (0, clock.GetTimestamp()); ; await backoff.WaitAsync(clock, stop))
         {
             List<GatewayConnectResult> answers = [];
             await foreach (var asked in Task.WhenEach(contact.RefreshSeeds().Select(AskAsync).ToList()))
@@ -104,13 +104,6 @@ public static class LinkHosting
                 continue;
             reportedAt = clock.GetTimestamp();
             reportWaiting(string.Join("; ", answers.Select(DescribeWait)));
-        }
-
-        Task WaitAsync()
-        {
-            var now = clock.Now();
-            backoff.RecordSend(now);
-            return Task.Delay(backoff.NextResendAt - now, clock, stop);
         }
 
         static string DescribeWait(GatewayConnectResult result) =>

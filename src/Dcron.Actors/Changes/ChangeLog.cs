@@ -125,9 +125,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
         {
             if (!await TrySendAsync(batch))
             {
-                var now = clock.Now();
-                backoff.RecordSend(now);
-                await Task.Delay(backoff.NextResendAt - now, clock);
+                await backoff.WaitAsync(clock, CancellationToken.None);
                 continue;
             }
 
