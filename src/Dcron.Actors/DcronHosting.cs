@@ -8,6 +8,7 @@ using Dcron.Actors.History.Packs;
 using Dcron.Actors.Links.Gateway;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
@@ -42,6 +43,7 @@ public static class DcronHosting
     ) =>
         builder
             .AddHocon(DcronSerialization.BuildConfig(), HoconAddMode.Prepend)
+            .AddHocon(LinkDispatcher.Hocon, HoconAddMode.Prepend)
             .AddHocon(ShutdownDrain.CreateShutdownConfig(settings), HoconAddMode.Prepend)
             .WithActors(
                 (system, registry) =>

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Remoting;
@@ -18,6 +19,9 @@ internal sealed class LinkConnection : IDisposable
 
     /// <summary>Small frames that are waiting share a write, which costs far more than copying them.</summary>
     private const int MaxCombinedFrameBytes = 4096;
+
+    /// <summary>Lease requests and single results are smaller, and do not wait for other executors' crontabs.</summary>
+    private const int MaxRoutineBodyBytes = 1024;
 
     private static readonly byte[] HeartbeatFrame = new byte[HeaderBytes];
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
@@ -87,7 +91,9 @@ internal sealed class LinkConnection : IDisposable
             try
             {
                 return (
-                    row.Deserialize(body),
+                    role is null || length <= MaxRoutineBodyBytes
+                        ? row.Deserialize(body)
+                        : await DeserializeInTurnAsync(row, body),
                     (LinkStreamId)BinaryPrimitives.ReadInt32LittleEndian(headerBuffer.AsSpan(4))
                 );
             }
@@ -134,6 +140,9 @@ internal sealed class LinkConnection : IDisposable
         if (closedSignal.TrySetResult())
             Peer.Dispose();
     }
+
+    private static Task<object> DeserializeInTurnAsync(WireType row, byte[] body) =>
+        LinkDispatcher.RunAsync(() => row.Deserialize(body));
 
     // On overflow, close the connection rather than drop a frame. Both sides resend their state after reconnecting.
     private void Enqueue(byte[] frame)

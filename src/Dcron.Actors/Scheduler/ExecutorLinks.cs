@@ -1,4 +1,5 @@
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 
@@ -170,7 +171,9 @@ internal sealed class ExecutorLinks(
             var node = new NodeInfo(routed.Node.Name, routed.Node.Process, routed.Node.Tags);
             // Avoid the expression overload of Props.Create, which is too slow for thousands of links.
             var props = Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions.Partitions, clock);
-            linkedExecutorLinks[node.Incarnation] = link = context.ActorOf(props);
+            linkedExecutorLinks[node.Incarnation] = link = context.ActorOf(
+                props.WithDispatcher(LinkDispatcher.DispatcherId)
+            );
         }
 
         link.Tell(routed);
