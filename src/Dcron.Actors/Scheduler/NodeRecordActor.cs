@@ -20,7 +20,6 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private ImmutableDictionary<string, NodeRecord> records = ImmutableDictionary<string, NodeRecord>.Empty;
     private ImmutableHashSet<string> offlineNames = [];
-    private (ClusterTrust? Source, Func<string, bool>? Contains) revocations;
     private ConnectedNodes? connected;
     private int changesSinceSnapshot;
     private bool hasPublished;
@@ -101,19 +100,11 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
         var seen = new NodeObservation(
             nodes.FindAll(names, Facts.Executors),
             process => nodes.WhyGone(process, Facts),
-            IsRevoked,
+            name => getTrust()?.IsRevoked(name) == true,
             term.StartedAt,
             Clock.Now()
         );
         Save(NodeRecordRules.Review(known, seen));
-    }
-
-    private bool IsRevoked(string name)
-    {
-        var trust = getTrust();
-        if (!ReferenceEquals(trust, revocations.Source))
-            revocations = (trust, trust?.CreateRevocationLookup());
-        return revocations.Contains?.Invoke(name) == true;
     }
 
     // Gossip and the registry have only the tags that a process started with.

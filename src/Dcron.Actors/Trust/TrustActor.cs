@@ -32,7 +32,7 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
 
     private IReadOnlyDictionary<string, LinkedNode> LinkedExecutors => Facts.Executors.AdmittedByName;
 
-    private bool IsLarge => state.Cluster.Nodes.Length + state.Invitations.Length > MaxItemsOfSmallState;
+    private bool IsLarge => state.Cluster.Nodes.Count + state.Invitations.Count > MaxItemsOfSmallState;
 
     public static SchedulerFeature CreateFeature(NodeTrust trust, TimeSpan certificateLifetime) =>
         new(
@@ -64,15 +64,8 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
         });
     }
 
-    protected override void OnFactsChanged(SchedulerFacts before)
-    {
-        // A node that only disconnects or reconnects changes no key.
-        bool MayChangeKey(NodeRecord node) =>
-            node.State == NodeState.Retired
-            || before.Nodes?.GetValueOrDefault(node.Name)?.State is null or NodeState.Retired;
-        if (Facts.Nodes is { } records && Facts.ChangedNodes.Any(MayChangeKey))
-            PersistIfChanged(TrustRules.ApplyNodeRecords(state, records, Clock.Now()));
-    }
+    protected override void OnFactsChanged(SchedulerFacts before) =>
+        PersistIfChanged(TrustRules.ApplyNodeRecords(state, Facts.ChangedNodes, Clock.Now()));
 
     protected override bool TryHandleMessage(object message)
     {
@@ -111,7 +104,7 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
     private TrustState Review(TrustState current)
     {
         if (Facts.Nodes is { } records)
-            current = TrustRules.ApplyNodeRecords(current, records, Clock.Now());
+            current = TrustRules.ApplyNodeRecords(current, records.Values, Clock.Now());
         var certainlyPast = TrustRules.GetCertainlyPastTime(
             term.StartedAt,
             Clock.GetElapsedTime(startTimestamp),
@@ -151,6 +144,9 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
             // A node that left has kept its drain, in case the same machine returns.
             if (refusal is null && command is TrustCommand.Admit admit && before.IsReplacement(admit.Node))
                 term.Scheduler.Tell(new UndrainNode(admit.Node.Name), Self);
+            // An operator's revocation cannot wait, unlike that of a retired key whose name is reused.
+            if (refusal is null && command is TrustCommand.Revoke or TrustCommand.Admit { Replace: true })
+                Publish();
             asker.Tell(CreateAnswer(command, refusal));
         });
     }
@@ -167,7 +163,7 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
                 m.Node.Key
             ),
             TrustCommand.Show { Node.Length: > 0 } m => new(
-                new(state.Cluster with { Nodes = state.Cluster.Nodes.RemoveAll(node => node.Name != m.Node) }, [], []),
+                new(state.Cluster with { Nodes = [.. state.Cluster.Nodes.FindAllByName(m.Node)] }, [], []),
                 refusal,
                 []
             )
@@ -192,9 +188,9 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
 
         TrustAnswer CreateExcerpt(string id, string key)
         {
-            var invitation = state.Invitations.FirstOrDefault(one => one.Id == id);
-            var nodes = state.Cluster.Nodes.Where(node =>
-                !node.IsOnlyExecutor() || node.Key == key || node.Key == invitation?.SpentBy
+            var invitation = state.Invitations.Find(id);
+            var nodes = state.Cluster.Nodes.SchedulerAndApiNodes.Concat(
+                state.Cluster.Nodes.ByKey.FindAll([key, invitation?.SpentBy ?? key])
             );
             var excerpt = new TrustState(
                 state.Cluster with
@@ -299,12 +295,11 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
                 !IsLarge
                 || state.Cluster.IsRotatingAuthority()
                 || state.Cluster.ExcerptVersion != before.ExcerptVersion
-                || changedNodes.Any(node => node.RevokedAt is not null)
             )
                 Publish();
             then?.Invoke();
             // The interval grows with the snapshot, so that a change costs the same in a cluster of any size.
-            if (++eventsSinceSnapshot < MinEventsPerSnapshot + (storesChange ? state.Cluster.Nodes.Length / 4 : 0))
+            if (++eventsSinceSnapshot < MinEventsPerSnapshot + (storesChange ? state.Cluster.Nodes.Count / 4 : 0))
                 return;
             eventsSinceSnapshot = 0;
             SaveStateSnapshot(state);
@@ -339,7 +334,7 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
         return new(page, null, []) { ContinuesAfterKey = lastKey };
     }
 
-    private void LogChanges(ClusterTrust before, ImmutableArray<TrustedNode> changed)
+    private void LogChanges(ClusterTrust before, TrustedNodes changed)
     {
         foreach (var node in changed)
         {

@@ -86,8 +86,8 @@ internal static partial class WireMapper
     private static ImmutableArray<ExpectedDue> ReadList(RepeatedField<Proto.ExpectedDue?> items) =>
         items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<Invitation> ReadList(RepeatedField<Proto.Invitation?> items) =>
-        items.ToCoreItems(ToCore);
+    private static KeyedList<Invitation> ReadList(RepeatedField<Proto.Invitation?> items) =>
+        [.. items.ToCoreItems(ToCore)];
 
     private static ImmutableArray<JobInput> ReadList(RepeatedField<Proto.JobInput?> items) => items.ToCoreItems(ToCore);
 
@@ -139,8 +139,8 @@ internal static partial class WireMapper
     private static ImmutableArray<QueuedView> ReadList(RepeatedField<Proto.QueuedView?> items) =>
         items.ToCoreItems(ToCore);
 
-    private static ImmutableArray<SeenCertificate> ReadList(RepeatedField<Proto.SeenCertificate?> items) =>
-        items.ToCoreItems(ToCore);
+    private static KeyedList<SeenCertificate> ReadList(RepeatedField<Proto.SeenCertificate?> items) =>
+        [.. items.ToCoreItems(ToCore)];
 
     private static ImmutableArray<TermBegan> ReadList(RepeatedField<Proto.TermBegan?> items) =>
         items.ToCoreItems(ToCore);
@@ -148,8 +148,7 @@ internal static partial class WireMapper
     private static ImmutableArray<TermView> ReadTermViews(RepeatedField<Proto.TermBegan?> items) =>
         items.ToCoreItems(ToTermView);
 
-    private static ImmutableArray<TrustedNode> ReadList(RepeatedField<Proto.TrustedNode?> items) =>
-        items.ToCoreItems(ToCore);
+    private static TrustedNodes ReadList(RepeatedField<Proto.TrustedNode?> items) => [.. items.ToCoreItems(ToCore)];
 
     private static ImmutableArray<UndeliveredEnd> ReadList(RepeatedField<Proto.Untold?> items) =>
         items.ToCoreItems(ToCore);

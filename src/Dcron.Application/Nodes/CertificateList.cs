@@ -15,8 +15,7 @@ public sealed record CertificateList(
             ? Fingerprints.Compute(Pem.ReadCertificates(trust.Cluster.Authority)[0])
             : null;
         var nodes = trust.Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal);
-        var certificates = trust.IndexCertificatesByKey();
-        var views = nodes.Select(node => ToView(node, certificates[node.Key].FirstOrDefault(), now));
+        var views = nodes.Select(node => ToView(node, trust.FindReportedCertificate(node), now));
         return new(fingerprint, DescribeRotation(trust), [.. views]);
     }
 

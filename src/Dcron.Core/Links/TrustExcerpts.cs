@@ -6,17 +6,12 @@ namespace Dcron.Core.Links;
 /// executors, so their joins, renewals and revocations do not concern it.</summary>
 public sealed class TrustExcerpts(ClusterTrust all)
 {
-    private readonly HashSet<string> revokedNames =
-    [
-        .. all.Nodes.Where(node => node.RevokedAt is not null).Select(node => node.Name),
-    ];
-
     public long Version => all.Version;
 
     /// <param name="node">The name in the executor's certificate.</param>
     public long GetVersion(string node) =>
         all.ExcerptVersion == 0 ? all.Version
-        : revokedNames.Contains(node) ? all.Version - 1
+        : all.Nodes.FindAllByName(node).Any(one => one.RevokedAt is not null) ? all.Version - 1
         : all.ExcerptVersion;
 
     // An excerpt with the whole list's version needs all revocations, because its node may later run as a member.
@@ -26,9 +21,9 @@ public sealed class TrustExcerpts(ClusterTrust all)
             Version = GetVersion(node),
             Nodes =
             [
-                .. all.Nodes.Where(one =>
-                    !one.IsOnlyExecutor() || one.Name == node || (all.ExcerptVersion == 0 && one.RevokedAt is not null)
-                ),
+                .. all.Nodes.SchedulerAndApiNodes,
+                .. all.ExcerptVersion == 0 ? all.Nodes.Where(one => one.RevokedAt is not null) : [],
+                .. all.Nodes.FindAllByName(node),
             ],
         };
 }

@@ -10,7 +10,7 @@ namespace Dcron.Core.Trust;
 /// <param name="Version">Increases with every change.</param>
 /// <param name="Authority">The CA certificate as PEM. Empty if the nodes use external certificates.</param>
 /// <param name="Nodes">Includes revoked nodes.</param>
-public sealed record ClusterTrust(string Id, long Version, string Authority, ImmutableArray<TrustedNode> Nodes)
+public sealed record ClusterTrust(string Id, long Version, string Authority, TrustedNodes Nodes)
 {
     /// <summary>The CA that a rotation is introducing, or null.</summary>
     public NextAuthority? Next { get; init; }
@@ -32,7 +32,8 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
 
     public IEnumerable<TrustedNode> GetUnrevokedNodes() => Nodes.Where(node => node.RevokedAt is null);
 
-    public TrustedNode? FindByName(string name) => GetUnrevokedNodes().FirstOrDefault(node => node.Name == name);
+    public TrustedNode? FindByName(string name) =>
+        Nodes.FindAllByName(name).FirstOrDefault(node => node.RevokedAt is null);
 
     /// <summary>Null if the name has no valid key, or is that of a certificate that several nodes share.</summary>
     public string? FindOwnKey(string name) =>
@@ -41,27 +42,26 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
     /// <summary>Whether this is a new machine with the name of a retired or revoked one.</summary>
     public bool IsReplacement(TrustedNode joining) =>
         FindByKey(joining.Key) is null
-        && Nodes.LastOrDefault(node => node.Name == joining.Name) is { RetiredAt: not null } or { RevokedAt: not null };
+        && Nodes.FindAllByName(joining.Name).LastOrDefault() is { RetiredAt: not null } or { RevokedAt: not null };
 
-    public TrustedNode? FindByKey(string key) => Nodes.FirstOrDefault(node => node.Key == key);
+    public TrustedNode? FindByKey(string key) => Nodes.ByKey.Find(key);
 
-    /// <summary>Returns a test of whether a node name has only revoked certificates, its own or shared ones.</summary>
-    public Func<string, bool> CreateRevocationLookup()
-    {
-        var valid = GetUnrevokedNodes().Select(node => node.Name).ToHashSet();
-        var revoked = Nodes.Where(node => !valid.Contains(node.Name)).ToLookup(node => node.Name);
-        var prefixes = revoked
-            .Select(same => same.First().ToIdentity(this).GetSharedNamePrefix())
-            .OfType<string>()
-            .ToList();
-        return name =>
-            revoked.Contains(name)
-            || (!valid.Contains(name) && prefixes.Exists(prefix => name.StartsWith(prefix, StringComparison.Ordinal)));
-    }
+    /// <summary>Whether a node name has only revoked certificates, its own or shared ones.</summary>
+    public bool IsRevoked(string name) =>
+        FindByName(name) is null
+        && (
+            Nodes.FindAllByName(name).Any()
+            || Enumerable
+                .Range(0, name.Length + 1)
+                .SelectMany(length => Nodes.FindAllByName(name[..length] + "*"))
+                .Any(shared =>
+                    shared.ToIdentity(this).GetSharedNamePrefix() is not null && FindByName(shared.Name) is null
+                )
+        );
 
     /// <summary>The nodes that hold the CA's private key.</summary>
     public IEnumerable<TrustedNode> GetSchedulerNodes() =>
-        GetUnrevokedNodes().Where(node => node.Roles.Contains(NodeRoles.Scheduler));
+        Nodes.SchedulerAndApiNodes.Where(node => node.RevokedAt is null && node.Roles.Contains(NodeRoles.Scheduler));
 
     /// <summary>The nodes that handle join and certificate renewal requests.</summary>
     public IEnumerable<TrustedNode> GetCertificateSigningNodes() =>
@@ -79,7 +79,7 @@ public sealed record TrustedNode(
     string Remoting,
     string Https,
     DateTimeOffset? RevokedAt = null
-)
+) : IKeyed
 {
     /// <summary>
     /// When the node was retired. The key outlives the node's record, because its certificate stays valid.

@@ -78,13 +78,14 @@ public sealed record NodeCredentials(
     // other keys to the revoked node.
     public DateTimeOffset? GetRevocationTime(X509Certificate2 certificate) =>
         Cluster.FindByKey(NodeKeys.ExportPublicKey(certificate))?.RevokedAt
-        ?? Cluster
-            .Nodes.FirstOrDefault(n =>
-                RolesByName is not null
-                && n.RevokedAt >= CertificateChains.ValidFrom(certificate)
-                && n.Name == CertificateChains.GetSubjectName(certificate)
-            )
-            ?.RevokedAt;
+        ?? (
+            RolesByName is null
+                ? null
+                : Cluster
+                    .Nodes.FindAllByName(CertificateChains.GetSubjectName(certificate))
+                    .FirstOrDefault(node => node.RevokedAt >= CertificateChains.ValidFrom(certificate))
+                    ?.RevokedAt
+        );
 
     public static bool MatchesHost(X509Certificate2 certificate, string host) =>
         Uri.CheckHostName(host) != UriHostNameType.Unknown

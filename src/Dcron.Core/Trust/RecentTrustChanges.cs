@@ -35,12 +35,7 @@ public sealed class RecentTrustChanges
         if (later.Count == 0)
             return null;
         var keys = later.SelectMany(change => change.Keys).ToHashSet();
-        var changed = current with
-        {
-            Authority = "",
-            Next = null,
-            Nodes = [.. current.Nodes.Where(node => keys.Contains(node.Key))],
-        };
+        var changed = current with { Authority = "", Next = null, Nodes = [.. current.Nodes.ByKey.FindAll(keys)] };
         return new(new(changed, [], []), [.. keys.Except(changed.Nodes.Select(node => node.Key))], [], []);
     }
 }

@@ -16,8 +16,7 @@ public static class TrustPages
     {
         if (afterKey == AfterAllKeys)
             return (state with { Cluster = state.Cluster with { Nodes = [] }, Certificates = [] }, "");
-        var certificates = state.IndexCertificatesByKey();
-        var rest = state.Cluster.Nodes.RemoveAll(node => string.CompareOrdinal(node.Key, afterKey) <= 0);
+        var rest = state.Cluster.Nodes.Where(node => string.CompareOrdinal(node.Key, afterKey) > 0).ToList();
         var isLast = rest.Sum(EstimateBytes) <= MaxBytes;
         var room = MaxBytes;
         var nodes = isLast
@@ -29,8 +28,8 @@ public static class TrustPages
             ];
         var page = state with
         {
-            Cluster = state.Cluster with { Nodes = nodes },
-            Certificates = [.. nodes.SelectMany(node => certificates[node.Key])],
+            Cluster = state.Cluster with { Nodes = [.. nodes] },
+            Certificates = [.. nodes.Select(state.FindReportedCertificate).OfType<SeenCertificate>()],
         };
         return (page, isLast ? "" : nodes[^1].Key);
 
@@ -40,15 +39,18 @@ public static class TrustPages
             + node.Key.Length
             + node.Remoting.Length
             + node.Https.Length
-            + certificates[node.Key]
-                .Sum(seen => seen.Key.Length + seen.Serial.Length + seen.Issuer.Length + seen.Trusts.Length);
+            + (
+                state.FindReportedCertificate(node) is not { } seen
+                    ? 0
+                    : seen.Key.Length + seen.Serial.Length + seen.Issuer.Length + seen.Trusts.Length
+            );
     }
 
     /// <summary>Keeps the first page's version, because that page lacks the changes made since it was read.</summary>
     public static TrustState Join(TrustState first, TrustState next) =>
         first with
         {
-            Cluster = first.Cluster with { Nodes = first.Cluster.Nodes.AddRange(next.Cluster.Nodes) },
-            Certificates = first.Certificates.AddRange(next.Certificates),
+            Cluster = first.Cluster with { Nodes = first.Cluster.Nodes.Apply(next.Cluster.Nodes, []) },
+            Certificates = first.Certificates.Apply(next.Certificates, []),
         };
 }

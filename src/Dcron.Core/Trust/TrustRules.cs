@@ -37,7 +37,7 @@ public static class TrustRules
             TrustCommand.RevokeInvitation revoke => (
                 state with
                 {
-                    Invitations = state.Invitations.RemoveAll(one => one.Id == revoke.Id),
+                    Invitations = state.Invitations.Remove(revoke.Id),
                 },
                 null
             ),
@@ -77,53 +77,42 @@ public static class TrustRules
         var isShared = named?.ToIdentity(cluster).GetSharedNamePrefix() is not null;
         if (isShared && state.FindReportedCertificate(named!)?.ExpiresAt >= seen.ExpiresAt)
             return state;
+        string[] replacedKeys = named is null || named.Key == node.Key ? [] : [named.Key];
         if (named is null || (named.Key, named.Remoting, named.Https) != (node.Key, node.Remoting, node.Https))
-            state = WithNewVersion(
-                state,
-                cluster with
-                {
-                    Nodes = named is null ? cluster.Nodes.Add(node) : cluster.Nodes.Replace(named, node),
-                },
-                now
-            );
-        var earlier = state.FindReportedCertificate(named ?? node);
-        if (earlier != seen)
-            state = state with
-            {
-                Certificates = earlier is null
-                    ? state.Certificates.Add(seen)
-                    : state.Certificates.Replace(earlier, seen),
-            };
+            state = WithNewVersion(state, cluster with { Nodes = cluster.Nodes.Apply([node], replacedKeys) }, now);
+        if (state.FindReportedCertificate(named ?? node) != seen)
+            state = state with { Certificates = state.Certificates.Apply([seen], replacedKeys) };
         return AdvanceRotation(state, now);
     }
 
     /// <summary>Marks the keys of retired nodes, and unmarks those of nodes that have returned.</summary>
     /// <returns>The same state instance if nothing changes.</returns>
-    public static TrustState ApplyNodeRecords(
-        TrustState state,
-        IReadOnlyDictionary<string, NodeRecord> records,
-        DateTimeOffset now
-    )
+    public static TrustState ApplyNodeRecords(TrustState state, IEnumerable<NodeRecord> records, DateTimeOffset now)
     {
-        ImmutableArray<TrustedNode> nodes = [.. state.Cluster.Nodes.Select(Mark)];
-        return nodes.SequenceEqual(state.Cluster.Nodes)
+        var changed =
+            from record in records
+            from node in state.Cluster.Nodes.FindAllByName(record.Name)
+            let marked = Mark(node, record)
+            where marked != node
+            select marked;
+        var nodes = state.Cluster.Nodes.Apply(changed, []);
+        return nodes == state.Cluster.Nodes
             ? state
             : AdvanceRotation(WithNewVersion(state, state.Cluster with { Nodes = nodes }, now), now);
 
-        TrustedNode Mark(TrustedNode node) =>
-            (node, records.GetValueOrDefault(node.Name)?.State) switch
+        TrustedNode Mark(TrustedNode node, NodeRecord record) =>
+            (node, record.State) switch
             {
                 ({ RevokedAt: not null }, _) => node,
                 // Unless an operator retired it, an unused key belongs to a new machine with the same name.
                 ({ RetiredAt: null }, NodeState.Retired)
-                    when NodeRecordRules.ReleasesKey(records[node.Name])
-                        && (
-                            records[node.Name].RetiredKey == node.Key || state.FindReportedCertificate(node) is not null
-                        ) => node with
-                {
-                    RetiredAt = now,
-                },
-                ({ RetiredAt: not null }, not (null or NodeState.Retired)) => node with { RetiredAt = null },
+                    when NodeRecordRules.ReleasesKey(record)
+                        && (record.RetiredKey == node.Key || state.FindReportedCertificate(node) is not null) =>
+                    node with
+                    {
+                        RetiredAt = now,
+                    },
+                ({ RetiredAt: not null }, not NodeState.Retired) => node with { RetiredAt = null },
                 _ => node,
             };
     }
@@ -140,30 +129,20 @@ public static class TrustRules
     {
         if (certificateLifetime > state.LongestLifetime)
             state = state with { LongestLifetime = certificateLifetime };
-        var invitations = state.Invitations.RemoveAll(old => old.ExpiresAt + ExpiredInvitationRetention < now);
-        if (invitations.Length < state.Invitations.Length)
-            state = state with { Invitations = invitations };
+        state = WithoutInvitations(state, old => old.ExpiresAt + ExpiredInvitationRetention < now);
         var cutoff = now - ExpiredKeyRetention;
-        var certificates = state.IndexCertificatesByKey();
         var keys = state.Cluster.Nodes.Where(HasExpired).Select(node => node.Key).ToHashSet();
         if (keys.Count == 0)
             return state;
-        var cluster = state.Cluster with { Nodes = state.Cluster.Nodes.RemoveAll(node => keys.Contains(node.Key)) };
-        return WithNewVersion(
-            state with
-            {
-                Certificates = state.Certificates.RemoveAll(seen => keys.Contains(seen.Key)),
-            },
-            cluster,
-            now
-        );
+        var cluster = state.Cluster with { Nodes = state.Cluster.Nodes.Apply([], keys) };
+        return WithNewVersion(state with { Certificates = state.Certificates.Apply([], keys) }, cluster, now);
 
         // An external CA may certify a revoked key again, so such a revocation stays.
         bool HasExpired(TrustedNode node) =>
             node.IsOnlyExecutor()
             && (node.RevokedAt is null || state.Cluster.HasBuiltInAuthority())
             && (node.RevokedAt ?? node.RetiredAt) + state.LongestLifetime < cutoff
-            && certificates[node.Key].All(seen => seen.ExpiresAt < cutoff);
+            && (state.FindReportedCertificate(node) is not { } seen || seen.ExpiresAt < cutoff);
     }
 
     private static (TrustState, string?) CreateInvitation(
@@ -190,9 +169,9 @@ public static class TrustRules
         }
 
         var kept = state.Invitations;
-        if (kept.Length >= MaxInvitations && kept.FirstOrDefault(old => !old.IsOpen(context.Now)) is { } oldest)
-            kept = kept.Remove(oldest);
-        if (kept.Length >= MaxInvitations)
+        if (kept.Count >= MaxInvitations && kept.FirstOrDefault(old => !old.IsOpen(context.Now)) is { } oldest)
+            kept = kept.Remove(oldest.Id);
+        if (kept.Count >= MaxInvitations)
             return (
                 state,
                 $"The limit of {MaxInvitations} open invitations has been reached. Revoke some, or wait for them to expire."
@@ -201,7 +180,7 @@ public static class TrustRules
         {
             MaxUses = invite.MaxUses,
         };
-        return (state with { Invitations = kept.Add(invitation) }, null);
+        return (state with { Invitations = kept.SetItem(invitation) }, null);
     }
 
     private static (TrustState, string?) AdmitNode(TrustState state, TrustCommand.Admit admit, TrustContext context)
@@ -209,7 +188,7 @@ public static class TrustRules
         var node = admit.Node;
         if (state.WhyInvitationIsInvalid(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited)
             return (state, uninvited);
-        var invitation = state.Invitations.First(i => i.Id == admit.Id);
+        var invitation = state.Invitations.Find(admit.Id)!;
         if (node.Roles.Except(invitation.Roles).FirstOrDefault() is { } beyond)
             return (
                 state,
@@ -222,7 +201,7 @@ public static class TrustRules
             SpentBy = invitation.UseCount + 1 >= invitation.MaxUses ? node.Key : null,
         };
         var isRepeat = before is not null && (invitation.MaxUses > 0 || invitation.SpentBy is not null);
-        var spent = isRepeat ? state : state with { Invitations = state.Invitations.Replace(invitation, used) };
+        var spent = isRepeat ? state : state with { Invitations = state.Invitations.SetItem(used) };
         if (before is not null)
         {
             if (before.RevokedAt is not null)
@@ -245,7 +224,7 @@ public static class TrustRules
         else if (invitation.MaxUses > 0 && context.MemberNames.Contains(node.Name))
             return (state, $"The name {node.Name} is already used by a current member. Choose another with --name.");
 
-        var joined = spent.Cluster with { Nodes = [.. spent.Cluster.Nodes.Where(n => n.Key != node.Key), node] };
+        var joined = spent.Cluster with { Nodes = spent.Cluster.Nodes.SetItem(node) };
         return (WithNewVersion(spent, joined, context.Now), null);
     }
 
@@ -291,7 +270,7 @@ public static class TrustRules
         var cluster = state.Cluster;
         var next = cluster with
         {
-            Nodes = cluster.Nodes.Replace(node, node with { RevokedAt = now }),
+            Nodes = cluster.Nodes.SetItem(node with { RevokedAt = now }),
             // A scheduler node knows the private keys of the current and next CA, so rotate the CA.
             WantsAuthority =
                 cluster.WantsAuthority || (cluster.HasBuiltInAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
@@ -302,15 +281,18 @@ public static class TrustRules
     }
 
     private static TrustState WithoutUnusedInvitations(TrustState state) =>
-        state with
-        {
-            Invitations = state.Invitations.RemoveAll(open => open.SpentBy is null),
-        };
+        WithoutInvitations(state, open => open.SpentBy is null);
+
+    private static TrustState WithoutInvitations(TrustState state, Func<Invitation, bool> isDropped)
+    {
+        var kept = state.Invitations.Apply([], state.Invitations.Where(isDropped).Select(one => one.Id));
+        return kept == state.Invitations ? state : state with { Invitations = kept };
+    }
 
     // Each rotation step waits for all nodes, including absent ones, so that none is locked out.
     private static TrustState AdvanceRotation(TrustState state, DateTimeOffset now)
     {
-        if (state.Cluster.Next is not { } next || !state.GetNodesBlockingRotation().IsEmpty)
+        if (state.Cluster.Next is not { } next || state.GetNodesBlockingRotation().Any())
             return state;
         if (next.Signs)
             return WithNewVersion(state, state.Cluster with { Authority = next.Certificate, Next = null }, now);
@@ -326,9 +308,7 @@ public static class TrustRules
         var changesOnlyExecutors =
             before.ExcerptVersion > 0
             && cluster with { Nodes = before.Nodes } == before
-            && cluster
-                .Nodes.Where(node => !node.IsOnlyExecutor())
-                .SequenceEqual(before.Nodes.Where(node => !node.IsOnlyExecutor()));
+            && cluster.Nodes.SchedulerAndApiNodes.SequenceEqual(before.Nodes.SchedulerAndApiNodes);
         return state with
         {
             Cluster = cluster with

@@ -4,44 +4,35 @@ namespace Dcron.Core.Trust;
 /// needs.</summary>
 public sealed record TrustState(
     ClusterTrust Cluster,
-    ImmutableArray<Invitation> Invitations,
-    ImmutableArray<SeenCertificate> Certificates
+    KeyedList<Invitation> Invitations,
+    KeyedList<SeenCertificate> Certificates
 )
 {
     /// <summary>The longest certificate lifetime that was ever configured. It bounds the validity of a certificate that
     /// its node has not reported.</summary>
     public TimeSpan LongestLifetime { get; init; }
 
-    public ILookup<string, SeenCertificate> IndexCertificatesByKey() => Certificates.ToLookup(seen => seen.Key);
-
     /// <summary>Null if the node has never started.</summary>
-    public SeenCertificate? FindReportedCertificate(TrustedNode node) =>
-        Certificates.FirstOrDefault(seen => seen.Key == node.Key);
+    public SeenCertificate? FindReportedCertificate(TrustedNode node) => Certificates.Find(node.Key);
 
     /// <summary>The nodes that the next step of the CA rotation is waiting for.</summary>
-    public ImmutableArray<string> GetNodesBlockingRotation()
+    public IEnumerable<string> GetNodesBlockingRotation()
     {
         if (Cluster.Next is not { } next)
             return [];
         var name = CertificateChains.GetSubjectName(Pem.ReadCertificates(next.Certificate)[0]);
-        var ready = Certificates
-            .Where(seen => (next.Signs ? seen.Issuer : seen.Trusts) == name)
-            .Select(seen => seen.Key)
-            .ToHashSet();
-        return
-        [
-            .. Cluster
-                .GetUnrevokedNodes()
-                .Where(node => node.RetiredAt is null && !ready.Contains(node.Key))
-                .Select(node => node.Name),
-        ];
+        return from node in Cluster.GetUnrevokedNodes()
+            where node.RetiredAt is null
+            let seen = FindReportedCertificate(node)
+            where (next.Signs ? seen?.Issuer : seen?.Trusts) != name
+            select node.Name;
     }
 
     /// <summary>An error message if the invitation does not admit this key, or else null.</summary>
     public string? WhyInvitationIsInvalid(string id, string hash, string key, DateTimeOffset now)
     {
         const string remedy = "Create a new one with 'dcron node invite'.";
-        if (Invitations.FirstOrDefault(i => i.Id == id && i.Hash == hash) is not { } invitation)
+        if (Invitations.Find(id) is not { } invitation || invitation.Hash != hash)
             return $"Unknown invitation. It may have been revoked, also by a node revocation or a CA rotation. {remedy}";
         // A node that has joined may repeat its request.
         if (invitation is { MaxUses: > 0, SpentBy: not null } && Cluster.FindByKey(key) is null)
@@ -61,12 +52,14 @@ public sealed record Invitation(
     ImmutableArray<string> Roles,
     DateTimeOffset ExpiresAt,
     string? SpentBy = null
-)
+) : IKeyed
 {
     /// <summary>How many executors it admits. Zero for an ordinary invitation, which admits one node.</summary>
     public int MaxUses { get; init; }
 
     public int UseCount { get; init; }
+
+    string IKeyed.Key => Id;
 
     public bool IsOpen(DateTimeOffset now) => SpentBy is null && now < ExpiresAt;
 }
@@ -74,6 +67,7 @@ public sealed record Invitation(
 /// <summary>The certificate that a node last reported.</summary>
 /// <param name="Trusts">The name of the newest CA that the node trusts.</param>
 public sealed record SeenCertificate(string Key, string Serial, string Issuer, DateTimeOffset ExpiresAt, string Trusts)
+    : IKeyed
 {
     public static SeenCertificate FromCertificate(X509Certificate2 certificate, string trusts) =>
         new(

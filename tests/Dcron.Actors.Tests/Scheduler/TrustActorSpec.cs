@@ -57,7 +57,7 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
             await InviteAndAdmitAsync(i);
 
         Assert.Contains("held back by old", (await SendAsync(Invite("many") with { MaxUses = 2 })).Refusal);
-        Assert.Equal(50, Assert.IsType<TrustState>(Journal.Entries("trust")[^1]).Cluster.Nodes.Length);
+        Assert.Equal(50, Assert.IsType<TrustState>(Journal.Entries("trust")[^1]).Cluster.Nodes.Count);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class TrustActorSpec(ITestOutputHelper output) : SingleNodeTest(ou
         );
         Assert.InRange(SizeOf(admitted), 1, MessageSize.MaxBytes);
         all = await ((ITrustClient)this).ReadRemainingPagesAsync(admitted, CancellationToken.None);
-        Assert.Equal(nodes.Length + 2, all.Cluster.Nodes.Length);
+        Assert.Equal(nodes.Length + 2, all.Cluster.Nodes.Count);
     }
 
     [Fact]

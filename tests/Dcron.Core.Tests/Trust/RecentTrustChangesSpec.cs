@@ -16,8 +16,8 @@ public sealed class RecentTrustChangesSpec
         for (var i = 0; i < 200; i++)
         {
             var node = CreateNode(random.Next(10)) with { Remoting = $"host:{random.Next(2)}" };
-            var others = Current.Nodes.RemoveAll(other => other.Key == node.Key);
-            Change(Current with { Nodes = random.Next(3) == 0 ? others : others.Add(node) });
+            var others = Current.Nodes.Remove(node.Key);
+            Change(Current with { Nodes = random.Next(3) == 0 ? others : others.SetItem(node) });
         }
 
         for (var i = 0; i < versions.Count - 1; i++)
@@ -26,7 +26,7 @@ public sealed class RecentTrustChangesSpec
             {
                 Cluster = versions[i].Cluster with
                 {
-                    Nodes = versions[i].Cluster.Nodes.RemoveAll(node => node.Key[0] > '4'),
+                    Nodes = [.. versions[i].Cluster.Nodes.Where(node => node.Key[0] <= '4')],
                 },
             };
             var member = TrustPages.Join(first, TrustPages.Read(versions[random.Next(i, versions.Count)], "4").Page);

@@ -111,7 +111,7 @@ public sealed class TrustRulesSpec
         Assert.Matches("at most 30 days", Execute(new TrustCommand.Invite("long", "hash", [], TimeSpan.MaxValue)));
         Execute(revoked is null ? new TrustCommand.Rotate() : new TrustCommand.Revoke(revoked));
 
-        Assert.Equal(left, state.Invitations.Length);
+        Assert.Equal(left, state.Invitations.Count);
     }
 
     [Fact]
@@ -169,7 +169,7 @@ public sealed class TrustRulesSpec
 
         Assert.NotNull(state.Cluster.FindByKey(C.Key)!.RevokedAt);
         Assert.Null(state.Cluster.FindByName("c")!.RetiredAt);
-        Assert.False(state.Cluster.CreateRevocationLookup()("c"));
+        Assert.False(state.Cluster.IsRevoked("c"));
     }
 
     [Theory]
@@ -202,7 +202,7 @@ public sealed class TrustRulesSpec
         var next = TrustRules.DropExpired(state, TimeSpan.FromDays(1), Now.AddDays(days));
         state = TrustChange.Between(state, next)!.ApplyTo(state);
 
-        Assert.Equal((isDropped, isDropped), (state.Cluster.FindByKey(C.Key) is null, state.Certificates.IsEmpty));
+        Assert.Equal((isDropped, isDropped), (state.Cluster.FindByKey(C.Key) is null, state.Certificates.Count == 0));
         Assert.Empty(state.Invitations);
     }
 
@@ -231,7 +231,7 @@ public sealed class TrustRulesSpec
         Propose(state.Cluster.Version);
         var record = NodeRecordRules.Retire(NodeRecord.CreateAbsent("c", Now, ""), "", false, Now, retiredKey);
 
-        state = TrustRules.ApplyNodeRecords(state, new Dictionary<string, NodeRecord> { ["c"] = record }, Now);
+        state = TrustRules.ApplyNodeRecords(state, [record], Now);
 
         Assert.Equal(blocks, state.GetNodesBlockingRotation().Contains("c"));
     }
@@ -259,7 +259,7 @@ public sealed class TrustRulesSpec
     private void SetStateOfC(NodeState next)
     {
         var record = new NodeRecord("c", default, "", C.Roles, NodeRoles.DecodeTags([])) { State = next };
-        state = TrustRules.ApplyNodeRecords(state, new Dictionary<string, NodeRecord> { ["c"] = record }, Now);
+        state = TrustRules.ApplyNodeRecords(state, [record], Now);
     }
 
     private string? Admit(TrustedNode node, bool replace = false) =>

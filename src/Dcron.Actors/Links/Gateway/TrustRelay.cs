@@ -7,7 +7,6 @@ namespace Dcron.Actors.Links.Gateway;
 /// <summary>Forwards executors' trust reports to the scheduler, and its trust updates to the executors.</summary>
 internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
 {
-    private TrustExcerpts? excerpts;
     private TrustExcerpts? lastPushed;
 
     public void OnTrustReport(LinkConnection line, TrustReport report)
@@ -53,6 +52,5 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
             line.Send(GetExcerpts(trust).ForNode(line.Peer.Tls!.PeerIdentity.Name));
     }
 
-    private TrustExcerpts GetExcerpts(NodeTrust own) =>
-        excerpts = excerpts?.Version == own.Current.Cluster.Version ? excerpts : new TrustExcerpts(own.Current.Cluster);
+    private static TrustExcerpts GetExcerpts(NodeTrust own) => new(own.Current.Cluster);
 }
