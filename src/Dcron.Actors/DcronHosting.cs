@@ -65,6 +65,8 @@ public static class DcronHosting
                             Props.Create(() => new EvictionDetector(seeds, clock)),
                             ClusterPeers.MembershipName
                         );
+                    else if (membership is null)
+                        system.ActorOf(Props.Create<MembershipResponder>(), ClusterPeers.MembershipName);
                     var directory = Props.Create(() => new NodeDirectoryActor(clock, membership));
                     registry.Register<NodeDirectoryActor>(system.ActorOf(directory, ClusterPeers.NodeDirectoryName));
                     system.ActorOf(Props.Create(() => new ProfileAnnouncer(clock)), "profile");
@@ -286,6 +288,8 @@ public static class DcronHosting
             new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)
         );
         var executor = system.ActorOf(props, ClusterPeers.ExecutorName);
+        if (peers.IsLocalPlannerOnly)
+            crontabs?.LocalExecutor = executor;
         ShutdownDrain.RegisterShutdownTask(
             system,
             executor,

@@ -14,6 +14,9 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 
     public CrontabSettings Settings { get; init; } = new();
 
+    /// <summary>As when cron itself stops, running lines then continue on their own.</summary>
+    public Func<bool> IsReturningToCron { get; init; } = () => false;
+
     /// <summary>The first error in a <c>dcrond --crontab</c> file that has no valid line. Null if the file has a valid
     /// line or is empty.</summary>
     public string? InvalidCrontabError =>
@@ -42,6 +45,8 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
     internal string? PlannerProblem { get; set; }
 
     internal string? ScanProblem { get; set; }
+
+    internal IActorRef LocalExecutor { get; set; } = ActorRefs.Nobody;
 
     internal IActorRef Planner { get; set; } = ActorRefs.Nobody;
 

@@ -41,7 +41,13 @@ internal static class ShutdownDrain
                     return await DrainAsync(executor, StopWork.ForRestart, settings.DrainTimeout, clock);
                 var draining = DrainAsync(executor, StopWork.Instance, settings.DrainTimeout, clock);
                 if (relayedCrontabs is not null)
-                    await CrontabDrain.WaitAsync(relayedCrontabs, settings, clock);
+                    await CrontabDrain.WaitAsync(
+                        relayedCrontabs,
+                        settings,
+                        clock,
+                        isLeaving: CoordinatedShutdown.Get(system).ShutdownReason
+                            is CoordinatedShutdown.ClusterLeavingReason
+                    );
                 return await draining;
             });
 
@@ -78,9 +84,16 @@ internal static class ShutdownDrain
                 or RejoinShutdownReason
                 or CoordinatedShutdown.ClusterJoinUnsuccessfulReason;
 
-    private static async Task<Done> DrainAsync(IActorRef executor, StopWork stop, TimeSpan timeout, TimeProvider clock)
+    private static Task<Done> DrainAsync(IActorRef executor, StopWork stop, TimeSpan timeout, TimeProvider clock) =>
+        WaitOrEndAttemptsAsync(executor, executor.Ask<WorkStopped>(stop), timeout, clock);
+
+    public static async Task<Done> WaitOrEndAttemptsAsync(
+        IActorRef executor,
+        Task drained,
+        TimeSpan timeout,
+        TimeProvider clock
+    )
     {
-        Task drained = executor.Ask<WorkStopped>(stop);
         if (await WaitForDrainAsync(timeout))
             return Done.Instance;
         executor.Tell(EndAll.Instance);

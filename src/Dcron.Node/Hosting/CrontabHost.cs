@@ -29,10 +29,6 @@ internal sealed class CrontabHost : IAsyncDisposable
 
     public NodeCrontabs Crontabs { get; }
 
-    // As when cron itself stops, running lines then continue on their own.
-    private bool IsReturningToCron =>
-        config.Crontabs.SpoolDirectory is not null && File.Exists(CronHandoverFiles.CronReturns);
-
     /// <summary>Returns null if the node watches no crontabs.</summary>
     public static async Task<CrontabHost?> StartAsync(NodeConfig config, Reloader reloader, ILogger log)
     {
@@ -53,7 +49,12 @@ internal sealed class CrontabHost : IAsyncDisposable
         var builder = Host.CreateEmptyApplicationBuilder(null);
         var clock = TimeProvider.System;
         var crontabLog = new SerilogLoggerFactory(log).CreateLogger("Crontab");
-        var crontabs = new NodeCrontabs(crontabLog) { Settings = config.Crontabs };
+        var crontabs = new NodeCrontabs(crontabLog)
+        {
+            Settings = config.Crontabs,
+            IsReturningToCron = () =>
+                config.Crontabs.SpoolDirectory is not null && File.Exists(CronHandoverFiles.CronReturns),
+        };
         builder
             .Services.Configure<HostOptions>(options =>
                 options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin
@@ -88,7 +89,7 @@ internal sealed class CrontabHost : IAsyncDisposable
     public Task DrainAsync(bool isRestart, TimeSpan timeLeft) =>
         ExecutorShutdown.ShutDownWithTimeoutAsync(
             host.Services.GetRequiredService<ActorSystem>(),
-            isRestart || IsReturningToCron,
+            isRestart || Crontabs.IsReturningToCron(),
             timeLeft > MinDrainTimeout ? timeLeft : MinDrainTimeout,
             TimeProvider.System
         );
@@ -99,7 +100,7 @@ internal sealed class CrontabHost : IAsyncDisposable
         if (spoolServer is not null)
             await spoolServer.DisposeAsync();
         host.Dispose();
-        if (IsReturningToCron)
+        if (Crontabs.IsReturningToCron())
             CrontabHosting.ReleaseLocalShims(config.ActorSettings, config.CrontabStateFolder);
         Crontabs.Dispose();
     }
