@@ -5,7 +5,8 @@ public static class LinkDefaults
     /// <summary>This advice is needed because an executor learns new addresses only from a scheduler node that it can
     /// still reach.</summary>
     public const string AddressChangeAdvice =
-        "If every scheduler node has a new address, add one to akka.cluster.seed-nodes and restart this node.";
+        "If every scheduler node has a new address, add one to akka.cluster.seed-nodes and restart this node. "
+        + "If this node was retired and has missed a CA rotation, join again with an empty data directory.";
 
     /// <summary>Derives the link timeouts from those for cluster members.</summary>
     internal static LinkTimeouts GetTimeouts(ActorSystem system)

@@ -18,6 +18,8 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     /// <summary>Known after the handshake.</summary>
     public NodeIdentity PeerIdentity { get; private set; } = null!;
 
+    public string PeerKey => field ??= NodeKeys.ExportPublicKey(peerCertificate!);
+
     /// <summary>False once the peer's certificate has been revoked.</summary>
     public bool IsPeerTrusted => trust.Current.MayKeepConnection(peerCertificate!);
 

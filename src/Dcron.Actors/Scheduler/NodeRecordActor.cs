@@ -104,8 +104,12 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
             term.StartedAt,
             Clock.Now()
         );
-        Save(NodeRecordRules.Review(known, seen));
+        var entry = NodeRecordRules.Review(known, seen);
+        Save(entry with { Records = [.. entry.Records.Select(WithKeyIfConnected)] });
     }
+
+    private NodeRecord WithKeyIfConnected(NodeRecord node) =>
+        node.State == NodeState.Connected ? node with { Key = getTrust()?.FindOwnKey(node.Name) ?? "" } : node;
 
     // Gossip and the registry have only the tags that a process started with.
     private void UpdateTags(NodeInfo node)
@@ -189,7 +193,9 @@ internal sealed class NodeRecordActor(SchedulerTerm term, Func<ClusterTrust?> ge
         [
             .. offline
                 .OrderByDescending(node => node.Since)
-                .TakeWhile(node => (room -= 200 + node.Reason.Length + LinkedNode.EstimateTagsSize(node.Tags)) > 0)
+                .TakeWhile(node =>
+                    (room -= 200 + node.Key.Length + node.Reason.Length + LinkedNode.EstimateTagsSize(node.Tags)) > 0
+                )
                 .OrderBy(node => node.Name, StringComparer.Ordinal),
         ];
     }

@@ -34,6 +34,8 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
 
     private bool IsLarge => state.Cluster.Nodes.Count + state.Invitations.Count > MaxItemsOfSmallState;
 
+    private bool CanSendChanges => term.StoreFormatGate?.AllMembersAccept(StoreFormat.V5) != false;
+
     public static SchedulerFeature CreateFeature(NodeTrust trust, TimeSpan certificateLifetime) =>
         new(
             "trust",
@@ -144,9 +146,6 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
             // A node that left has kept its drain, in case the same machine returns.
             if (refusal is null && command is TrustCommand.Admit admit && before.IsReplacement(admit.Node))
                 term.Scheduler.Tell(new UndrainNode(admit.Node.Name), Self);
-            // An operator's revocation cannot wait, unlike that of a retired key whose name is reused.
-            if (refusal is null && command is TrustCommand.Revoke or TrustCommand.Admit { Replace: true })
-                Publish();
             asker.Tell(CreateAnswer(command, refusal));
         });
     }
@@ -290,9 +289,12 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
             TryApplyStoredEntry(entry);
             recentChanges.Record(before.Version, change);
             LogChanges(before, changedNodes);
-            // Members accept a new executor by its certificate, except during a rotation, so that news can wait.
+            // Members of earlier releases get the whole list. They accept a new executor by its certificate, except
+            // during a rotation, so that news can wait.
             if (
                 !IsLarge
+                || CanSendChanges
+                || changedNodes.Any(node => node.RevokedAt is not null)
                 || state.Cluster.IsRotatingAuthority()
                 || state.Cluster.ExcerptVersion != before.ExcerptVersion
             )
@@ -324,7 +326,7 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
     }
 
     private object CreateUpdate(long memberVersion) =>
-        IsLarge && term.StoreFormatGate?.AllMembersAccept(StoreFormat.V5) != false
+        IsLarge && CanSendChanges
             ? recentChanges.GetChangeSince(memberVersion, state.Cluster) ?? (object)CreateKeysPage("")
             : state.Cluster;
 

@@ -38,7 +38,7 @@ internal static class RunsApi
         var send = () => jobs.RunAsync(run, http.RequestAborted);
         var advice =
             $"Job '{job}' may or may not have started, so retrying could run it twice. Check /api/jobs/{job}/executions first, "
-            + $"and send the {IdempotencyKeyHeader} header to make retries safe.";
+            + $"and send the {IdempotencyKeyHeader} header ('dcron run --key') to make retries safe.";
         var reply = await (key is null ? SchedulerUnavailableException.SendNonIdempotentAsync(send, advice) : send());
         return reply is JobReply.RunAccepted accepted
             ? ToStartedReply(http, accepted.Execution)

@@ -141,7 +141,7 @@ public sealed class NodeAdmission(
         List<string> notes = [];
         if (!unconfirmed.IsEmpty)
             notes.Add(
-                $"Not yet confirmed by {string.Join(", ", unconfirmed)}. Each node receives the revocation when it next reaches the scheduler."
+                $"Not yet confirmed by {NameList.Summarize(unconfirmed)}. Each node receives the revocation when it next reaches the scheduler."
             );
         if (answer.Book.Invitations.Any(one => one.UseCount > 0 && one.IsOpen(clock.GetUtcNow())))
             notes.Add(

@@ -9,9 +9,12 @@ public sealed class TrustExcerpts(ClusterTrust all)
     public long Version => all.Version;
 
     /// <param name="node">The name in the executor's certificate.</param>
-    public long GetVersion(string node) =>
+    /// <param name="key">If this key is valid, the revocation of an earlier machine with that name does not count.</param>
+    public long GetVersion(string node, string key = "") =>
         all.ExcerptVersion == 0 ? all.Version
-        : all.Nodes.FindAllByName(node).Any(one => one.RevokedAt is not null) ? all.Version - 1
+        : all.FindByKey(key) is not { RevokedAt: null }
+        && all.Nodes.FindAllByName(node).Any(one => one.RevokedAt is not null)
+            ? all.Version - 1
         : all.ExcerptVersion;
 
     // An excerpt with the whole list's version needs all revocations, because its node may later run as a member.

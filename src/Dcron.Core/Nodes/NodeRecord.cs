@@ -25,9 +25,9 @@ public sealed record NodeRecord(
     /// long, may be under maintenance, and so keeps its drain.</summary>
     public bool IsDecommissioned { get; init; }
 
-    /// <summary>The node's public key when an operator retired it, or else empty. It tells a machine that never started
-    /// from a later one with the same name.</summary>
-    public string RetiredKey { get; init; } = "";
+    /// <summary>The node's own public key, or else empty. It tells a machine that never reported its certificate from a
+    /// later one with the same name.</summary>
+    public string Key { get; init; } = "";
 
     /// <summary>Set only in the scheduler's status, because drains are stored separately.</summary>
     public Drain? Drain { get; init; }

@@ -32,7 +32,7 @@ public static class NodeRecordRules
     }
 
     /// <param name="isLeaving">Whether a connected node is about to shut down. Otherwise it stays as it is.</param>
-    /// <param name="key">As in <see cref="NodeRecord.RetiredKey"/>.</param>
+    /// <param name="key">As in <see cref="NodeRecord.Key"/>.</param>
     public static NodeRecord Retire(
         NodeRecord record,
         string why,
@@ -42,11 +42,11 @@ public static class NodeRecordRules
     ) =>
         record.State switch
         {
-            _ when record.IsDecommissioned && record.RetiredKey == key => record,
+            _ when record.IsDecommissioned && record.Key == key => record,
             _ when record.IsOffline => Enter(record, NodeState.Retired, why, now) with
             {
                 IsDecommissioned = true,
-                RetiredKey = key,
+                Key = key,
             },
             NodeState.Connected when isLeaving => Enter(record, NodeState.Leaving, why, now),
             _ => record,

@@ -59,6 +59,9 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Tru
                 )
         );
 
+    public IEnumerable<TrustedNode> GetRevocationsSince(ClusterTrust before) =>
+        Nodes.ByKey.GetChangesSince(before.Nodes.ByKey).Changed.Where(node => node.RevokedAt is not null);
+
     /// <summary>The nodes that hold the CA's private key.</summary>
     public IEnumerable<TrustedNode> GetSchedulerNodes() =>
         Nodes.SchedulerAndApiNodes.Where(node => node.RevokedAt is null && node.Roles.Contains(NodeRoles.Scheduler));

@@ -104,14 +104,13 @@ public static class TrustRules
             (node, record.State) switch
             {
                 ({ RevokedAt: not null }, _) => node,
-                // Unless an operator retired it, an unused key belongs to a new machine with the same name.
+                // An unused key that the record does not name belongs to a new machine with the same name.
                 ({ RetiredAt: null }, NodeState.Retired)
                     when NodeRecordRules.ReleasesKey(record)
-                        && (record.RetiredKey == node.Key || state.FindReportedCertificate(node) is not null) =>
-                    node with
-                    {
-                        RetiredAt = now,
-                    },
+                        && (record.Key == node.Key || state.FindReportedCertificate(node) is not null) => node with
+                {
+                    RetiredAt = now,
+                },
                 ({ RetiredAt: not null }, not NodeState.Retired) => node with { RetiredAt = null },
                 _ => node,
             };

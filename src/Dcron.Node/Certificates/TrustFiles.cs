@@ -1,12 +1,19 @@
 namespace Dcron.Node.Certificates;
 
 /// <summary>
-/// The source of a node's credentials, and their only writer. It changes the files first, then <see cref="Trust"/>.
+/// The source of a node's credentials, and their only writer. It changes the files first, then <see cref="Trust"/>,
+/// except for routine changes to a long list of keys.
 /// </summary>
 /// <param name="folder">The <c>trust</c> subdirectory of the data directory.</param>
 internal abstract class TrustFiles(string folder, NodeCredentials initialCredentials, TimeProvider clock)
 {
     protected const string ClusterTrustFileName = "cluster.json";
+
+    private const int MaxKeysSavedAtOnce = 64;
+
+    private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(30);
+
+    private long? unsavedSince;
 
     public NodeTrust Trust { get; } = new(initialCredentials, clock);
 
@@ -25,12 +32,32 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
         {
             if (cluster.Id != Trust.Current.Cluster.Id || cluster.Version <= Trust.Current.Cluster.Version)
                 return;
+            var updated = Trust.Current with { Cluster = cluster };
+            var isRevoked = updated.GetRevocationTime(updated.Certificate) is not null;
+            if (!isRevoked && CanBeSavedLater(cluster))
+            {
+                unsavedSince ??= Clock.GetTimestamp();
+                Trust.ReplaceCredentials(updated);
+                return;
+            }
+
             // Skip PrepareCredentials if the update revokes this node. That method needs the new CA's key, which a
             // revoked node never gets.
-            var updated = Trust.Current with { Cluster = cluster };
-            var next = updated.GetRevocationTime(updated.Certificate) is null ? PrepareCredentials(cluster) : updated;
+            var next = isRevoked ? updated : PrepareCredentials(cluster);
             WriteClusterTrust(Folder, cluster);
+            unsavedSince = null;
             Trust.ReplaceCredentials(next);
+        }
+    }
+
+    public void SaveDelayedUpdates()
+    {
+        lock (UpdateLock)
+        {
+            if (unsavedSince is not { } since || Clock.GetElapsedTime(since) < SaveDelay)
+                return;
+            WriteClusterTrust(Folder, Trust.Current.Cluster);
+            unsavedSince = null;
         }
     }
 
@@ -68,5 +95,15 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
         PrivateFile.CreateFolder(folder);
         var json = JsonSerializer.Serialize(cluster, JoinProtocol.JsonOptions);
         PrivateFile.Write(Path.Combine(folder, ClusterTrustFileName), json);
+    }
+
+    // Executors that come and go must not rewrite thousands of keys each. A restarted node gets these changes again.
+    private bool CanBeSavedLater(ClusterTrust update)
+    {
+        var known = Trust.Current.Cluster;
+        return update is { Nodes.Count: > MaxKeysSavedAtOnce, ExcerptVersion: > 0 }
+            && update.ExcerptVersion == known.ExcerptVersion
+            && !update.IsRotatingAuthority()
+            && update.GetRevocationsSince(known).All(node => node.RetiredAt is not null);
     }
 }

@@ -127,6 +127,7 @@ internal sealed class TrustAgent(
         );
         if (await trustClient.SendReportAsync(report, own.Cluster, cancel) is { } update)
             files.ApplyUpdate(update);
+        files.SaveDelayedUpdates();
     }
 
     private async Task RunAndLogFailureAsync(Func<CancellationToken, Task> step, CancellationToken cancel)

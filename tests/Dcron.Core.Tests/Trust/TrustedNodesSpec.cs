@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Dcron.Core.Links;
 using Dcron.Core.Trust;
 
 namespace Dcron.Core.Tests.Trust;
@@ -91,6 +92,15 @@ public sealed class TrustedNodesSpec
 
         Assert.Equal(json, JsonSerializer.Serialize(JsonSerializer.Deserialize<TrustedNodes>(json)));
         Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<TrustedNodes>("[null]"));
+    }
+
+    [Fact]
+    public void Only_the_earlier_machine_with_a_reused_name_needs_a_new_excerpt()
+    {
+        var old = CreateNode("web") with { Key = "old", RevokedAt = DateTimeOffset.UnixEpoch };
+        var excerpts = new TrustExcerpts(new("c1", 10, "ca", [old, CreateNode("web")]) { ExcerptVersion = 3 });
+
+        Assert.Equal((9, 3), (excerpts.GetVersion("web", "old"), excerpts.GetVersion("web", "web")));
     }
 
     private static TrustedNode CreateNode(string name) => new(name, name, ["executor"], "", "");
