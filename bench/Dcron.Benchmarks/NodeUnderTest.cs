@@ -183,9 +183,12 @@ internal sealed class NodeUnderTest : IAsyncDisposable
         return RunToEndAsync(start, $"dcron {arguments}");
     }
 
+    /// <inheritdoc cref="CpuShare"/>
+    public bool HasOwnCpuShare { get; set; }
+
     /// <summary>Starts a program, with its output redirected.</summary>
     public Process Launch(string program, IEnumerable<string> arguments) =>
-        Process.Start(CreateStartInfo(program, arguments))!;
+        CpuShare.Start(CreateStartInfo(program, arguments), HasOwnCpuShare);
 
     public static void CaptureOutput(Process process, Action<string> onLine)
     {

@@ -38,6 +38,8 @@ internal sealed class Fleet(int nodeCount, Timing timing) : Scenario
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await using var schedulers = new Schedulers(node);
+        foreach (var scheduler in schedulers.AllNodes)
+            scheduler.HasOwnCpuShare = true;
         await schedulers.StartAsync(Store.Etcd, withTls: true);
         using var fleet = new SimulatedFleet(node, watchesCrontab: true);
         await SetUpAsync(node, schedulers, fleet, report);

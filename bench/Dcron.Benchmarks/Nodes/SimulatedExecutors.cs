@@ -8,7 +8,7 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode) : IDisposable
 {
     public const int PoolCount = 10;
 
-    private readonly Process process = Process.Start(
+    private readonly Process process = CpuShare.Start(
         new ProcessStartInfo(
             "dotnet",
             [
@@ -31,8 +31,9 @@ internal sealed class SimulatedExecutors(NodeUnderTest seedNode) : IDisposable
                 ["DOTNET_TieredPGO"] = "0",
                 ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
             },
-        }
-    )!;
+        },
+        seedNode.HasOwnCpuShare
+    );
 
     public int ProcessId => process.Id;
 
