@@ -537,11 +537,16 @@ public sealed class DcronClient(
         return [.. (await Task.WhenAll(peers.GetHistoryActors().Select(AskAsync))).OfType<HistoryHealth>()];
     }
 
-    public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel)
+    public Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) => AskNodesAsync(new(), cancel);
+
+    public Task<ImmutableArray<NodeView>> ListMembersAndNodeAsync(string node, CancellationToken cancel) =>
+        AskNodesAsync(new(node), cancel);
+
+    private async Task<ImmutableArray<NodeView>> AskNodesAsync(AskNodes query, CancellationToken cancel)
     {
         // Only scheduler nodes know the executors' load. Without one, fall back to this node's own view.
         foreach (var recipient in peers.GetNodeDirectories().Take(1).Append(nodeDirectory))
-            if (await TryAskNodeAsync<NodesShown>(recipient, new AskNodes(), cancel) is { } shown)
+            if (await TryAskNodeAsync<NodesShown>(recipient, query, cancel) is { } shown)
                 return shown.Nodes;
         throw new SchedulerUnavailableException("This node's node directory is not responding; check its log.");
     }
@@ -586,7 +591,7 @@ public sealed class DcronClient(
         // without a scheduler that keeps node records, and the node is then absent.
         if (
             !rejoin
-            && (await ListNodesAsync(cancel)).Any(one => one.Name == node && one.Status == NodeStatus.Up)
+            && (await ListMembersAndNodeAsync(node, cancel)).Any(one => one.Name == node && one.Status == NodeStatus.Up)
             && await TryAskNodeAsync<SchedulerShown>(scheduler, new ShowScheduler(), cancel)
                 is { OfflineNodes: not null }
         )

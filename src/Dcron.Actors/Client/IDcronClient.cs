@@ -137,6 +137,9 @@ public interface IDcronClient
     /// <summary>Lists nodes by name, as the queried node sees them. Works without an active scheduler.</summary>
     Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel);
 
+    /// <summary>Like <see cref="ListNodesAsync"/>, but may omit linked executors other than this one.</summary>
+    Task<ImmutableArray<NodeView>> ListMembersAndNodeAsync(string node, CancellationToken cancel);
+
     /// <summary>Returns each scheduler node's view of the members.</summary>
     Task<ImmutableArray<ObservedMemberStatuses>> GetMembershipViewsAsync(CancellationToken cancel);
 

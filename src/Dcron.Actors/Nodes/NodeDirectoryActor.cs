@@ -31,7 +31,7 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
     private readonly HashSet<string> loggedSettingsMismatches = new();
     private ImmutableArray<Disagreement> settingsMismatches = [];
     private LinkedNodes linkedNodes = new(0, []);
-    private ImmutableArray<NodeView>? cachedLinkedViews;
+    private SortedList<string, NodeView>? cachedLinkedViews;
     private long term;
     private bool isMembershipTableAuthoritative;
     private Drains drains = Drains.None;
@@ -91,8 +91,8 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
                 break;
             case Drains:
                 break; // from an earlier term
-            case AskNodes:
-                Sender.Tell(new NodesShown(BuildNodeViews()));
+            case AskNodes m:
+                Sender.Tell(new NodesShown(BuildNodeViews(m.OnlyExecutor)));
                 break;
             case UpdateBatch m:
                 UpdateTerm(m);
@@ -293,9 +293,13 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
                 .Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
     }
 
-    private ImmutableArray<NodeView> BuildNodeViews()
+    private ImmutableArray<NodeView> BuildNodeViews(string onlyExecutor)
     {
-        var shown = (cachedLinkedViews ??= BuildLinkedViews()).ToList();
+        var linked = cachedLinkedViews ??= BuildLinkedViews();
+        List<NodeView> shown =
+            onlyExecutor.Length == 0 ? [.. linked.Values]
+            : linked.TryGetValue(onlyExecutor, out var found) ? [found]
+            : [];
         foreach (var member in members.Values.Select(BuildMemberView))
         {
             var place = shown.BinarySearch(member, NodeNameComparer);
@@ -316,13 +320,13 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             }
             : node;
 
-    private ImmutableArray<NodeView> BuildLinkedViews()
+    private SortedList<string, NodeView> BuildLinkedViews()
     {
         var drained = drains.Nodes.ToDictionary(drain => drain.Node);
         var views = linkedNodes.Nodes.Select(node =>
             drained.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node
         );
-        return [.. views.Order(NodeNameComparer)];
+        return new(views.ToDictionary(node => node.Name), StringComparer.Ordinal);
     }
 
     private NodeView BuildMemberView(Member member)

@@ -1,7 +1,8 @@
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to a node directory; answered by <see cref="NodesShown"/>.</summary>
-public sealed record AskNodes;
+/// <param name="OnlyExecutor">If not empty, other linked executors are omitted. Releases before 0.5.0 ignore it.</param>
+public sealed record AskNodes(string OnlyExecutor = "");
 
 public sealed record NodesShown(ImmutableArray<NodeView> Nodes);
 

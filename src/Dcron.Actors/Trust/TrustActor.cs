@@ -164,25 +164,21 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
             TrustCommand.Show { Node.Length: > 0 } m => new(
                 new(state.Cluster with { Nodes = [.. state.Cluster.Nodes.FindAllByName(m.Node)] }, [], []),
                 refusal,
-                []
+                FindNodesBehind(m.Node)
             )
             {
                 IsExcerpt = true,
             },
-            TrustCommand.Revoke when IsLarge => CreatePage(TrustPages.AfterAllKeys),
+            TrustCommand.Revoke m => CreatePage(IsLarge ? TrustPages.AfterAllKeys : "", m.Name),
             // A signing node of an earlier release would store the first page as the whole list.
             TrustCommand.Admit { AcceptsExcerpt: false } => new(state with { Certificates = [] }, refusal, []),
             _ => CreatePage((command as TrustCommand.Show)?.AfterKey ?? ""),
         };
 
-        TrustAnswer CreatePage(string afterKey)
+        TrustAnswer CreatePage(string afterKey, string revokedNode = "")
         {
             var (page, lastKey) = TrustPages.Read(state, afterKey);
-            var expected = state.Cluster.GetUnrevokedNodes().Where(node => node.RetiredAt is null);
-            return new(page, refusal, [.. expected.SelectMany(GetCertificateHolders).Where(IsBehind)])
-            {
-                ContinuesAfterKey = lastKey,
-            };
+            return new(page, refusal, FindNodesBehind(revokedNode)) { ContinuesAfterKey = lastKey };
         }
 
         TrustAnswer CreateExcerpt(string id, string key)
@@ -201,6 +197,26 @@ internal sealed class TrustActor(SchedulerTerm term, NodeTrust trust, TimeSpan c
             );
             return new(excerpt, refusal, []) { IsExcerpt = true };
         }
+    }
+
+    // Linked executors never connect to other executors, so they need not confirm the revocation of one.
+    private ImmutableArray<string> FindNodesBehind(string revokedNode)
+    {
+        var keys = state.Cluster.Nodes;
+        var memberKeys = cluster.State.Members.SelectMany(member =>
+            keys.FindAllByName(NodeRoles.DecodeName(member.Roles) ?? "")
+        );
+        var concerned =
+            keys.FindAllByName(revokedNode).LastOrDefault()?.IsOnlyExecutor() == true
+                ? keys.SchedulerAndApiNodes.Union(memberKeys)
+                : keys;
+        return
+        [
+            .. concerned
+                .Where(node => node is { RevokedAt: null, RetiredAt: null })
+                .SelectMany(GetCertificateHolders)
+                .Where(IsBehind),
+        ];
     }
 
     private IEnumerable<string> GetCertificateHolders(TrustedNode node) =>

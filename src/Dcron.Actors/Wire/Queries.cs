@@ -78,7 +78,7 @@ internal static partial class WireMapper
 
     public static ShowScheduler ToCore(this Proto.ShowScheduler _) => new();
 
-    public static Proto.AskNodes ToProto(this AskNodes _) => new();
+    public static Proto.AskNodes ToProto(this AskNodes query) => new() { OnlyExecutor = query.OnlyExecutor };
 
-    public static AskNodes ToCore(this Proto.AskNodes _) => new();
+    public static AskNodes ToCore(this Proto.AskNodes query) => new(query.OnlyExecutor);
 }

@@ -402,6 +402,9 @@ public sealed class GuardedClient(
     public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) =>
         CallerWithReadPermission.FilterVisible(await unguardedClient.ListNodesAsync(cancel));
 
+    public async Task<ImmutableArray<NodeView>> ListMembersAndNodeAsync(string node, CancellationToken cancel) =>
+        CallerWithReadPermission.FilterVisible(await unguardedClient.ListMembersAndNodeAsync(node, cancel));
+
     public Task<ImmutableArray<ObservedMemberStatuses>> GetMembershipViewsAsync(CancellationToken cancel) =>
         ReadUnfilteredAsync(unguardedClient.GetMembershipViewsAsync, cancel);
 

@@ -39,6 +39,8 @@ public static class Lookups
         CancellationToken cancel
     )
     {
+        if ((await client.ListMembersAndNodeAsync(name, cancel)).FirstOrDefault(node => node.Name == name) is { } found)
+            return found;
         var nodes = await client.ListNodesAsync(cancel);
         var isKnown = nodes.Any(node => node.Name == name) || jobs.Current.AwaitedNodes.Any(node => node.Name == name);
         if (isKnown || await FindAbsentNodeAsync(client, name, cancel) is not { } absent)

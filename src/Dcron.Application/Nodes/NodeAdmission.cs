@@ -66,7 +66,7 @@ public sealed class NodeAdmission(
             MaxUses = uses > 1 ? uses : 0,
         };
         var book = (await SendAuditedCommandAsync("node.invite", $"invitation/{token.Id}", invite, cancel)).Book;
-        var up = await ListUpNodesAsync(cancel);
+        var up = GetUpNames(await client.ListMembersAndNodeAsync(TrustClient.NodeName, cancel));
         var signer = book.Cluster.GetCertificateSigningNodes()
             .OrderByDescending(node => (node.Name == TrustClient.NodeName, up.Contains(node.Name)))
             .FirstOrDefault()
@@ -137,7 +137,7 @@ public sealed class NodeAdmission(
             throw Refusal(objection);
         var revoke = new TrustCommand.Revoke(name);
         var answer = await SendAuditedCommandAsync("node.revoke", $"node/{name}", revoke, cancel);
-        var unconfirmed = await DownAndAwaitConfirmationsAsync(name, answer.Behind, cancel);
+        var unconfirmed = await DownAndAwaitConfirmationsAsync(node, answer.Behind, cancel);
         List<string> notes = [];
         if (!unconfirmed.IsEmpty)
             notes.Add(
@@ -184,7 +184,7 @@ public sealed class NodeAdmission(
     }
 
     private async Task<ImmutableArray<string>> DownAndAwaitConfirmationsAsync(
-        string name,
+        TrustedNode node,
         ImmutableArray<string> behind,
         CancellationToken cancel
     )
@@ -192,12 +192,19 @@ public sealed class NodeAdmission(
         var began = clock.GetTimestamp();
         try
         {
-            await client.DownNodesAsync([name], "it was revoked", cancel);
-            var up = await ListUpNodesAsync(cancel);
+            await client.DownNodesAsync([node.Name], "it was revoked", cancel);
+            var up = GetUpNames(
+                await (
+                    node.IsOnlyExecutor()
+                        ? client.ListMembersAndNodeAsync(node.Name, cancel)
+                        : client.ListNodesAsync(cancel)
+                )
+            );
             while (behind.Any(up.Contains) && clock.GetElapsedTime(began) < ConfirmationTimeout)
             {
                 await Task.Delay(PollInterval, clock, cancel);
-                behind = [.. behind.Intersect((await ShowWithoutNodesAsync(cancel)).Behind)];
+                var answer = await TrustClient.SendCommandAsync(new TrustCommand.Show(Node: node.Name), cancel);
+                behind = [.. behind.Intersect(answer.Behind)];
             }
         }
         catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)
@@ -209,11 +216,8 @@ public sealed class NodeAdmission(
         return behind;
     }
 
-    private async Task<HashSet<string>> ListUpNodesAsync(CancellationToken cancel)
-    {
-        var nodes = await client.ListNodesAsync(cancel);
-        return [.. nodes.Where(node => node.Status == NodeStatus.Up).Select(node => node.Name)];
-    }
+    private static HashSet<string> GetUpNames(ImmutableArray<NodeView> nodes) =>
+        [.. nodes.Where(node => node.Status == NodeStatus.Up).Select(node => node.Name)];
 
     private async Task<TrustAnswer> SendAuditedCommandAsync(
         string action,

@@ -53,7 +53,7 @@ public sealed class NodeService(
     public async Task LeaveAsync(string name, OperatorNote note, bool force, CancellationToken cancel)
     {
         var why = ValidateAndFormatNote(note);
-        var nodes = await client.ListNodesAsync(cancel);
+        var nodes = await client.ListMembersAndNodeAsync(name, cancel);
         ThrowIfUnsafeUnlessForced(NodeRemovalChecks.WhyUnsafeToLeave(await GetAsync(name, cancel), nodes), force);
         if (await client.RequestNodeLeaveAsync(name, rejoin: false, why, cancel))
             return;

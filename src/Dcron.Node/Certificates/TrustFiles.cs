@@ -10,10 +10,12 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
     protected const string ClusterTrustFileName = "cluster.json";
 
     private const int MaxKeysSavedAtOnce = 64;
+    private const string RecentRevocationsFileName = "revoked.json";
 
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(30);
 
     private long? unsavedSince;
+    private ClusterTrust savedTrust = initialCredentials.Cluster;
 
     public NodeTrust Trust { get; } = new(initialCredentials, clock);
 
@@ -36,6 +38,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
             var isRevoked = updated.GetRevocationTime(updated.Certificate) is not null;
             if (!isRevoked && CanBeSavedLater(cluster))
             {
+                SaveRecentRevocations(cluster);
                 unsavedSince ??= Clock.GetTimestamp();
                 Trust.ReplaceCredentials(updated);
                 return;
@@ -44,8 +47,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
             // Skip PrepareCredentials if the update revokes this node. That method needs the new CA's key, which a
             // revoked node never gets.
             var next = isRevoked ? updated : PrepareCredentials(cluster);
-            WriteClusterTrust(Folder, cluster);
-            unsavedSince = null;
+            SaveWholeList(cluster);
             Trust.ReplaceCredentials(next);
         }
     }
@@ -56,8 +58,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
         {
             if (unsavedSince is not { } since || Clock.GetElapsedTime(since) < SaveDelay)
                 return;
-            WriteClusterTrust(Folder, Trust.Current.Cluster);
-            unsavedSince = null;
+            SaveWholeList(Trust.Current.Cluster);
         }
     }
 
@@ -68,7 +69,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
         try
         {
             lock (UpdateLock)
-                WriteClusterTrust(Folder, Trust.Current.Cluster);
+                SaveWholeList(Trust.Current.Cluster);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -84,17 +85,51 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
     /// <summary>Writes any other files that the update requires, and returns the updated credentials.</summary>
     protected abstract NodeCredentials PrepareCredentials(ClusterTrust update);
 
-    protected static ClusterTrust ReadClusterTrust(string folder) =>
-        TrustException.ReadFile(Path.Combine(folder, ClusterTrustFileName), text =>
-            JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.JsonOptions)
-            ?? throw new JsonException("The file is empty.")
-        );
+    protected static ClusterTrust ReadClusterTrust(string folder)
+    {
+        var saved = ReadFile(Path.Combine(folder, ClusterTrustFileName));
+        return saved with { Nodes = saved.Nodes.Apply(ReadRecentRevocations(folder, saved), []) };
+    }
 
     protected static void WriteClusterTrust(string folder, ClusterTrust cluster)
     {
         PrivateFile.CreateFolder(folder);
-        var json = JsonSerializer.Serialize(cluster, JoinProtocol.JsonOptions);
-        PrivateFile.Write(Path.Combine(folder, ClusterTrustFileName), json);
+        WriteFile(Path.Combine(folder, ClusterTrustFileName), cluster);
+    }
+
+    private static ClusterTrust ReadFile(string path) =>
+        TrustException.ReadFile(path, text =>
+            JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.JsonOptions)
+            ?? throw new JsonException("The file is empty.")
+        );
+
+    private static void WriteFile(string path, ClusterTrust cluster) =>
+        PrivateFile.Write(path, JsonSerializer.Serialize(cluster, JoinProtocol.JsonOptions));
+
+    private static TrustedNodes ReadRecentRevocations(string folder, ClusterTrust saved)
+    {
+        var path = Path.Combine(folder, RecentRevocationsFileName);
+        return
+            File.Exists(path) && ReadFile(path) is var recent && recent.Id == saved.Id && recent.Version > saved.Version
+            ? recent.Nodes
+            : [];
+    }
+
+    private void SaveWholeList(ClusterTrust cluster)
+    {
+        WriteClusterTrust(Folder, cluster);
+        savedTrust = cluster;
+        unsavedSince = null;
+    }
+
+    // A node that has confirmed a revocation must know it after a crash, even before it reaches the scheduler.
+    private void SaveRecentRevocations(ClusterTrust update)
+    {
+        var revoked = update.GetRevocationsSince(Trust.Current.Cluster).Where(node => node.RetiredAt is null).ToList();
+        if (revoked.Count == 0)
+            return;
+        var recent = ReadRecentRevocations(Folder, savedTrust).Apply(revoked, []);
+        WriteFile(Path.Combine(Folder, RecentRevocationsFileName), update with { Nodes = recent });
     }
 
     // Executors that come and go must not rewrite thousands of keys each. A restarted node gets these changes again.
@@ -103,7 +138,6 @@ internal abstract class TrustFiles(string folder, NodeCredentials initialCredent
         var known = Trust.Current.Cluster;
         return update is { Nodes.Count: > MaxKeysSavedAtOnce, ExcerptVersion: > 0 }
             && update.ExcerptVersion == known.ExcerptVersion
-            && !update.IsRotatingAuthority()
-            && update.GetRevocationsSince(known).All(node => node.RetiredAt is not null);
+            && !update.IsRotatingAuthority();
     }
 }

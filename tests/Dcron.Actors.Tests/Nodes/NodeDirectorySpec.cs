@@ -9,6 +9,7 @@ using Akka.Util;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Tests.Wire;
+using Dcron.Actors.Wire;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 using Dcron.Core.Updates;
@@ -215,6 +216,22 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output)
         var nodes = (await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes;
         Assert.Equal("us", nodes[0].Tags["dc"]);
         Assert.Equal([null, null], nodes.Select(n => n.Warning));
+    }
+
+    [Theory]
+    [InlineData("", "web1 web2")]
+    [InlineData("web2", "web2")]
+    [InlineData("web3", "")]
+    public async Task Lists_the_members_with_the_requested_executors(string only, string expected)
+    {
+        var directory = await StartAsync();
+        var member = Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes);
+        var linked = member with { Name = "web2", IsLinked = true };
+        directory.Tell(new LinkedNodes(1, [linked, linked with { Name = "web1" }]));
+
+        var nodes = (await directory.Ask<NodesShown>(new AskNodes(only).ToProto().ToCore(), Patience)).Nodes;
+
+        Assert.Equal($"{member.Name} {expected}".Trim(), string.Join(' ', nodes.Select(node => node.Name)));
     }
 
     // Akka's Member has no public constructor.

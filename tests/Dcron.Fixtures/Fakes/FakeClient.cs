@@ -446,6 +446,9 @@ internal sealed class FakeClient : IDcronClient
             Reason = "it has crashed",
         };
 
+    public async Task<ImmutableArray<NodeView>> ListMembersAndNodeAsync(string node, CancellationToken cancel) =>
+        (await ListNodesAsync(cancel)).RemoveAll(one => one.IsLinked && one.Name != node);
+
     public Task DownNodesAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) =>
         RespondAsync(() =>
         {

@@ -83,6 +83,7 @@ internal static class ClientRows
         Row(Viewers, c => c.GetClusterStatusAsync(None)),
         Row(Viewers, c => c.CheckHistoryHealthAsync(None)),
         Row(Viewers, c => c.ListNodesAsync(None)),
+        Row(Viewers, c => c.ListMembersAndNodeAsync("n1", None)),
         Row(Viewers, c => Task.Run(() => c.CanRunOnNamedNodes())),
         Row(Viewers, c => c.GetMembershipViewsAsync(None)),
         Row(Viewers, c => c.GetNodeAttemptsAsync("a", None)),

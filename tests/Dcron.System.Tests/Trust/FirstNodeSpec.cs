@@ -293,6 +293,43 @@ public sealed class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IA
     }
 
     [Fact]
+    public async Task Revocations_among_many_keys_survive_crashes_without_rewriting_the_list()
+    {
+        AssertSucceeded(await JoinAsync(await first.InviteAsync()));
+        var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        TrustedNode[] nodes =
+        [
+            .. Enumerable.Range(0, 100).Select(i => new TrustedNode($"web{i}", $"key{i}", ["executor"], "", "")),
+        ];
+        var files = RestartAndApply(nodes);
+        clock.Advance(TimeSpan.FromMinutes(1));
+        files.SaveDelayedUpdates();
+        var list = await File.ReadAllTextAsync(newcomer.TrustFile("cluster.json"));
+
+        foreach (var node in nodes[..3])
+            RestartAndApply(node with { RevokedAt = clock.GetUtcNow() });
+
+        Assert.Equal(list, await File.ReadAllTextAsync(newcomer.TrustFile("cluster.json")));
+        Assert.Equal(
+            ["web0", "web1", "web2"],
+            nodes.Select(node => node.Name).Where(RestartAndApply().Trust.Current.Cluster.IsRevoked)
+        );
+
+        BuiltInCaTrustFiles RestartAndApply(params TrustedNode[] changed)
+        {
+            var started = new BuiltInCaTrustFiles(
+                newcomer.TrustFile(""),
+                [],
+                CertificateAuthority.DefaultNodeCertificateLifetime,
+                clock
+            );
+            var known = started.Trust.Current.Cluster;
+            started.ApplyUpdate(known with { Version = known.Version + 2, Nodes = known.Nodes.Apply(changed, []) });
+            return started;
+        }
+    }
+
+    [Fact]
     public async Task A_node_that_missed_a_CA_rotation_learns_about_nodes_that_joined_later()
     {
         await using var later = new TestMachine("later");

@@ -31,6 +31,8 @@ public sealed class ManyKeysSpec : IAsyncDisposable
             Task.FromResult(BuiltInCaTrustFiles.Read(api.TrustFile("")).Cluster.FindByName("web") is not null)
         );
 
+        await RevokeExecutorsAsync(api);
+
         // With SQLite, the restarted scheduler forms a new cluster.
         await first.StartAsync();
         await api.UntilLoggedAsync("no scheduler node recognizes it");
@@ -82,6 +84,24 @@ public sealed class ManyKeysSpec : IAsyncDisposable
 
         await UntilPrintsAsync("node list --status retired", "web");
         await UntilPrintsAsync($"logs {id}", "cleaned up");
+    }
+
+    private async Task RevokeExecutorsAsync(TestMachine member)
+    {
+        await using var stolen = new TestMachine("stolen");
+        AssertSucceeded(await stolen.JoinAsync(first.Address, invitation));
+        await stolen.StartAsync();
+        string[] names = ["unused0", "stolen"];
+
+        foreach (var name in names)
+        {
+            var result = await first.DcronAsync($"node revoke {name}");
+            Assert.DoesNotContain("Not yet confirmed", AssertSucceeded(result) + result.Error);
+        }
+
+        var saved = BuiltInCaTrustFiles.Read(member.TrustFile("")).Cluster;
+        Assert.All(names, name => Assert.True(saved.IsRevoked(name)));
+        await stolen.UntilLoggedAsync("was revoked");
     }
 
     private Task UntilPrintsAsync(string line, string text) =>

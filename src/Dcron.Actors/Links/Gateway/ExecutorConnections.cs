@@ -56,6 +56,7 @@ internal sealed class ExecutorConnections(
     {
         var line = new LinkConnection(peer);
         connections[line] = null;
+        trustRelay.Add(line);
         _ = Task.Run(() => ListenAsync(line));
         SendGatewayView(line);
         // The certificate may have been revoked since the handshake.
@@ -214,6 +215,7 @@ internal sealed class ExecutorConnections(
     private void CloseConnection(LinkConnection line)
     {
         relay.Remove(line);
+        trustRelay.Remove(line);
         _ = line.CloseAsync(clock);
         if (!connections.Remove(line, out var caller) || caller is null)
             return;

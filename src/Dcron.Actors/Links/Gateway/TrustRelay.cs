@@ -7,7 +7,22 @@ namespace Dcron.Actors.Links.Gateway;
 /// <summary>Forwards executors' trust reports to the scheduler, and its trust updates to the executors.</summary>
 internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
 {
+    private readonly Dictionary<string, HashSet<LinkConnection>> connectionsByNameOrKey = [];
     private ClusterTrust? lastPushed;
+
+    public void Add(LinkConnection line)
+    {
+        foreach (var id in GetNameAndKey(line))
+            if (!connectionsByNameOrKey.TryAdd(id, [line]))
+                connectionsByNameOrKey[id].Add(line);
+    }
+
+    public void Remove(LinkConnection line)
+    {
+        foreach (var id in GetNameAndKey(line))
+            if (connectionsByNameOrKey.TryGetValue(id, out var lines) && lines.Remove(line) && lines.Count == 0)
+                connectionsByNameOrKey.Remove(id);
+    }
 
     public void OnTrustReport(LinkConnection line, TrustReport report)
     {
@@ -26,14 +41,13 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
     {
         var (earlier, current) = (lastPushed, trust!.Current.Cluster);
         lastPushed = current;
-        // The join or retirement of one executor concerns no other.
-        if (
-            earlier is { ExcerptVersion: > 0 }
-            && earlier.ExcerptVersion == current.ExcerptVersion
-            && !current.GetRevocationsSince(earlier).Any()
-        )
-            return;
-        var open = connections.ToList();
+        // The join, retirement or revocation of one executor concerns no other.
+        if (earlier is { ExcerptVersion: > 0 } && earlier.ExcerptVersion == current.ExcerptVersion)
+            connections = current
+                .GetRevocationsSince(earlier)
+                .SelectMany(node => new[] { node.Name, node.Key })
+                .SelectMany(id => connectionsByNameOrKey.GetValueOrDefault(id, []));
+        var open = connections.ToHashSet();
         var told = new TrustExcerpts(current);
         var before = earlier is null ? null : new TrustExcerpts(earlier);
         // An external CA may have certified a revoked key under several names.
@@ -62,4 +76,7 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
     }
 
     private static TrustExcerpts GetExcerpts(NodeTrust own) => new(own.Current.Cluster);
+
+    private static string[] GetNameAndKey(LinkConnection line) =>
+        line.Peer.Tls is { } tls ? [tls.PeerIdentity.Name, tls.PeerKey] : [];
 }
