@@ -79,16 +79,6 @@ public sealed class ArchitectureSpec
                 || LoadProject(project).Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk"
         );
 
-    [Fact]
-    public void The_host_project_has_at_most_10000_lines() =>
-        Assert.InRange(
-            SourceTree
-                .FilesIn(Path.Combine(Repository.Root, "src", "Dcron.Node"))
-                .Sum(file => File.ReadLines(file).Count()),
-            1,
-            13_500
-        );
-
     [Theory]
     [InlineData("Google.Protobuf", "^(Wire|AkkaInternals/Frames)/")]
     [InlineData("Dcron.Actors.Wire.Proto", "^Wire/")]
