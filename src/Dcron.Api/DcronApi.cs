@@ -52,6 +52,7 @@ public static class DcronApi
         ExecutionsApi.Map(api);
         HistoryApi.Map(api);
         RunReportApi.Map(api);
+        RepairApi.Map(api);
         BadgeApi.Map(api);
         BackfillApi.Map(api);
         ScheduleApi.Map(api);

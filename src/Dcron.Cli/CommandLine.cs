@@ -96,6 +96,7 @@ internal static class CommandLine
             options.RequestTimeoutOption,
             JobCommands.Build(options),
             JobRun.Build(options),
+            RerunVerb.Build(options),
             LogsVerb.Build(options),
             StatusVerb.Build(options),
             JobWhyVerb.Build(options),

@@ -26,7 +26,7 @@ public sealed class NodeResultsSpec
 
     [Theory]
     [InlineData("run a --node n2")]
-    [InlineData($"run a --in-place-of {Id} --failed-nodes")]
+    [InlineData($"run a --in-place-of {Id} --node n2")]
     public async Task Restricts_a_run_to_nodes(string call)
     {
         await using var server = await FakeServer.StartAsync(Answer);
@@ -61,38 +61,6 @@ public sealed class NodeResultsSpec
         );
 
         Assert.EndsWith("full\n", (await server.RunAsync("logs", "a")).Out);
-    }
-
-    [Theory]
-    [InlineData("true", 0)]
-    [InlineData("false", 1)]
-    public async Task Reruns_an_unfinished_execution_only_if_it_waits_for_absent_nodes(string absent, int exitCode)
-    {
-        var open = $$$"""
-            {"id":"{{{Id}}}","job":"a","attempts":[],"summary":{"groups":[{"outcome":"Failed","needsRerun":true,"nodes":["n2"]},
-             {"absent":{{{absent}}},"needsRerun":{{{absent}}},"nodes":["n3"]}]}}
-            """;
-        await using var server = await FakeServer.StartAsync(request =>
-            request[0] == 'P' || request.Contains("/executions?") ? Answer(request) : (200, open)
-        );
-
-        var run = await server.RunAsync("run", "a", "--in-place-of", Id, "--failed-nodes");
-
-        Assert.Equal(exitCode, run.ExitCode);
-        Assert.Equal(exitCode == 0, server.Requests.Last().Body.Contains("\"nodes\":[\"n2\",\"n3\"]"));
-    }
-
-    [Fact]
-    public async Task Does_not_rerun_a_node_that_an_earlier_rerun_has_repaired()
-    {
-        const string Reruns =
-            $$"""{"items":[{"inPlaceOf":"{{Id}}","attempts":[{"node":"n2","outcome":"Succeeded"}]}]}""";
-        await using var server = await FakeServer.StartAsync(request =>
-            request.Contains("/executions?") ? (200, Reruns) : Answer(request)
-        );
-
-        Assert.Equal(1, (await server.RunAsync("run", "a", "--in-place-of", Id, "--failed-nodes")).ExitCode);
-        Assert.Empty(server.Requests.Last().Body);
     }
 
     private static (int, string) Answer(string request) =>

@@ -1,5 +1,6 @@
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Core.Findings;
 
 namespace Dcron.Api.Native;
 
@@ -7,6 +8,9 @@ namespace Dcron.Api.Native;
 internal static class JobListApi
 {
     private const string CursorScope = "jobs";
+    private const string FailingState = "failing";
+
+    private static readonly string[] States = [.. JobView.StateNames, FailingState];
 
     private static readonly string[] SortOptions =
     [
@@ -21,7 +25,7 @@ internal static class JobListApi
             "backup"
         ),
         Parameter.FreeText("label", "Filter by label, as `name=value`.", "team=payroll"),
-        Parameter.Choice("state", "Filter by state.", JobView.StateNames),
+        Parameter.Choice("state", "Filter by state. `failing` selects the jobs with a problem, in any state.", States),
         Parameter.Choice("outcome", "Filter by the outcome of the latest execution.", Enum.GetNames<Outcome>()),
         Parameter.FreeText("node", "Only jobs with an attempt armed or running on this node.", "a"),
         Parameter.Flag(
@@ -64,8 +68,16 @@ internal static class JobListApi
             return refusal;
 
         var jobs = await JobReader.ReadAllAsync(http, projection, clock, allowsPartial);
-        if (onlyBlocked && await warner.ReadBlockersAsync(http.RequestAborted) is var blockers)
-            wanted = wanted with { ExtraFilter = job => blockers.FindBlockingProblem(job) is not null };
+        var onlyFailing = wanted.State == FailingState;
+        if ((onlyBlocked || onlyFailing) && await warner.ReadBlockersAsync(http.RequestAborted) is var blockers)
+            wanted = wanted with
+            {
+                State = onlyFailing ? null : wanted.State,
+                ExtraFilter = job =>
+                    blockers.FindBlockingProblem(job) is var blocker
+                    && (!onlyBlocked || blocker is not null)
+                    && (!onlyFailing || JobFindings.Evaluate(job, blocker) is not null),
+            };
         var found = jobs.SelectPage(wanted, after, limit);
         var next = found.NextCursor is { } rest
             ? Cursor.Encode(list, string.Create(CultureInfo.InvariantCulture, $"{rest.SortKey} {rest.Job}"))
@@ -83,7 +95,7 @@ internal static class JobListApi
         return new JobQuery(
             query.GetText("q"),
             ReadLabel(query),
-            query.GetChoice("state", JobView.StateNames),
+            query.GetChoice("state", States),
             query.GetChoice("outcome", Enum.GetNames<Outcome>()),
             query.GetText("node"),
             Enum.Parse<JobSort>(sort.TrimStart('-'), ignoreCase: true),

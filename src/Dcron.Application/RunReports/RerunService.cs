@@ -10,6 +10,15 @@ public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? 
     public bool IsQueued { get; init; }
 }
 
+/// <param name="DueTime">Null if the job has no failure.</param>
+/// <param name="Warnings">Why the work might be done twice, as sentences.</param>
+public sealed record RerunPreview(
+    JobId Job,
+    ExecutionId? DueTime,
+    string? RejectionReason,
+    IReadOnlyList<string> Warnings
+);
+
 /// <summary>Reruns due times that failed or never ran. The scheduler then continues their skipped dependent jobs. A
 /// report may be hours old and open for two users, so each due time is checked again, and a rerun's id is derived from
 /// the failure that it repairs.</summary>
@@ -46,6 +55,31 @@ public sealed class RerunService(
         var results = done.Concat(await queue.SubmitAsync(planned, cancel))
             .ToDictionary(result => (result.DueTime.Job, result.DueTime.Due));
         return asked.ConvertAll(due => results[(due.Job, due.Due)]);
+    }
+
+    /// <param name="execution">Null selects the job's latest failure.</param>
+    public async Task<RerunPreview> PreviewAsync(JobId name, ExecutionId? execution, CancellationToken cancel)
+    {
+        if (await client.FindJobAsync(name, cancel) is not { } job)
+            return new(name, null, JobNotFoundMessage, []);
+        var finder = new FailureFinder(client, workflowReader, job);
+        var due = await (execution is { } id ? finder.FindOriginalAsync(id, cancel) : finder.FindLatestAsync(cancel));
+        if (due is null && execution is null)
+            return new(name, null, "it has no failed or missed run", []);
+        if (GetRejectionReason(job, due) is { } refusal)
+            return new(name, due?.RerunTarget, refusal, []);
+
+        List<string> warnings = [];
+        if (finder.HasManualSuccessSince(due!))
+            warnings.Add("A manual run has succeeded since, so the work may already be done.");
+        if (
+            due!.Entry.Outcome == DueTimeOutcome.Lost
+            || StoredReason.Classify(due.Entry.Reason) == MissReason.MayHaveRun
+        )
+            warnings.Add("The lost attempt may have run, so the job could run twice.");
+        if (due.Entry.Summary is { } nodes && !SkipsSucceededNodes(job, due.IsFailure && nodes.IsFinished))
+            warnings.Add("Nodes on which it succeeded may run it again.");
+        return new(name, due.RerunTarget, null, warnings);
     }
 
     private async Task<(List<Rerun> Done, List<QueuedRerun> Planned)> PlanAsync(
@@ -112,7 +146,8 @@ public sealed class RerunService(
             };
             if (!overrides.SetsOnlyInputs || overrides.Environment.ContainsValue(SecretNames.Mask))
             {
-                const string reason = "its last run used overrides; use Run again on that execution's page";
+                const string reason =
+                    "its last run used overrides; use Run now on that execution's page, or 'dcron run --in-place-of'";
                 done.Add(new Rerun(due.RerunTarget, null, reason));
                 continue;
             }

@@ -5,6 +5,7 @@ namespace Dcron.Application.RunReports;
 public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
 {
     private const int MaxExecutionsPerDueTime = 100;
+    private const int MaxRecentDueTimes = 10;
 
     /// <summary>The latest state of a job in the run of <paramref name="place"/>, reruns included.</summary>
     /// <returns>Null if the job was not due then, or the run has not reached it.</returns>
@@ -35,6 +36,24 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         if (original is { Trigger: Trigger.Backfill, InPlaceOf: null })
             return scheduled;
         return DueFate.ForWorkflowRun(job, place.Suffix, runs, now);
+    }
+
+    /// <summary>The latest due time that has a result or is being rerun. Skips that were intended, or that only followed
+    /// from a long run, do not count.</summary>
+    public async Task<DueFate?> FindLatestResultAsync(JobView job, CancellationToken cancel)
+    {
+        var recent = await GetLatestDueTimesAsync(job, clock.GetUtcNow(), MaxRecentDueTimes, cancel);
+        foreach (var at in recent.Union(job.LastOutcomes.Select(last => last.Execution.Due)).OrderDescending())
+        {
+            var due = await GetDueTimeStateAsync(job, ExecutionId.Scheduled(job.Definition.Name, at), cancel);
+            if (
+                due is { Fate: Fate.Ran or Fate.Failed or Fate.Marked } or { Fate: Fate.Open, IsRerun: true }
+                || (due is { Fate: Fate.NeverRan } && !OverlapStreak.IsOverlapResult(Outcome.Skipped, due.Entry.Reason))
+            )
+                return due;
+        }
+
+        return null;
     }
 
     /// <summary>The latest states of several jobs in one run. Jobs without a state are omitted.</summary>

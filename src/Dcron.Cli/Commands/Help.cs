@@ -14,6 +14,7 @@ internal sealed class Help(HelpAction defaultHelpAction) : SynchronousCommandLin
           status      Show whether the cluster and its jobs are healthy
           job         List, create, edit, pause and delete jobs
           run         Run a job now
+          rerun       Repeat a failed run, and continue with its dependent jobs
           logs        Print a job's output
           why         Explain why a job did or did not run
           report      Group failed runs by cause: last night, or as in 'report 2h'

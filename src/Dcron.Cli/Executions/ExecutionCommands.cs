@@ -166,12 +166,12 @@ internal static class ExecutionCommands
     }
 
     /// <summary>A rerun can take over from an execution that waits only for absent nodes.</summary>
-    public static bool IsFinishedOnConnectedNodes(ExecutionResponse execution) =>
+    private static bool IsFinishedOnConnectedNodes(ExecutionResponse execution) =>
         execution.Outcome is not null
         || execution.Summary?.Groups.All(group => group.Outcome is not null || group.Absent) == true;
 
     public static string FormatRerunHint(ExecutionResponse execution) =>
-        $"To rerun the failed and absent nodes: dcron run {execution.Job} --in-place-of {execution.Id} --failed-nodes";
+        $"To rerun the failed and absent nodes: dcron rerun {execution.Id}";
 
     private static string FormatReason(AttemptResponse attempt) =>
         attempt switch

@@ -62,6 +62,7 @@ internal static class JobHistory
     {
         var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason")
         {
+            RelativeTimeColumn = "Started",
             Fit = new("Exit", "Started", "Took", "Attempt", "Node"),
             HasReasonColumn = true,
         };

@@ -10,7 +10,7 @@ internal static class JobList
     {
         var search = Text("--search", "TEXT", "Filter by text in the name, description, labels or command.");
         var label = Text("--label", "NAME=VALUE", "Filter by label.");
-        var state = Text("--state", "STATE", "Filter by state, such as paused or running.");
+        var state = Text("--state", "STATE", "Filter by state, such as failing, paused or running.");
         var outcome = Text("--outcome", "OUTCOME", "Filter by the outcome of the last execution, such as Failed.");
         var node = Text("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
         var crontabNode = Text("--crontab-node", "NAME", "Only the lines of this node's watched crontabs.");
@@ -164,6 +164,7 @@ internal static class JobList
             columns -= rows.Exists(row => row[^2].Length > 0) ? 1 : 2;
         var grid = new Grid(headings[..columns])
         {
+            RelativeTimeColumn = "Next due",
             Fit = new("Source", "Zone", "Schedule", "Next due") { Shortened = ["Schedule", "Warning"] },
         };
         foreach (var row in rows)

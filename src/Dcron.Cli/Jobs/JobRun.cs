@@ -25,10 +25,6 @@ internal static class JobRun
             Description = "Run only on this node of the job's target. Repeatable.",
             HelpName = "NAME",
         };
-        var failedNodes = new Option<bool>("--failed-nodes")
-        {
-            Description = "With --in-place-of, run only on the nodes that failed or were absent in that execution.",
-        };
         var dryRun = new Option<bool>("--dry-run")
         {
             Description = "Check the inputs and overlap policy and show what would run, without running it.",
@@ -44,8 +40,6 @@ internal static class JobRun
                 var typed = JobName.ValidateReference(parsed.GetRequiredValue(name));
                 var run = shared.Read(parsed, session.Terminal);
                 run = run with { Nodes = parsed.GetValue(nodes) };
-                if (parsed.GetValue(failedNodes))
-                    run = run with { Nodes = await FindFailedNodesAsync(session, run, cancel) };
                 var job = await JobName.ResolveAsync(
                     typed,
                     session,
@@ -70,7 +64,6 @@ internal static class JobRun
             name,
             wait,
             nodes,
-            failedNodes,
             dryRun,
         };
         return shared.AddTo(verb);
@@ -111,60 +104,6 @@ internal static class JobRun
         };
         verb.TreatUnmatchedTokensAsErrors = false;
         return shared.AddTo(verb);
-    }
-
-    private static async Task<List<string>> FindFailedNodesAsync(
-        Session session,
-        RunRequest run,
-        CancellationToken cancel
-    )
-    {
-        if (run.InPlaceOf is not { } id || run.Nodes?.Any() == true)
-            throw Failure.CreateUsageError(
-                "--failed-nodes requires --in-place-of, and cannot be combined with --node."
-            );
-        var execution = (await session.Api.GetExecutionAsync(ExecutionCommands.ValidateId(id), cancel)).Value;
-        if (!ExecutionCommands.IsFinishedOnConnectedNodes(execution))
-            throw Failure.CreateRefused(
-                $"{id} has not finished. Wait for it, or kill it.",
-                execution.Summary is { } soFar
-                    ? [$"So far: {soFar.Text}.", $"To start a separate run: dcron run {execution.Job} --node NAME"]
-                    : []
-            );
-        List<string> nodes = execution switch
-        {
-            { Summary: { } summary } =>
-            [
-                .. summary.Groups.Where(group => group.NeedsRerun).SelectMany(group => group.Nodes),
-            ],
-            { Outcome: not "Succeeded" }
-                when execution.Attempts.Count(a => a.Number == 1) == 1
-                    && execution.Attempts.MaxBy(a => a.Number) is { Node: not "" } last => [last.Node],
-            _ => [],
-        };
-        nodes.RemoveAll((await FindRepairedNodesAsync(session, execution, cancel)).Contains);
-        return nodes.Count > 0
-            ? nodes
-            : throw Failure.CreateRefused($"{id} has no failed or absent nodes left, so nothing was started.", []);
-    }
-
-    // The nodes on which a later rerun has succeeded. An unfinished rerun does not show which execution it replaces.
-    private static async Task<HashSet<string>> FindRepairedNodesAsync(
-        Session session,
-        ExecutionResponse execution,
-        CancellationToken cancel
-    )
-    {
-        var due = Instants.Format(execution.Due);
-        var began = execution.Attempts.Min(attempt => attempt.StartedAt);
-        return await session
-            .Api.ListExecutionsAsync(new(execution.Job, Trigger: "backfill", From: due, To: due), cancel: cancel)
-            .Select(rerun => rerun.Value)
-            .Where(rerun => rerun.InPlaceOf is null || rerun.InPlaceOf == (execution.InPlaceOf ?? execution.Id))
-            .SelectMany(rerun => rerun.Attempts)
-            .Where(attempt => attempt.Outcome == "Succeeded" && !(attempt.StartedAt < began))
-            .Select(attempt => attempt.Node)
-            .ToHashSetAsync(cancellationToken: cancel);
     }
 
     private static void PrintExecutionId(Session session, Response<RunStartedResponse> started) =>

@@ -28,6 +28,9 @@ internal sealed class Grid(params string[] headings)
     /// stored when the output is redirected.</summary>
     public bool HasReasonColumn { get; init; }
 
+    /// <summary>The heading of the times that a terminal shows as <c>in 4 min</c>.</summary>
+    public string? RelativeTimeColumn { get; init; }
+
     public ColumnFit Fit { get; init; } = new();
 
     public void AddRow(params object?[] cells) =>
@@ -42,6 +45,10 @@ internal sealed class Grid(params string[] headings)
             terminal.OutIsTerminal && HasReasonColumn
                 ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.ToDisplayText(row[^1])])
                 : rows;
+        if (terminal.OutIsTerminal && Array.IndexOf(headings, RelativeTimeColumn) is >= 0 and var index)
+            foreach (var row in cells)
+                if (Instants.TryParse(row[index], out var at))
+                    row[index] = DisplayText.FormatRelative(at, terminal.Clock.GetUtcNow());
         var widths = Array.ConvertAll(shown, heading => heading.Length);
         foreach (var row in cells)
             for (var column = 0; column < widths.Length; column++)
@@ -78,7 +85,7 @@ internal sealed class Grid(params string[] headings)
         PrintLine(terminal.Out, widths, shown, heading => AnsiStyle.ApplyStyle(terminal, AnsiStyle.Heading, heading));
         foreach (var row in body)
         {
-            var last = Wrap(row[^1], fold);
+            var last = TextWidth.Wrap(row[^1], fold);
             PrintLine(terminal.Out, widths, [.. row[..^1], last[0]], Paint);
             foreach (var more in last.Skip(1))
                 terminal.Out.WriteLine(new string(' ', before) + more);
@@ -102,26 +109,4 @@ internal sealed class Grid(params string[] headings)
 
     private static string GetPadding(string cell, int column, int[] widths) =>
         new(' ', Math.Max(0, widths[column] - TextWidth.Measure(cell)));
-
-    /// <summary>Wraps text to the given width, at word boundaries where possible.</summary>
-    private static List<string> Wrap(string text, int width)
-    {
-        var lines = new List<string>();
-        while (TextWidth.Measure(text) > width)
-        {
-            var end = Math.Min(width, text.Length);
-            while (TextWidth.Measure(text[..end]) > width)
-                end--;
-            var blank = text.LastIndexOf(' ', end);
-            if (blank > 0)
-                end = blank;
-            else if (char.IsHighSurrogate(text[end - 1]))
-                end--;
-            lines.Add(text[..end]);
-            text = text[end..].TrimStart();
-        }
-
-        lines.Add(text);
-        return lines;
-    }
 }

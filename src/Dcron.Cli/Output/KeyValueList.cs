@@ -15,6 +15,15 @@ internal sealed class KeyValueList
             entries.Add((name, piped, text));
     }
 
+    /// <summary>The height on a terminal, which wraps long values.</summary>
+    public int CountLines(int windowWidth)
+    {
+        var indent = entries.Max(fact => fact.Name.Length) + 2;
+        return entries
+            .SelectMany(fact => fact.Value.Split('\n'))
+            .Sum(line => 1 + ((indent + TextWidth.Measure(line) - 1) / windowWidth));
+    }
+
     public void Print(Terminal terminal)
     {
         var shown = entries.ConvertAll(fact => (Name: terminal.OutIsTerminal ? fact.Name : fact.Piped, fact.Value));

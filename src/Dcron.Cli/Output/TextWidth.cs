@@ -14,6 +14,28 @@ internal static class TextWidth
             ? text
             : string.Concat(text.EnumerateRunes().TakeWhile(rune => (width -= MeasureRune(rune)) > 0)) + "…";
 
+    /// <summary>Wraps text to the given width, at word boundaries where possible.</summary>
+    public static List<string> Wrap(string text, int width)
+    {
+        var lines = new List<string>();
+        while (TextWidth.Measure(text) > width)
+        {
+            var end = Math.Min(width, text.Length);
+            while (TextWidth.Measure(text[..end]) > width)
+                end--;
+            var blank = text.LastIndexOf(' ', end);
+            if (blank > 0)
+                end = blank;
+            else if (char.IsHighSurrogate(text[end - 1]))
+                end--;
+            lines.Add(text[..end]);
+            text = text[end..].TrimStart();
+        }
+
+        lines.Add(text);
+        return lines;
+    }
+
     private static int MeasureRune(Rune rune)
     {
         var category = Rune.GetUnicodeCategory(rune);

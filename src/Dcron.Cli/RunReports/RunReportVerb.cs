@@ -109,26 +109,6 @@ internal static class RunReportVerb
         confirm(
             $"Rerun {string.Join(", ", jobs)} for {which}, followed by {(jobs.Length == 1 ? "its" : "their")} skipped dependent jobs?"
         );
-        var answer = await session.Api.RerunAsync(dueTimes, session.Terminal.UserName, cancel);
-        var begun = answer.Value.Items.Select(one => one.ExecutionId ?? "").Where(id => id.Length > 0).ToList();
-        var queued = answer.Value.Items.Where(one => one.Queued).Select(one => one.ExecutionId).ToHashSet();
-        session.Print(answer.Json, begun, () =>
-            begun.ForEach(id =>
-                session.Terminal.Out.WriteLine($"{id} accepted{(queued.Contains(id) ? ", queued" : "")}")
-            )
-        );
-        if (queued.Count > 0)
-            session.Terminal.PrintNote(
-                "A restart of the API node cancels the queued reruns. Run this command again to resume them."
-            );
-        var refused = answer
-            .Value.Items.Where(one => one.Refusal is not null)
-            .GroupBy(one => (one.DueTime.Split('.')[0], one.Refusal))
-            .Select(same =>
-                $"{same.First().DueTime}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}: {same.Key.Refusal}"
-            );
-        var notRun = dueTimes.Count - begun.Count;
-        if (notRun > 0)
-            throw Failure.CreateRefused($"{notRun} of {dueTimes.Count} due times were not run", [.. refused]);
+        await RerunVerb.StartAsync(session, dueTimes, cancel);
     }
 }

@@ -12,6 +12,10 @@ internal static class StatusVerb
     private const string UnhealthyStatus = "unhealthy";
     private const int MaxQueueItems = 100;
 
+    // Leaves room for the verdict on standard error and for the prompt.
+    private const int ScreenLines = 22;
+    private const int DefaultScreenWidth = 80;
+
     public static Verb Build(GlobalOptions options)
     {
         var compat = CompatibleRows.CreateOption();
@@ -57,8 +61,16 @@ internal static class StatusVerb
         var alerts = await FetchOrAddWarningAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings);
         var firing = alerts?.Value.OpenCount + outages.Count;
         var queue = await FetchOrAddWarningAsync("queue", () => api.GetQueueAsync(MaxQueueItems, cancel), findings);
+        var causes =
+            session is { IsHumanReadable: true, Terminal.OutIsTerminal: true } && !isCompatible
+                ? await FetchOrAddWarningAsync("jobs", () => api.ListCausesAsync(cancel), findings)
+                : null;
         var waiting = queue?.Value.Items.Count ?? 0;
-        return new(api.Connection.Endpoint, findings, cluster, firing, outages) { WaitingExecutionCount = waiting };
+        return new(api.Connection.Endpoint, findings, cluster, firing, outages)
+        {
+            WaitingExecutionCount = waiting,
+            Causes = causes?.Value.Items ?? [],
+        };
     }
 
     // A failed request becomes a warning, so that the other findings are still shown.
@@ -91,7 +103,13 @@ internal static class StatusVerb
             var removed = away.Select(node => node.Node).Except(nodes.Select(node => node.Name)).Count();
             var moreOffline = removed == 0 ? "" : $", {removed} more offline";
             facts.Add("nodes", $"{report.NodesUp} of {nodes.Count} up{moreOffline}");
-            facts.Add("absent", string.Join('\n', NodeCommands.DescribeOffline(cluster.Absent ?? [])));
+            var absent = NodeCommands.DescribeOffline(cluster.Absent ?? []).ToList();
+            facts.Add(
+                "absent",
+                terminal.OutIsTerminal && absent.Count > 1
+                    ? NameList.Summarize([.. cluster.Absent!.Select(node => node.Name)])
+                    : string.Join('\n', absent)
+            );
             var running = cluster.Members.Sum(node => node.Running ?? 0);
             var queued = cluster.Members.Sum(node => node.Queued ?? 0);
             var limited = report.WaitingExecutionCount;
@@ -107,12 +125,22 @@ internal static class StatusVerb
             facts.Add("alerts", $"{firing} firing{outages}");
         else if (outages.Length > 0)
             facts.Add("alerts", $"at least {report.OutageAlerts.Count} firing{outages}");
-        foreach (var problem in report.Problems)
+        foreach (var problem in terminal.OutIsTerminal ? [] : report.Problems)
             facts.Add(
                 problem.Status == CheckRow.FailStatus ? "problem" : "warning",
                 $"{problem.CheckName}: {problem.CauseAndRemedy}"
             );
         facts.Print(terminal);
+        if (!terminal.OutIsTerminal || report.Problems.Count == 0)
+            return;
+
+        var width = terminal.GetWindowSize().Width is >= ColumnFit.MinWrapWidth and var known
+            ? known
+            : DefaultScreenWidth;
+        terminal.Out.WriteLine();
+        ProblemSummary
+            .Format(report.Problems, report.Causes, width, ScreenLines - 1 - facts.CountLines(width))
+            .ForEach(terminal.Out.WriteLine);
     }
 
     private static void WriteJson(Utf8JsonWriter json, Report report)
@@ -146,6 +174,8 @@ internal static class StatusVerb
     {
         /// <summary>Executions waiting for a concurrency limit. No node counts them as queued yet.</summary>
         public int WaitingExecutionCount { get; init; }
+
+        public IReadOnlyList<CauseResponse> Causes { get; init; } = [];
 
         /// <summary>The problems, with failures first.</summary>
         public List<CheckRow> Problems { get; } =

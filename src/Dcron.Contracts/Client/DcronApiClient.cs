@@ -558,6 +558,14 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
     public Task<Response<FindingsResponse>> GetFindingsAsync(CancellationToken cancel = default) =>
         GetAsync<FindingsResponse>("api/findings", cancel);
 
+    public Task<Response<ListResponse<CauseResponse>>> ListCausesAsync(CancellationToken cancel = default) =>
+        GetAsync<ListResponse<CauseResponse>>("api/causes", cancel);
+
+    public Task<Response<RerunPreviewResponse>> PreviewRerunAsync(
+        string jobOrExecution,
+        CancellationToken cancel = default
+    ) => GetAsync<RerunPreviewResponse>("api/rerun-preview" + Query.Build(("of", jobOrExecution)), cancel);
+
     public Task<Response<StoreAcceptedResponse>> AcceptStoreAsync(CancellationToken cancel = default) =>
         PostWithoutTimeoutAsync<StoreAcceptedResponse>("api/cluster/accept-store", null, cancel);
 

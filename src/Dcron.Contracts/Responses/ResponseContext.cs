@@ -76,6 +76,7 @@ namespace Dcron.Contracts.Responses;
 ]
 [JsonSerializable(typeof(ListResponse<MadeChangeResponse>)), JsonSerializable(typeof(ListResponse<RerunResponse>))]
 [JsonSerializable(typeof(ListResponse<ChannelResponse>)), JsonSerializable(typeof(ChannelSavedResponse))]
+[JsonSerializable(typeof(ListResponse<CauseResponse>)), JsonSerializable(typeof(RerunPreviewResponse))]
 [JsonSerializable(typeof(ListResponse<SilenceResponse>))]
 [JsonSerializable(typeof(ListResponse<AlertResponse>)), JsonSerializable(typeof(ListResponse<DeliveryResponse>))]
 [JsonSerializable(typeof(ListResponse<TokenResponse>)), JsonSerializable(typeof(ListResponse<AuditEntryResponse>))]

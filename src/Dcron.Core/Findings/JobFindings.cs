@@ -151,7 +151,7 @@ public static class JobFindings
             AlertKind.Overdue => $"Run 'dcron why {job}' for its latest due times.",
             AlertKind.TooLong => $"Read 'dcron logs {job}'. If it hangs, run 'dcron job kill {job}'.",
             AlertKind.TooShort => $"Read 'dcron logs {job}'.",
-            _ => $"Read 'dcron logs {job}', correct the cause, and run the job again.",
+            _ => $"Read 'dcron logs {job}', correct the cause, and run 'dcron rerun {job}'.",
         };
         var isMissed = kind is AlertKind.Skipped or AlertKind.NoNode;
         var code = isMissed ? FindingCode.ForReason(reason).Missed : FindingCode.ForRuns(kind);
@@ -159,7 +159,17 @@ public static class JobFindings
     }
 
     private static FailingJob ForDisplay(JobView job, Finding finding) =>
-        new(job, finding with { Cause = StoredReason.ToDisplayText(finding.Cause) });
+        new(
+            job,
+            finding with
+            {
+                Cause = StoredReason.ToDisplayText(finding.Cause),
+                // A per-node line cannot repeat a due time.
+                Remedy = job.Definition.IsLocal
+                    ? finding.Remedy.Replace("'dcron rerun ", "'dcron run ", StringComparison.Ordinal)
+                    : finding.Remedy,
+            }
+        );
 
     private static int GetAlertPriority(AlertKind kind) =>
         kind switch

@@ -84,13 +84,13 @@ public static class MissReasons
             MissReason.Drained => "It runs again after 'dcron node undrain'.",
             MissReason.NoNode =>
                 "Start or undrain a matching node, or correct target.tags of the job or dcron.node.tags of a node.",
-            MissReason.Misfire => $"If the run is still needed, start it with 'dcron run {job}'.",
+            MissReason.Misfire => $"If the run is still needed, start it with 'dcron rerun {job}'.",
             MissReason.MayHaveRun =>
                 $"Check its effects before you rerun or backfill it. If it did run, end this with 'dcron alert close {job}'.",
             MissReason.NodesSkipped =>
                 $"Repair those nodes and run 'dcron run {job} --node NAME', or retire them with 'dcron node retire'.",
             MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
-            MissReason.Upstream => "Repair and rerun the upstream job.",
+            MissReason.Upstream => "Repair and rerun the upstream job, with 'dcron rerun JOB'.",
             MissReason.UpstreamMissing =>
                 "Create the missing job ('dcron job restore' restores a deleted one), or remove it from `after`.",
             MissReason.Quarantined =>

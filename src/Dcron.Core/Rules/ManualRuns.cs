@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -22,7 +21,7 @@ internal static class ManualRuns
             if (!run.Overrides.Nodes.IsEmpty && dropped.Count > 0)
                 return decision.WithReply(
                     new JobReply.Refused(
-                        $"{open.Id} still waits for {NameList.Summarize(dropped)}; name those nodes too, or use --failed-nodes"
+                        $"{open.Id} still waits for {NameList.Summarize(dropped)}; name those nodes too, or use 'dcron rerun'"
                     )
                 );
             // Clients cannot see which execution an unfinished rerun replaces.

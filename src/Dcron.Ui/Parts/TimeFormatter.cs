@@ -55,23 +55,6 @@ internal static partial class TimeFormatter
     public static DateTimeOffset ConvertLocalToUtc(DateTime local, ZoneClock zone) =>
         new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
 
-    /// <summary>A relative time in one rounded unit, such as <c>in 4 min</c> or <c>2 h ago</c>.</summary>
-    public static string FormatRelative(DateTimeOffset at, DateTimeOffset now)
-    {
-        var seconds = (long)(at - now).Duration().TotalSeconds;
-        if (seconds == 0)
-            return "now";
-        var (unit, name) = seconds switch
-        {
-            < 100 => (1, "s"),
-            < 100 * 60 => (60, "min"),
-            < 48 * 3600 => (3600, "h"),
-            _ => (86400, "d"),
-        };
-        var away = FormattableString.Invariant($"{(seconds + (unit / 2)) / unit} {name}");
-        return at > now ? $"in {away}" : $"{away} ago";
-    }
-
     /// <summary>Uses UTC, so that a link means the same in every time zone.</summary>
     public static string FormatForUrl(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture);

@@ -109,6 +109,8 @@ internal static class RouteRows
         new(Viewers, "GET /api/nodes/{name}"),
         new(Viewers, "GET /api/cluster"),
         new(Viewers, "GET /api/findings"),
+        new(Viewers, "GET /api/causes"),
+        new(Viewers, "GET /api/rerun-preview?of=none"),
         new(Viewers, "GET /api/certificates"),
         new(Viewers, "GET /api/ops"),
         new(Viewers, "POST /api/ops", """{"line": "help"}"""),

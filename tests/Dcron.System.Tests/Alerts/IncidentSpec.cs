@@ -183,7 +183,7 @@ public sealed class IncidentSpec(SharedPostgres postgres) : IAsyncDisposable
             .ToContainTextAsync(["extract succeeded", "orders failed", "rates failed", "load did not run"]);
         await page.AssertAllLayoutsAsync("incident-diamond");
 
-        await page.FindByRole(AriaRole.Button, "Rerun failed steps").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Rerun").ClickAsync();
         await page.FindByRole(AriaRole.Button, "Yes, run all 2").ClickAsync();
 
         await Expect(page.Page.Locator(".chain-step.ok")).ToHaveCountAsync(4);

@@ -37,11 +37,11 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
             boxes[0]!.Y < boxes[1]!.Y && boxes[1]!.Y == boxes[2]!.Y && boxes[2]!.Y < boxes[3]!.Y,
             "The branches are not side by side."
         );
-        await Expect(page.FindByRole(AriaRole.Button, "Rerun failed steps")).ToBeInViewportAsync();
+        await Expect(page.FindByRole(AriaRole.Button, "Rerun")).ToBeInViewportAsync();
         await page.AssertAllLayoutsAsync("execution-diamond");
 
         await File.WriteAllTextAsync(FixMarkerPath, "");
-        await page.FindByRole(AriaRole.Button, "Rerun failed steps").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Rerun").ClickAsync();
         await page.FindByRole(AriaRole.Button, "Yes, run all 2").ClickAsync();
         await Expect(page.Page.Locator(".chain-step.ok")).ToHaveCountAsync(4);
         await page.WaitForTextAsync("This run was already repaired.");
@@ -59,7 +59,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         );
 
         await page.NavigateInAppAsync($"executions/sales-rates.{due}", "This run was already repaired.");
-        await page.FindByRole(AriaRole.Button, "Run again").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Run now").ClickAsync();
         await Expect(page.Page.GetByLabel("Use the original due time")).ToBeCheckedAsync();
         await page
             .Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = "Run", Exact = true })
@@ -82,6 +82,37 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
 
         Assert.Equal(0, rerun.ExitCode);
         await UntilReportedAsync("4 scheduled, 4 succeeded");
+    }
+
+    [Fact]
+    public async Task Rerun_repairs_the_due_time_once_and_asks_first_after_a_manual_success()
+    {
+        var due = (await RunFailingWorkflowAsync("once", times: 1))[0];
+        await PutOneTimeJobAsync("once-later", "true", team);
+        await UntilReportedAsync("2 succeeded");
+        Assert.Contains("dcron rerun once-rates", await Node.Http.GetStringAsync("/api/causes"));
+        Assert.Equal(
+            "once-load\nonce-orders\nonce-rates\n",
+            (await RunAsync("job list --state failing -l team=once -o name")).Out
+        );
+        Assert.Equal(1, (await RunAsync("run once-orders --wait")).ExitCode);
+        await File.WriteAllTextAsync(FixMarkerPath, "");
+        Assert.Equal(0, (await RunAsync("run once-rates --wait")).ExitCode);
+
+        Assert.Contains("waiting for an upstream job", (await RunAsync("rerun once-load")).Error);
+        Assert.StartsWith($"once-orders.{due}.r", (await RunAsync("rerun once-orders")).Out);
+        await RunAsync("rerun once-orders");
+        Assert.Matches("(?s)A manual run has succeeded since.*--yes", (await RunAsync("rerun once-rates")).Error);
+        Assert.StartsWith($"once-rates.{due}.r", (await RunAsync("rerun once-rates --yes")).Out);
+
+        await UntilReportedAsync("5 scheduled, 5 succeeded");
+        Assert.Contains("already succeeded", (await RunAsync("rerun once-orders")).Error);
+        Assert.Equal(
+            ["load", "orders", "rates", "rates"],
+            (await File.ReadAllLinesAsync(RunLogPath)).Select(line => line.Split(' ')[1]).Order()
+        );
+
+        Task<CliRun> RunAsync(string line) => CliRun.RunAsync(line.Split(' '), "", $"{Node.Http.BaseAddress}");
     }
 
     [Fact]
@@ -135,11 +166,11 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
             await page.AssertAllLayoutsAsync("run-grid");
             await page.Page.Locator(".run-grid a[aria-label^=stock-load][aria-label$='did not run']").Last.ClickAsync();
             await page.WaitForAddressAsync($"executions/stock-load.{dueTimes[0]}");
-            await Expect(page.FindByRole(AriaRole.Button, "Rerun failed steps")).ToBeVisibleAsync();
+            await Expect(page.FindByRole(AriaRole.Button, "Rerun")).ToBeVisibleAsync();
 
             await page.NavigateInAppAsync("night?when=1h&label=team%3Dstock", "2 problems need attention");
             await File.WriteAllTextAsync(FixMarkerPath, "");
-            await page.FindByRole(AriaRole.Button, "Rerun failed steps").ClickAsync();
+            await page.FindByRole(AriaRole.Button, "Rerun").ClickAsync();
             await Expect(page.Page.Locator(".cause-acts").First).ToContainTextAsync("oldest first and one at a time");
             await File.WriteAllTextAsync(FixMarkerPath + ".hold", "");
             await page.FindByRole(AriaRole.Button, "Yes, run all 6").ClickAsync();
@@ -162,7 +193,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         await File.WriteAllTextAsync(FixMarkerPath, "");
         await using var page = await ui.OpenAsync("night?when=1h&label=team%3Dlatest");
 
-        await page.FindByRole(AriaRole.Button, "Rerun failed steps").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Rerun").ClickAsync();
         await page.FindByRole(AriaRole.Button, "Run only the latest").ClickAsync();
 
         await UntilReportedAsync("8 scheduled, 5 succeeded, 2 failed, 1 did not run");

@@ -62,7 +62,7 @@ public sealed class RunReportScenarioSpec(UiCluster ui)
         await page.AssertAllLayoutsAsync("night");
 
         await PutTransformAsync("net", "n2");
-        await page.FindByRole(AriaRole.Button, "Rerun from here").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Rerun").PressAsync("Enter");
         await page.WaitForTextAsync("All runs succeeded");
         await Expect(card.Locator(".chain-step.ok")).ToHaveCountAsync(4);
         await Expect(card).ToBeFocusedAsync();

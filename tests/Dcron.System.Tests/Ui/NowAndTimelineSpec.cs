@@ -91,9 +91,9 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         {
             await page.FindByRole(AriaRole.Button, first).PressAsync("Enter");
             var dialog = page.Page.GetByRole(AriaRole.Dialog);
-            await dialog
-                .GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = second, Exact = true })
-                .PressAsync("Enter");
+            var button = dialog.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = second, Exact = true });
+            await Assertions.Expect(button).ToBeEnabledAsync();
+            await button.PressAsync("Enter");
             await page.WaitForDialogToCloseAsync();
         }
     }

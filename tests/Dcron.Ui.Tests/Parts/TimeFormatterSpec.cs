@@ -1,3 +1,4 @@
+using Dcron.Core.Primitives;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 
@@ -14,7 +15,7 @@ public sealed class TimeFormatterSpec
     public void Formats_relative_time_in_a_single_unit(double seconds, string words) =>
         Assert.Equal(
             words,
-            TimeFormatter.FormatRelative(DateTimeOffset.UnixEpoch.AddSeconds(seconds), DateTimeOffset.UnixEpoch)
+            DisplayText.FormatRelative(DateTimeOffset.UnixEpoch.AddSeconds(seconds), DateTimeOffset.UnixEpoch)
         );
 
     [Theory]

@@ -192,7 +192,7 @@ public sealed class AlertingSimulationSpec
                 .ForEach(start => world.SendCommand(new JobCommand.Kill(start.Id.Execution, "killed")));
         if (Says($"dcron job resume {job}"))
             world.SendCommand(new JobCommand.Resume(job));
-        if (Says("run the job again") || Says($"dcron run {job}"))
+        if (Says($"dcron rerun {job}") || Says($"dcron run {job}"))
             Run(job);
         if (Says("rerun the upstream job"))
             Run(DrawnWorkload.FindParent(workload.Jobs.Single(one => one.Name == job))!.Value);

@@ -21,7 +21,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
         ["/calendars/{Name}"] = ("This calendar does not exist", [("Save", Right.EditAll)]),
         ["/cluster"] = ("Term history", [("Audit", Right.Administer), ("Tokens", Right.OwnTokens)]),
         ["/deleted"] = ("web-old", [("Restore", Right.Edit)]),
-        ["/executions/{Name}"] = ("web-output", [("Run again", Right.Operate)]),
+        ["/executions/{Name}"] = ("web-output", [("Run now", Right.Operate)]),
         ["/import"] = ("Import jobs", []),
         ["/jobs"] = (
             "Recent runs",

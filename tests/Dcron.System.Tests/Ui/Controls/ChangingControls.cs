@@ -70,16 +70,8 @@ internal static class ChangingControls
             @"Spread \d+ jobs?",
             nameof(ChangeScenariosSpec.Staggers_the_start_times_of_the_jobs_in_a_selected_hour_and_undoes_the_change)
         ),
-        (
-            "Rerun|Rerun from here",
-            "",
-            nameof(RunReportScenarioSpec.A_failed_workflow_is_shown_explained_and_rerun_for_its_due_time)
-        ),
-        (
-            "Rerun failed nodes",
-            "",
-            nameof(Runs.ManualActionsSpec.Shows_each_node_of_an_execution_and_reruns_only_the_failed_ones)
-        ),
+        ("Rerun", "", nameof(RunReportScenarioSpec.A_failed_workflow_is_shown_explained_and_rerun_for_its_due_time)),
+        ("", "Acknowledge", nameof(JobControlsSpec.Acts_on_all_jobs_of_one_cause)),
         ("Yes, run .*", "", nameof(DiamondRepairSpec.Queued_reruns_continue_in_order_after_the_page_is_closed)),
         ("Run only the latest", "", nameof(DiamondRepairSpec.Reruns_only_the_latest_due_time)),
         (

@@ -325,6 +325,75 @@ public sealed class JobControlsSpec(ProxiedNode node) : ControlsSpec(node)
         await Node.UntilAsync("audit?action=alert.close", Second);
     }
 
+    [Fact]
+    public async Task Acts_on_all_jobs_of_one_cause()
+    {
+        var log = $"{Node.Folder}/{Team}";
+        var command = $"test -e {log} || {{ echo 'ERROR: the database is down'; exit 1; }}; echo ran >> {log}";
+        await StartAsync(withLabel: true, "", command);
+        List<string> jobs = [.. Enumerable.Range(10, 21).Select(i => $"{Team}-{i}")];
+        foreach (var job in jobs.Append(Foreign))
+        {
+            await PutJobAsync(job, command);
+            await Node.PostAsync($"jobs/{job}/run");
+        }
+
+        await ClickAsync("Show 18 more jobs");
+        await Assertions.Expect(Ui.Page.Locator(".inbox .affected")).ToHaveCountAsync(21);
+        await Ui.AssertAllLayoutsAsync("cause-expanded");
+        await ClickAsync("Acknowledge all");
+        await ConfirmAsync("Acknowledge");
+        await Node.UntilAsync("audit?action=alert.acknowledge", jobs[^1]);
+        await ClickAsync("Silence all");
+        await ConfirmAsync("Create silence");
+        var silences = (await Node.GetAsync("silences")).GetProperty("items").EnumerateArray();
+        Assert.Equal(
+            jobs,
+            silences.SelectMany(one => one.GetProperty("jobs").EnumerateArray()).Select(job => $"{job}").Order()
+        );
+
+        await File.WriteAllTextAsync(log, "");
+        await ClickAsync("Rerun all 21");
+        await Assertions.Expect(Ui.Page.Locator(".affected-jobs li")).ToHaveCountAsync(21);
+        await Ui.AssertAllLayoutsAsync("rerun-dialog");
+        await ConfirmAsync("Rerun");
+        await Assertions.Expect(Ui.Page.Locator(".inbox .affected:not(.gone)")).ToHaveCountAsync(0);
+        Assert.Equal(21, (await File.ReadAllLinesAsync(log)).Length);
+
+        foreach (
+            var path in silences
+                .Select(one => $"silences/{one.GetProperty("id")}")
+                .Concat(jobs.Append(Foreign).Select(job => $"jobs/{job}"))
+        )
+            await Node.DeleteAsync(path);
+    }
+
+    [Fact]
+    public async Task Runs_lists_missed_due_times_within_the_chosen_period()
+    {
+        await StartAsync(withLabel: true, "runs");
+        var job = $"{Team}-missed";
+        await Node.PutAsync(
+            $"jobs/{job}",
+            new
+            {
+                schedule = "@every 1s",
+                labels = new { team = Team },
+                target = new { tags = new { dc = "moon" }, wait = "1s" },
+                work = new { kind = "shell", command = "true" },
+            }
+        );
+        await Node.UntilAsync($"jobs/{job}/why", "Skipped");
+
+        await GoToAsync($"jobs/{job}", "Runs");
+        await Assertions.Expect(Ui.Page.Locator(".run-table")).ToContainTextAsync("Did not run");
+        await GoToAsync("runs", job);
+        await Ui.AssertAllLayoutsAsync("runs-missed");
+        await Ui.Page.GetByLabel("Before").FillAsync("2020-01-01T00:00");
+        await Ui.WaitForTextAsync("No runs found.");
+        await Node.DeleteAsync($"jobs/{job}");
+    }
+
     private async Task SelectAllAndClickAsync(string button)
     {
         await Expect(Ui.Page.Locator(".picks")).ToBeHiddenAsync();

@@ -69,7 +69,7 @@ public sealed class ManualActionsSpec(UiCluster ui)
         await Expect(page.Page.Locator("[data-label=CPU]")).ToContainTextAsync("s");
         await page.AssertAllLayoutsAsync("execution-ended");
 
-        await page.FindByRole(AriaRole.Button, "Run again").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Run now").PressAsync("Enter");
         await Expect(page.Page.GetByLabel("Region")).ToHaveValueAsync("us");
     }
 
@@ -209,14 +209,14 @@ public sealed class ManualActionsSpec(UiCluster ui)
         var nodes = page.Page.Locator(".node-results");
 
         await Expect(nodes).ToContainTextAsync("2 failed disk full");
-        await page.WaitForTextAsync("Rerun failed nodes");
+        await page.WaitForTextAsync("Only nodes that failed");
         await page.AssertAllLayoutsAsync("execution-nodes");
         await page.Page.GetByLabel("Filter nodes").FillAsync("n1");
         await Expect(nodes.GetByRole(AriaRole.Link)).ToHaveCountAsync(1);
         await nodes.GetByRole(AriaRole.Link).PressAsync("Enter");
         await Expect(page.Page.GetByRole(AriaRole.Log)).ToContainTextAsync("done on n1");
 
-        await page.FindByRole(AriaRole.Button, "Rerun failed nodes").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Rerun").PressAsync("Enter");
         await page.FindByRole(AriaRole.Button, "Yes, run it").PressAsync("Enter");
         await page.WaitForTextAsync("already repaired");
         await page.FindByRole(AriaRole.Link, "Open the rerun").PressAsync("Enter");

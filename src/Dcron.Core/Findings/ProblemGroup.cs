@@ -1,10 +1,14 @@
-using Dcron.Core.Findings;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
 
-namespace Dcron.Ui.Now;
+namespace Dcron.Core.Findings;
 
 /// <summary>Jobs that fail for the same cause, and the dependent jobs that did not run as a result.</summary>
 public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<JobView> BlockedDependents)
 {
+    /// <summary>Stays the same while jobs join and leave the group.</summary>
+    public (string Code, string Cause, JobId? Job) Key => GetGroupKey(Jobs[0]);
+
     /// <summary>The most severe first, then those that affect the most jobs.</summary>
     public static List<ProblemGroup> GroupByCause(IReadOnlyList<FailingJob> failing)
     {

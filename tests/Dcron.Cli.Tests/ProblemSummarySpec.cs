@@ -1,0 +1,42 @@
+using Dcron.Cli.Doctor;
+using Dcron.Cli.Status;
+using Dcron.Contracts.Responses;
+
+namespace Dcron.Cli.Tests;
+
+public sealed class ProblemSummarySpec
+{
+    [Fact]
+    public void Shows_the_cluster_first_and_each_cause_once_and_counts_what_does_not_fit()
+    {
+        var cause = new CauseResponse(
+            "failed",
+            "disk\nfull",
+            "Correct it, and run 'dcron rerun a'.",
+            "https://wiki/a",
+            ["a", "b"],
+            ["c"]
+        );
+        List<CheckRow> rows =
+        [
+            new(new("jobs", "failed", "warning", "job/b", "disk full", "", null)),
+            CheckRow.Create("nodes", "node-gone", "warning", "n1 has been absent since it crashed", "Start it."),
+        ];
+
+        var lines = ProblemSummary.Format(rows, [cause, cause, cause], width: 40, height: 10);
+
+        Assert.Equal(
+            [
+                "nodes: n1 has been absent since it",
+                "  crashed. Start it.",
+                "a, b (failed): disk full",
+                "  Blocks c.",
+                "  Correct it, and run:",
+                "  dcron rerun a --same-cause",
+                "  Runbook: https://wiki/a",
+                "2 problems did not fit. Run 'dcron doctor'.",
+            ],
+            lines
+        );
+    }
+}
