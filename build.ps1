@@ -1,10 +1,10 @@
-# Build entry point: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pack|deps.
+# Build entry point: ./build.ps1 run|cluster|test|explore|chaos|takeover|ci|bench|publish|pack|deps.
 # It wraps dotnet. build.sh has the same verbs.
 # No param() block: PowerShell would consume options such as -v itself.
 $Verb = if ($args) { $args[0] } else { '' }
 $Rest = @($args | Select-Object -Skip 1)
 $ErrorActionPreference = 'Stop'
-$Usage = 'usage: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pack|deps [arguments]'
+$Usage = 'usage: ./build.ps1 run|cluster|test|explore|chaos|takeover|ci|bench|publish|pack|deps [arguments]'
 
 function Assert-Done { if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE } }
 
@@ -48,6 +48,12 @@ function Run {
     $examples = if ($isUnix) { 'docs/examples/crontab' } else { 'docs/examples/windows.crontab' }
     dotnet $Node --config hocon/single.conf @adopt `
         --set dcron.data-dir=data --set "dcron.first-start.crontab=$examples" @Rest
+    exit $LASTEXITCODE
+}
+
+function Cluster {
+    if (-not ($IsLinux -or $IsMacOS)) { Write-Warning 'cluster needs Linux, macOS or WSL'; exit 2 }
+    bash ./build.sh cluster
     exit $LASTEXITCODE
 }
 
@@ -121,7 +127,7 @@ Push-Location -LiteralPath $PSScriptRoot
 try {
     $env:DOTNET_CLI_TELEMETRY_OPTOUT = 1
     $env:DOTNET_NOLOGO = 1
-    if ($Verb -in 'run', 'test', 'explore', 'chaos', 'takeover', 'ci', 'bench', 'publish', 'pack', 'deps') { & $Verb }
+    if ($Verb -in 'run', 'cluster', 'test', 'explore', 'chaos', 'takeover', 'ci', 'bench', 'publish', 'pack', 'deps') { & $Verb }
     elseif ($Verb -in 'help', '-h', '--help') { $Usage }
     else { $Usage; exit 64 }
     exit 0

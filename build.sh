@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Build entry point: ./build.sh run|test|explore|chaos|takeover|ci|bench|publish|pack|deps.
+# Build entry point: ./build.sh run|cluster|test|explore|chaos|takeover|ci|bench|publish|pack|deps.
 # It wraps dotnet. build.ps1 has the same verbs.
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -10,6 +10,7 @@ usage() {
 usage: ./build.sh VERB [arguments]
 
   run [arguments]    build dcrond and dcron, and start one node on 127.0.0.1:8080 with its data in ./data; the arguments go to dcrond
+  cluster            start three local nodes with the example jobs, to try a failover; needs etcd
   test [what]        run the quick tests, which need only the SDK. Or:
                        all       what CI runs: analyzers, and tests of the published build with servers, browser, packages and chaos
                        release   whole simulations, older upgrades and long scenarios; run it before a release
@@ -46,13 +47,22 @@ is_built() {
     [[ -z $(find src hocon Directory.*.props global.json \( -name bin -o -name obj \) -prune -o -newer artifacts/built -print) ]]
 }
 
-do_run() {
+build_programs() {
   if ! is_built; then
     echo "Building Dcron. The first build takes a minute or two."
     (tune_runtime && dotnet build src/Programs.slnf "${build_options[@]}" --verbosity minimal)
     mkdir -p artifacts
     touch artifacts/built
   fi
+}
+
+do_cluster() {
+  build_programs
+  exec bash docs/examples/local-cluster.sh artifacts/cluster "$PWD/$node" "$PWD/src/Dcron.Cli/bin/Release/net10.0/dcron.dll"
+}
+
+do_run() {
+  build_programs
   exec dotnet "$node" --config hocon/single.conf --config docs/examples/adopt.conf \
     --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab "$@"
 }
@@ -120,7 +130,7 @@ do_deps() {
 verb=${1:-}
 if (($# > 0)); then shift; fi
 case "$verb" in
-  run | test | explore | chaos | takeover | ci | bench | publish | pack | deps) "do_$verb" "$@" ;;
+  run | cluster | test | explore | chaos | takeover | ci | bench | publish | pack | deps) "do_$verb" "$@" ;;
   help | -h | --help) usage ;;
   *) usage >&2; exit 64 ;;
 esac

@@ -22,7 +22,7 @@ internal sealed class NodeSyntax
         Examples:
           dcrond                                             one node, SQLite under ./data, HTTP on 127.0.0.1:8080
           dcrond --crontab /app/crontab                      run one crontab and log its output, as in a container
-          dcrond init --address host1 --store etcd           set up the first node of a cluster; then run dcrond
+          dcrond init --service --store etcd                 set up and start the first node of a cluster
           dcrond --set dcron.http.port=8081 --set dcron.data-dir=/var/lib/dcron
           dcrond --config executor.conf --config /etc/dcron/node.conf
           dcrond --config node.conf --print-config           print the effective configuration, secrets masked

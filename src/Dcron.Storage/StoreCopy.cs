@@ -51,9 +51,7 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
             foreach (var target in targets.Reverse())
                 await target.DeleteCopyMarkerAsync(CancellationToken.None);
             output.WriteLine($"{config.NodeName} was migrated to {sqliteFolder.MigrationTarget}.");
-            output.WriteLine(
-                $"Start dcrond with these settings. The original data remains in {config.DataDir} but is no longer used."
-            );
+            output.WriteLine($"The original data remains in {config.DataDir} but is no longer used.");
         }
         catch (Exception e) when (IsStoreFailure(e))
         {
@@ -94,13 +92,7 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
 
     private async Task<ManagedEtcd?> StartEtcdAsync()
     {
-        if (config.Etcd?.ManagedSettings is { } managed && !File.Exists(managed.Folder.MembersFile))
-        {
-            var grant = StoreSetup.CreateInitialGrant();
-            await StoreSetup.EnsureMemberCanRunAsync(config, grant);
-            StoreSetup.SaveGrant(config, grant);
-        }
-
+        await StoreSetup.CreateIfMissingAsync(config);
         return await ManagedEtcd.StartAsync(config, Revocations.From(config), Logger.None, TimeProvider.System);
     }
 

@@ -1,3 +1,4 @@
+using Dcron.Actors.Trust;
 using Dcron.Api.Http;
 using Dcron.Contracts.Client;
 using Microsoft.AspNetCore.RateLimiting;
@@ -51,12 +52,25 @@ internal static class RouteGuard
         var right = route.Metadata.GetMetadata<IAccessRequirement>()?.Right
             ?? throw access.RecordDenial(asked, "Access denied: this route declares no permission.");
         access.RequirePermission(right, asked);
+        AnnounceApiNodes(http);
         // Routes without rate limiting are streams. Abort them when the credentials expire, so that the client does not
         // assume the data is complete.
         await using var abortOnAccessEnd = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null
             ? default
             : access.CredentialsExpiredToken.Register(http.Abort);
         await next(http);
+    }
+
+    private static void AnnounceApiNodes(HttpContext http)
+    {
+        const int maxNodes = 7;
+        if (http.RequestServices.GetService<NodeTrust>()?.Current.Cluster is not { } cluster)
+            return;
+        var addresses = cluster
+            .Nodes.SchedulerAndApiNodes.Where(node => node is { RevokedAt: null, RetiredAt: null, Https.Length: > 0 })
+            .Select(node => node.Https)
+            .Where(address => address.All(c => c is > ' ' and <= '~'));
+        http.Response.Headers[ApiConnection.ApiNodesHeader] = string.Join(',', addresses.Take(maxNodes));
     }
 
     private static RefusalException RefuseUnauthenticated(

@@ -137,8 +137,14 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     private List<ApiEndpoint> GetContextEndpoints(string name, string? token)
     {
-        var urls = ContextCommands.OpenFileContainingContext(Terminal, name).GetEndpoints(name);
-        return [.. urls.Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token))];
+        var file = ContextCommands.OpenFileContainingContext(Terminal, name);
+        List<ApiEndpoint> own =
+        [
+            .. file.GetEndpoints(name).Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token)),
+        ];
+        return KnownApiNodes.ForContext(file, own[0], Terminal) is { } known
+            ? known.AppendTo(own).ConvertAll(one => one with { OnApiNodesAnnounced = known.Save })
+            : own;
     }
 
     private string? FindContextToken(string context) =>

@@ -11,6 +11,9 @@ public sealed class ApiConnection : IDisposable
     /// <summary>Marks a node's response to plain HTTP on its HTTPS port.</summary>
     public const string HttpsRequiredHeader = "Dcron-Https-Required";
 
+    /// <summary>Lists the API nodes for an authenticated caller, as comma-separated <c>host:port</c>.</summary>
+    public const string ApiNodesHeader = "Dcron-Api-Nodes";
+
     /// <summary>The number of concurrent requests for bulk work. More would only queue on the server.</summary>
     public const int Parallelism = 32;
 

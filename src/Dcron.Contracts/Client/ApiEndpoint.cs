@@ -11,6 +11,15 @@ namespace Dcron.Contracts.Client;
 /// <param name="Trust">If null, only the system's certificate authorities are trusted.</param>
 public sealed record ApiEndpoint(Uri Address, string? Token = null, IServerTrust? Trust = null)
 {
+    /// <summary>With this <see cref="ServerName"/>, a node presents its cluster certificate instead of one for browsers.</summary>
+    public const string NodeCertificateServerName = "join.dcron";
+
+    /// <summary>The host name to request, if it differs from the address.</summary>
+    public string? ServerName { get; init; }
+
+    /// <summary>Receives the <see cref="ApiConnection.ApiNodesHeader"/> of a response.</summary>
+    public Action<string>? OnApiNodesAnnounced { get; init; }
+
     /// <summary>The address without the password, for messages.</summary>
     internal string DisplayAddress =>
         Address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');

@@ -16,6 +16,7 @@ internal sealed class EndpointFailover : HttpMessageHandler
     private readonly IReadOnlyList<ApiEndpoint> endpoints;
     private readonly HttpMessageInvoker[] clients;
     private volatile int currentIndex;
+    private string? announcedNodes;
 
     /// <param name="timeout">The timeout of a whole request, which must cover all connection attempts.</param>
     public EndpointFailover(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout)
@@ -24,7 +25,14 @@ internal sealed class EndpointFailover : HttpMessageHandler
         var share = TimeSpan.FromTicks(Math.Min(ConnectTimeout.Ticks, timeout.Ticks / (count + 1)));
         var connect = count == 1 ? Timeout.InfiniteTimeSpan : share;
         this.endpoints = endpoints;
-        clients = [.. endpoints.Select(endpoint => CreateInvoker(endpoint, connect))];
+        // A second try of the first address gets more time.
+        clients =
+        [
+            .. endpoints.Select(
+                (endpoint, i) =>
+                    CreateInvoker(endpoint, count > 1 && i > 0 && endpoint == endpoints[0] ? timeout / 3 : connect)
+            ),
+        ];
     }
 
     /// <summary>The endpoint that was tried last.</summary>
@@ -52,9 +60,17 @@ internal sealed class EndpointFailover : HttpMessageHandler
             var index = currentIndex = (first + tried - 1) % endpoints.Count;
             request.RequestUri = new Uri(endpoints[index].DisplayAddress + path);
             request.Headers.Authorization = endpoints[index].Authorization;
+            request.Headers.Host = endpoints[index].ServerName;
             try
             {
-                return await SendToEndpointAsync(clients[index], request, cancellationToken);
+                var response = await SendToEndpointAsync(clients[index], request, cancellationToken);
+                if (
+                    response.Headers.TryGetValues(ApiConnection.ApiNodesHeader, out var values)
+                    && values.First() is var nodes
+                    && Interlocked.Exchange(ref announcedNodes, nodes) != nodes
+                )
+                    endpoints[index].OnApiNodesAnnounced?.Invoke(nodes);
+                return response;
             }
             catch (HttpRequestException e) when (FailedBeforeSending(e) && tried < endpoints.Count)
             {

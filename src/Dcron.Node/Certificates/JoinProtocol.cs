@@ -6,7 +6,7 @@ internal static class JoinProtocol
 {
     /// <summary>A client that requests this TLS server name gets the node's cluster certificate, even if browsers get
     /// another.</summary>
-    public const string TlsServerName = "join.dcron";
+    public const string TlsServerName = Contracts.Client.ApiEndpoint.NodeCertificateServerName;
 
     public const string OfferPath = "/trust/offer";
     public const string JoinPath = "/trust/join";

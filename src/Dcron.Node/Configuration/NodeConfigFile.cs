@@ -21,13 +21,17 @@ internal static class NodeConfigFile
 
     public static bool IsClusterIdSetting(Setting setting) => setting.Path == TrustSettings.ClusterIdKey;
 
-    public static void Write(string dataDir, Settings settings) =>
-        PrivateFile.Write(
-            GetPath(dataDir),
-            $"""
+    /// <summary>Keeps a copy of a file that it changes.</summary>
+    public static void Write(string dataDir, Settings settings, string backupSuffix)
+    {
+        var text = $"""
             # This node's settings, where they differ from the defaults. Reload or restart the node after you edit this file.
             # Keep it readable only by the node's user: it may contain the store's password.
             {settings.ToHocon()}
-            """
-        );
+            """;
+        var file = GetPath(dataDir);
+        if (File.Exists(file) && File.ReadAllText(file) != text)
+            File.Copy(file, file + backupSuffix);
+        PrivateFile.Write(file, text);
+    }
 }

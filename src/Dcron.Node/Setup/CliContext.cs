@@ -20,7 +20,7 @@ internal static class CliContext
         var otherwise = $"To use it with dcron, set DCRON_TOKEN to the token and DCRON_ENDPOINT={endpoint}";
         if (FindConfigDirectory(environment) is not { } folder)
             return otherwise;
-        var path = Path.Combine(folder, "dcron", "contexts.json");
+        var path = GetPath(folder);
         try
         {
             var root = (File.Exists(path) ? JsonNode.Parse(File.ReadAllText(path))?.AsObject() : null) ?? [];
@@ -44,6 +44,13 @@ internal static class CliContext
             return $"It could not be added to {path}: {e.Message.TrimEnd('.')}. {otherwise}";
         }
     }
+
+    public static bool Exists(IDictionary environment, string cluster) =>
+        FindConfigDirectory(environment) is { } folder
+        && File.Exists(GetPath(folder))
+        && File.ReadAllText(GetPath(folder)).Contains($"\"{cluster}\":", StringComparison.Ordinal);
+
+    private static string GetPath(string folder) => Path.Combine(folder, "dcron", "contexts.json");
 
     private static string? FindConfigDirectory(IDictionary environment)
     {

@@ -36,7 +36,7 @@ internal static class InitVerb
         if (!bindsElsewhere)
             await EnsureLocalAddressAsync(draft.CertificateHosts[0], cancel);
         ChooseRoles(draft);
-        ChooseStore(draft, store, call.ConfigFilePaths.Length > 0);
+        ChooseStore(draft, store, call.ConfigFilePaths.Any(file => file != call.SharedConfigFile));
         var config = draft.BuildConfig();
         if (!config.UsesMembershipTable)
             ChooseSeeds(draft, config);
@@ -136,7 +136,7 @@ internal static class InitVerb
             draft.Set(NodeAddress.SeedsKey, seeds.Select(seed => $"akka.tcp://dcron@{seed}"));
     }
 
-    private static void ChooseStore(NodeDraft draft, string? store, bool hasFiles)
+    public static void ChooseStore(NodeDraft draft, string? store, bool hasFiles)
     {
         var ownEtcd = draft.HasSetting("akka.persistence.etcd.endpoints");
         // Configuration files select their own store. Without files, infer it from the store address, which would

@@ -24,9 +24,11 @@ internal static class JoinVerb
     {
         var (token, fingerprint) = ParseInvitation(text);
         var draft = new NodeDraft(call);
-        if (draft.FindExistingCredentials() is { } there)
+        if (call.ReplacesLocalNode)
+            draft.MergeSavedSettings(keepsAddress: false, TrustSettings.RolesKey);
+        else if (draft.FindExistingCredentials() is { } there)
         {
-            ReportExistingNode(there, draft, fingerprint, call.Out);
+            ReportExistingNode(there, draft, fingerprint, call);
             return;
         }
 
@@ -69,6 +71,8 @@ internal static class JoinVerb
         // The node uses the store of its new cluster from now on.
         File.Delete(WitnessFile.GetPath(config.DataDir, config.Name));
         ReportJoined(call.Out, draft, config, answer.Issued.Cluster, storeMessage);
+        if (!call.CallerStartsNode)
+            await call.Out.WriteLineAsync($"\nNext:\n  Start the node:  {draft.StartCommand}");
     }
 
     private static async Task<NodeConfig> BuildConfigFromOfferAsync(NodeDraft draft, Offer offer)
@@ -169,9 +173,10 @@ internal static class JoinVerb
         NodeCredentials there,
         NodeDraft draft,
         string fingerprint,
-        TextWriter output
+        SetupArguments call
     )
     {
+        var output = call.Out;
         var name = CertificateChains.GetSubjectName(there.Certificate);
         if (there.GetRevocationTime(there.Certificate) is { } at)
             throw new StartException(NodeExitCode.Refused, BuiltInCaTrustFiles.FormatRevokedMessage(name, at) + ".");
@@ -180,12 +185,17 @@ internal static class JoinVerb
             throw new StartException(
                 NodeExitCode.Refused,
                 $"{draft.DataDir} belongs to node {name} of another cluster ({there.Cluster.Id}); nothing was changed. "
-                    + "Choose another directory with --data-dir."
+                    + (
+                        call.CallerStartsNode
+                            ? "Stop the service, and move that directory elsewhere."
+                            : "Choose another directory with --data-dir."
+                    )
             );
         }
 
         output.WriteLine($"{draft.DataDir} already belongs to node {name} of this cluster; nothing was changed.");
-        output.WriteLine($"  Start it:  {draft.StartCommand}");
+        if (!call.CallerStartsNode)
+            output.WriteLine($"  Start it:  {draft.StartCommand}");
         output.WriteLine(
             "If the node was revoked while offline, move that directory elsewhere and join again: the invitation is still valid."
         );
@@ -211,9 +221,8 @@ internal static class JoinVerb
             );
         if (config.HasRole(NodeRoles.Executor))
             output.WriteLine(
-                "Jobs without target tags will also run here. Install their programs and secrets before you start the node."
+                "Jobs without target tags will also run here, so this machine needs their programs and secrets."
             );
         draft.WarnAboutKeyAccess(config);
-        output.WriteLine($"\nNext:\n  Start the node:  {draft.StartCommand}");
     }
 }

@@ -19,6 +19,12 @@ internal sealed record SetupArguments(
 {
     /// <summary>If true, no next steps are printed.</summary>
     public bool CallerStartsNode { get; init; }
+
+    /// <summary>A file that the service reads at each start, so that its settings need no copy in node.conf.</summary>
+    public string? SharedConfigFile { get; init; }
+
+    /// <summary>Whether <c>join</c> replaces the data directory's single node, keeping its settings.</summary>
+    public bool ReplacesLocalNode { get; init; }
 }
 
 /// <summary>The settings of a node that is being set up. Nothing is written before <see cref="Commit"/>.</summary>
@@ -54,6 +60,8 @@ internal sealed class NodeDraft
     }
 
     public string DataDir { get; }
+
+    private string BackupSuffix => field ??= $".before-{setupArguments.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
 
     /// <summary>The host names and addresses that the node's certificate covers. The first is the advertised
     /// address.</summary>
@@ -112,14 +120,32 @@ internal sealed class NodeDraft
     /// <summary>Adds settings that override the files but not the environment or the options.</summary>
     public void Merge(IEnumerable<Setting> more) => settings.Set(more.Concat(overlays));
 
+    /// <summary>Adds the settings of the existing node.conf, without its cluster ID.</summary>
+    public void MergeSavedSettings(bool keepsAddress, params string[] omittedKeys)
+    {
+        var saved = ConfigLayers.Load([NodeConfigFile.GetPath(DataDir)], settings.All);
+        var bound = saved.Find(setting => setting.Path == NodeAddress.BindHostnameKey)?.Text;
+        Merge(
+            saved.Where(setting =>
+                !NodeConfigFile.IsClusterIdSetting(setting)
+                && !omittedKeys.Contains(setting.Path)
+                && (keepsAddress || !IsAddress(setting))
+            )
+        );
+
+        bool IsAddress(Setting setting) =>
+            setting.Path is NodeAddress.BindHostnameKey or NodeAddress.PublicHostnameKey
+            || (setting.Path == "dcron.http.host" && setting.Text == bound);
+    }
+
     /// <summary>Sets the bind addresses and the advertised address.</summary>
     /// <param name="fallbackHost">The address to use if neither the arguments nor the settings specify one.</param>
-    public void SetAddresses(string fallbackHost)
+    public void SetAddresses(string fallbackHost, params string[] moreHosts)
     {
         var advertised = NodeAddress.GetAdvertisedHost(settings);
         var defaultHost = NodeAddress.IsValidHost(advertised) ? advertised : fallbackHost;
         string[] named = setupArguments.Addresses.Length > 0 ? setupArguments.Addresses : [defaultHost];
-        var hosts = named.Concat(settings.Find(TrustSettings.AddressesKey)?.List ?? []);
+        var hosts = named.Concat(settings.Find(TrustSettings.AddressesKey)?.List ?? []).Concat(moreHosts);
         CertificateHosts = [.. hosts.Select(host => host.Trim('[', ']').ToLowerInvariant()).Distinct()];
         if (CertificateHosts.FirstOrDefault(host => !NodeAddress.IsValidHost(host)) is { } wrong)
         {
@@ -164,6 +190,13 @@ internal sealed class NodeDraft
             );
     }
 
+    /// <exception cref="ConfigException">The settings are invalid, or do not match the node's certificate.</exception>
+    public NodeConfig BuildConfigWithCertificate(string clusterId) =>
+        NodeConfig.FromSettings(
+            [.. settings.All, new(TrustSettings.ClusterIdKey, clusterId, null, SetupOrigin)],
+            isDraft: false
+        );
+
     public static TrustedNode ToTrustedNode(NodeConfig config, ECDsa key) =>
         new(config.Name, NodeKeys.ExportPublicKey(key), config.Roles, config.RemotingAddress, config.HttpsAddress);
 
@@ -173,8 +206,7 @@ internal sealed class NodeDraft
     public string? Commit(NodeConfig config, IssuedCertificate issued, ECDsa key, string? storeGrant)
     {
         var folder = TrustFiles.GetTrustDirectory(DataDir);
-        var file = NodeConfigFile.GetPath(DataDir);
-        var aside = $".before-{setupArguments.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
+        var aside = BackupSuffix;
         if (!HasSetting(InheritedVariables.SettingKey) && !HasNodeRunBefore())
             Set(InheritedVariables.SettingKey, InheritedVariables.MinimalPatterns);
         if (!HasSetting(RequestRateKey) && config.HasRole(NodeRoles.Executor) && !HasNodeRunBefore())
@@ -188,13 +220,14 @@ internal sealed class NodeDraft
         if (Directory.Exists(folder))
         {
             Directory.Move(folder, folder + aside);
-            setupArguments.Out.WriteLine(
-                $"Moved the existing {folder} to {folder + aside}. To restore that cluster instead, see 'dcrond store recover --help'."
-            );
+            if (!setupArguments.ReplacesLocalNode)
+                setupArguments.Out.WriteLine(
+                    $"Moved the existing {folder} to {folder + aside}. To restore that cluster instead, see 'dcrond store recover --help'."
+                );
         }
 
-        if (File.Exists(file))
-            File.Copy(file, file + aside);
+        if (setupArguments.ReplacesLocalNode)
+            MoveSqliteFilesAside();
         BuiltInCaTrustFiles.Write(folder, issued, key);
         var storeMessage = storeGrant is null ? null : StoreSetup.SaveGrant(config.Storage, storeGrant);
         WriteSettings(config, issued.Cluster.Id);
@@ -208,7 +241,26 @@ internal sealed class NodeDraft
         Set(TrustSettings.NodeNameKey, config.Name);
         Set(TrustSettings.RolesKey, config.Roles);
         Set(TrustSettings.ClusterIdKey, clusterId);
-        NodeConfigFile.Write(DataDir, settings);
+        var own = settings.All.Where(one =>
+            setupArguments.SharedConfigFile is not { } shared
+            || !one.Origin.StartsWith(shared, StringComparison.Ordinal)
+        );
+        NodeConfigFile.Write(DataDir, new(own), BackupSuffix);
+    }
+
+    private void MoveSqliteFilesAside()
+    {
+        var folder = Path.Combine(DataDir, "sqlite" + BackupSuffix);
+        PrivateFile.CreateFolder(folder);
+        foreach (
+            var file in ((string[])["journal", "history", "audit"]).SelectMany(name =>
+                Directory.GetFiles(DataDir, $"{name}.db*")
+            )
+        )
+            File.Move(file, Path.Combine(folder, Path.GetFileName(file)));
+        setupArguments.Out.WriteLine(
+            $"Moved the data of this machine's single node, including its history and tokens, to {folder}."
+        );
     }
 
     // A node that has run before keeps the old defaults, because its jobs may rely on inherited variables. It is

@@ -8,8 +8,6 @@ namespace Dcron.Node.Setup;
 /// identity.</summary>
 internal static class NodeFileRestore
 {
-    private const string HttpHostKey = "dcron.http.host";
-
     /// <summary>Rebuilds a missing file from <c>trust</c>, and applies <c>--address</c>. Otherwise it changes
     /// nothing.</summary>
     /// <exception cref="StartException">The data directory is not a scheduler node's, or the address is not
@@ -40,7 +38,7 @@ internal static class NodeFileRestore
             );
         var previous = NodeAddress.Parse(node.Remoting)!;
         if (hasFile)
-            draft.Merge(RemoveAddressSettings(ConfigLayers.Load([file])));
+            draft.MergeSavedSettings(keepsAddress: false);
         else
             draft.Merge(DeriveSettings(node).Where(setting => !draft.HasSetting(setting.Path)).ToList());
 
@@ -51,23 +49,11 @@ internal static class NodeFileRestore
         var config = draft.BuildConfig();
         // Throws before anything is written if the node does not use the managed etcd.
         ManagedEtcdSettings.From(config.Storage);
-        if (hasFile)
-            File.Copy(file, $"{file}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
         draft.WriteSettings(config, own.Cluster.Id);
         await call.Out.WriteLineAsync(
             hasFile
                 ? $"Changed the address in {file} to {draft.CertificateHosts[0]}."
                 : $"Rebuilt {file} from {trust}. Add any other settings that {node.Name} had, such as tags, limits and alerts."
-        );
-    }
-
-    private static IEnumerable<Setting> RemoveAddressSettings(List<Setting> saved)
-    {
-        var bound = saved.Find(setting => setting.Path == NodeAddress.BindHostnameKey)?.Text;
-        return saved.Where(setting =>
-            setting.Path
-                is not (NodeAddress.BindHostnameKey or NodeAddress.PublicHostnameKey or TrustSettings.ClusterIdKey)
-            && !(setting.Path == HttpHostKey && setting.Text == bound)
         );
     }
 

@@ -104,7 +104,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     [SupportedOSPlatform("linux")]
     private async Task RunOnLinuxAsync(string verb, ParseResult parsed, CancellationToken cancel)
     {
-        if (!Directory.Exists("/run/systemd/system"))
+        if (!MachineService.HasSystemd)
             throw UsageError(
                 "This machine does not run systemd. Run 'dcrond init', and start dcrond with your service manager. "
                     + "To replace cron, also stop cron, and set dcron.crontabs.system and dcron.crontabs.spool."
@@ -139,7 +139,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     private ServiceChange? PlanNodeSetup(ParseResult parsed, SystemdMachine machine)
     {
         const string dataDir = ServiceUnit.DataDir,
-            shared = "/etc/dcron/node.conf";
+            shared = ServiceUnit.SharedConfigFile;
         // Recognizes a repetition of the command that set up the node, as after a failure in a later step.
         const string digestFile = dataDir + "/.service-arguments";
         var contents = options.GetConfigFiles(parsed).Select(file => File.Exists(file) ? File.ReadAllText(file) : file);

@@ -8,6 +8,7 @@ internal sealed record ServiceUnit(bool ReplacesCron, string[] MaskedCronUnits, 
     public const string Name = "dcrond.service";
     public const string FilePath = "/etc/systemd/system/" + Name;
     public const string DataDir = "/var/lib/dcron";
+    public const string SharedConfigFile = "/etc/dcron/node.conf";
 
     private const string DcronSectionHeader = "[X-Dcron]";
 

@@ -21,6 +21,11 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         HelpName = "NAME",
     };
 
+    private readonly Option<bool> serviceOption = new("--service")
+    {
+        Description = "Linux: also install and start the service, and print the command for the next machine",
+    };
+
     public Command CreateInitCommand()
     {
         var store = new Option<string?>("--store")
@@ -41,10 +46,19 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
             nodeNameOption,
             store,
             adopt,
+            serviceOption,
         };
-        return WithAction(command, (call, parsed, cancel) =>
-            InitVerb.RunAsync(call, parsed.GetValue(store), cancel, parsed.GetValue(adopt))
-        );
+        return WithAction(command, async (call, parsed, cancel) =>
+        {
+            if (WantsService(parsed))
+                await (await MachineSetup.PrepareAsync(call, cancel)).InitAsync(
+                    parsed.GetValue(store),
+                    parsed.GetValue(adopt),
+                    cancel
+                );
+            else
+                await InitVerb.RunAsync(call, parsed.GetValue(store), cancel, parsed.GetValue(adopt));
+        });
     }
 
     public Command CreateJoinCommand()
@@ -56,16 +70,28 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
             Description = "Reuse the name of a permanently lost node, and revoke that node",
         };
         const string description = "Join this machine to a cluster, using the command that 'dcron node invite' prints";
-        var command = new Command("join", description) { address, token, addressOption, nodeNameOption, replace };
-        return WithAction(command, (call, parsed, cancel) =>
-            JoinVerb.RunAsync(
-                call,
-                parsed.GetRequiredValue(address),
-                parsed.GetRequiredValue(token),
-                parsed.GetValue(replace),
-                cancel
-            )
-        );
+        var command = new Command("join", description)
+        {
+            address,
+            token,
+            addressOption,
+            nodeNameOption,
+            replace,
+            serviceOption,
+        };
+        return WithAction(command, async (call, parsed, cancel) =>
+        {
+            var (node, invitation) = (parsed.GetRequiredValue(address), parsed.GetRequiredValue(token));
+            if (WantsService(parsed))
+                await (await MachineSetup.PrepareAsync(call, cancel)).JoinAsync(
+                    node,
+                    invitation,
+                    parsed.GetValue(replace),
+                    cancel
+                );
+            else
+                await JoinVerb.RunAsync(call, node, invitation, parsed.GetValue(replace), cancel);
+        });
     }
 
     public Command CreateAdminTokenCommand() =>
@@ -76,6 +102,17 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
             ),
             (call, parsed, _) => AdminTokenVerb.RunAsync(call, parsed.InvocationConfiguration.Error)
         );
+
+    [SupportedOSPlatformGuard("linux")]
+    private bool WantsService(ParseResult parsed)
+    {
+        if (parsed.GetValue(serviceOption) && !OperatingSystem.IsLinux())
+            throw new StartException(
+                NodeExitCode.UsageError,
+                "--service needs Linux. Omit it, then use 'dcrond service install' on Windows, or launchctl on macOS."
+            );
+        return parsed.GetValue(serviceOption);
+    }
 
     private Command WithAction(Command command, Func<SetupArguments, ParseResult, CancellationToken, Task> act)
     {

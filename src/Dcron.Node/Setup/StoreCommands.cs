@@ -32,10 +32,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
     public Command Create() =>
         new("store", "Migrate or repair a node's store, or maintain its managed etcd")
         {
-            WithAction(
-                new("copy", "Copy a stopped node's data from SQLite to the store in its settings"),
-                (config, parsed, cancel) => new StoreCopy(config.Storage, GetOutputWriter(parsed)).RunAsync(cancel)
-            ),
+            WithAction(new("copy", "Copy a stopped node's data from SQLite to the store in its settings"), CopyAsync),
             WithAction(new("status", "Show the members of the managed etcd cluster"), (config, parsed, cancel) =>
                 PrintEtcdStatusAsync(ManagedEtcdSettings.From(config.Storage), GetOutputWriter(parsed), cancel)
             ),
@@ -147,6 +144,12 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         };
 
     private static TextWriter GetOutputWriter(ParseResult parsed) => parsed.InvocationConfiguration.Output;
+
+    private static async Task CopyAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
+    {
+        await new StoreCopy(config.Storage, GetOutputWriter(parsed)).RunAsync(cancel);
+        await GetOutputWriter(parsed).WriteLineAsync("Start dcrond with these settings.");
+    }
 
     private RestoreOptions GetRestoreOptions(ParseResult parsed) =>
         new(parsed.GetValue(catchUpOption), parsed.GetValue(pauseJobsOption));

@@ -80,6 +80,19 @@ internal class SystemdMachine(TimeProvider clock, string fileSystemRoot = "/")
         }
     }
 
+    /// <returns>The trimmed output, or null if the command failed.</returns>
+    public async Task<string?> TryRunCommandAsync(string[] command, CancellationToken cancel)
+    {
+        try
+        {
+            return (await RunCommandAsync(command, cancel)).Trim();
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Waits for the API, which responds shortly after the service starts, so that a script can use it at
     /// once. Skipped if root has no token.</summary>
     /// <exception cref="IOException">The API did not respond in time.</exception>

@@ -18,6 +18,8 @@ internal sealed class SystemdService(SystemdMachine machine)
     private readonly InstalledPrograms programs = new(machine);
     private readonly CronHandover handover = new(machine);
 
+    public bool WaitsForApi { get; init; } = true;
+
     /// <summary>Running the plan again completes an interrupted installation or upgrades the programs.</summary>
     /// <param name="setup">The step that sets up the node, or null if it is already set up.</param>
     /// <exception cref="StartException">The installation would overwrite a file, or the directory is not a Dcron
@@ -72,7 +74,8 @@ internal sealed class SystemdService(SystemdMachine machine)
         async Task StartAsync(CancellationToken cancel)
         {
             await machine.RunSystemctlAsync(cancel, ["daemon-reload"], ["enable", UnitName], ["restart", UnitName]);
-            await machine.WaitForApiAsync(CliLink, cancel);
+            if (WaitsForApi)
+                await machine.WaitForApiAsync(CliLink, cancel);
         }
     }
 

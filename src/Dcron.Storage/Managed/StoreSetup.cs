@@ -13,6 +13,16 @@ public static class StoreSetup
     public static string CreateInitialGrant() =>
         JsonSerializer.Serialize(new Grant(StoreCertificates.CreateCaPem(TimeProvider.System.GetUtcNow()), null));
 
+    /// <summary>Prepares the first member for a node whose settings were switched to the managed etcd.</summary>
+    public static async Task CreateIfMissingAsync(StorageOptions options)
+    {
+        if (options.Etcd?.ManagedSettings is not { } managed || File.Exists(managed.Folder.MembersFile))
+            return;
+        var grant = CreateInitialGrant();
+        await EnsureMemberCanRunAsync(options, grant);
+        SaveGrant(options, grant);
+    }
+
     /// <summary>Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own
     /// etcd.</summary>
     public static string? CreateJoinGrant(StorageOptions own)

@@ -108,7 +108,13 @@ public sealed class StartPagesSpec
 
     [Fact]
     public Task The_first_cluster_tutorial_fails_over_with_the_documented_output() =>
-        RunAsync([Setup("etcd --version"), .. ReadSteps(FirstCluster)]);
+        RunAsync([
+            Setup("etcd --version"),
+            .. ReadSteps(FirstCluster),
+            Setup(
+                "kill $(cat artifacts/cluster/script.pid); while grep -Eqsx 'etcd|dotnet' /proc/[0-9]*/comm; do sleep 1; done"
+            ),
+        ]);
 
     private static IReadOnlyList<Step> ReadSteps(string page) => ParseSteps(Page.Load(page));
 

@@ -28,7 +28,14 @@ case $1 in
   *) cp "$1" ~/crontab ;;
 esac
 END
-chmod +x bin/*
+# Skips the build, and takes the place of the tutorial's first terminal.
+cat >work/build.sh <<END
+#!/bin/bash
+bash '${0%/tests/*}/docs/examples/local-cluster.sh' artifacts/cluster '$1' '$2' >cluster.log 2>&1 &
+until grep -qs Ctrl cluster.log; do kill -0 \$! || exit; sleep 1; done
+cat cluster.log
+END
+chmod +x bin/* work/build.sh
 
 cd work
 exec bash -e "$3" 2>&1

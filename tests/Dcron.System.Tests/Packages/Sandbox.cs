@@ -58,6 +58,28 @@ internal sealed class Sandbox : IAsyncDisposable
             ended.ExitCode == 0
         );
 
+    /// <summary>Connects the machines as host1, host2 and so on. The bridge is inside the last one.</summary>
+    public static async Task ConnectAsync(params Sandbox[] machines)
+    {
+        var hub = $"nsenter --net --target {await machines[^1].GetInitPidAsync()} ip link";
+        await new Command("sh", "-ec", $"{hub} add lan up type bridge").OutputAsync();
+        var hosts = string.Concat(machines.Select((_, i) => $"10.71.0.{i + 1} host{i + 1}\n"));
+        foreach (var (index, machine) in machines.Index())
+        {
+            var pid = await machine.GetInitPidAsync();
+            var inside = $"nsenter --net --uts --target {pid}";
+            string[] lines =
+            [
+                $"{hub} add port{index} up master lan type veth peer name eth0 netns {pid}",
+                $"{inside} ip address add 10.71.0.{index + 1}/24 dev eth0",
+                $"{inside} ip link set eth0 up",
+                $"{inside} hostname host{index + 1}",
+            ];
+            await new Command("sh", "-ec", string.Join('\n', lines)).OutputAsync();
+            await machine.RunScriptAsync($"echo '{hosts}' >>/etc/hosts");
+        }
+    }
+
     public async Task<ProcessResult> StopAsync(string signal)
     {
         await new Command("sh", "-c", $"kill -{signal} {await GetInitPidAsync()}").RunAsync();

@@ -92,13 +92,13 @@ public sealed class DebSpec
         var forOthers = Manual
             .ReadCodeBlocks("docs/start/installation.md", "sh")
             .Single(block => block.Contains("--address host1", StringComparison.Ordinal))
-            .Replace("host1", "sandbox", StringComparison.Ordinal)
-            .Trim()
-            .Split('\n');
-        await machine.RunScriptAsync(string.Join('\n', forOthers[..^1]));
+            .Replace("host1", "sandbox", StringComparison.Ordinal);
+        var join = (await machine.RunScriptAsync(forOthers))
+            .Split('\n')[^1]
+            .Replace("--service", "", StringComparison.Ordinal);
         await UntilNextTickAsync(machine);
-        await machine.UntilAsync(
-            $"line=$({forOthers[^1]}); $line --name second --data-dir /root/second --set akka.remote.dot-netty.tcp.port=4054"
+        await machine.RunScriptAsync(
+            $"{join} --name second --data-dir /root/second --set akka.remote.dot-netty.tcp.port=4054"
         );
 
         // Without -q, grep fails if any process ends while it reads.

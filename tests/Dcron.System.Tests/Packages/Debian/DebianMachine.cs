@@ -37,7 +37,7 @@ internal static class DebianMachine
         return machine;
     }
 
-    public static Task<Sandbox> WithoutSystemdAsync() => StartAsync("", "sleep", "infinity");
+    public static Task<Sandbox> WithoutSystemdAsync(string more = "") => StartAsync(more, "sleep", "infinity");
 
     private static async Task<Sandbox> StartAsync(string more, params string[] program)
     {

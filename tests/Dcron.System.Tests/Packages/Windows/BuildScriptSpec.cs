@@ -123,6 +123,7 @@ public sealed class BuildScriptSpec : IDisposable
         string[] programs =
         [
             "bin/dotnet",
+            "docs/examples/local-cluster.sh",
             "tests/vm/run.sh",
             "tests/platforms/run.sh",
             "tests/cron/run.sh",
