@@ -17,6 +17,9 @@ internal static class AccessDenials
             refusal.Kind,
             refusal.Message + (refusal.CanBeForced ? " To override this check, add ?force=true." : ""),
             refusal.FieldErrors
-        );
+        )
+        {
+            Code = refusal.CanBeForced ? ProblemCodes.NeedsForce : null,
+        };
     }
 }

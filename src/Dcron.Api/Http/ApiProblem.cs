@@ -33,6 +33,9 @@ public sealed record ApiProblem(
     /// <summary>If false, <c>Retry-After</c> is omitted, because it makes some clients retry automatically.</summary>
     public bool IsSafeToRetry { get; init; } = true;
 
+    /// <summary>One of <see cref="ProblemCodes"/>, or null.</summary>
+    public string? Code { get; init; }
+
     public static ApiProblem InvalidQuery(IReadOnlyList<Problem> fields) =>
         new(ProblemKind.InvalidQuery, Problem.Summarize(fields), fields);
 
@@ -61,7 +64,7 @@ public sealed record ApiProblem(
                 problem => (problem with { Field = "" }).ToString()
             )
             .ToDictionary(field => field.Key, IReadOnlyList<string> (field) => [.. field]);
-        var body = new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors);
+        var body = new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors) { Code = Code };
         return JsonReply.Create(body, Kind.Status, ContentType).ExecuteAsync(httpContext);
     }
 

@@ -72,7 +72,10 @@ internal static class DeletedJobsApi
             JobReply.Changed => new ApiProblem(
                 ProblemKind.Refused,
                 $"Another job named '{job}' now exists. To replace it, get the deleted job's definition from GET /api/jobs:deleted and PUT it."
-            ),
+            )
+            {
+                Code = ProblemCodes.NameTaken,
+            },
             var reply => await JobsApi.RespondWithJobAsync(http, client, warner, job, reply),
         };
     }

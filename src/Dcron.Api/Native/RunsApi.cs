@@ -85,7 +85,10 @@ internal static class RunsApi
         if (await client.FindExecutionAsync(id, http.RequestAborted) is not { } view)
             return ApiProblem.NotFound(id);
         var result = view.Outcome is { } outcome ? $", as {outcome}" : "";
-        return new ApiProblem(ProblemKind.Refused, $"'{id}' has ended already{result}; there is nothing to kill.");
+        return new ApiProblem(ProblemKind.Refused, $"'{id}' has ended already{result}; there is nothing to kill.")
+        {
+            Code = ProblemCodes.ExecutionEnded,
+        };
     }
 
     private static JsonReply ToKilledReply(JobReply.KillAccepted killed, JobReadModel jobs)

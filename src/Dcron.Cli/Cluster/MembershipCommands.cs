@@ -2,6 +2,7 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Errors;
 
 namespace Dcron.Cli.Cluster;
 
@@ -133,7 +134,7 @@ internal static class MembershipCommands
                     value => session.Terminal.Out.WriteLine(done(value, node).Line)
                 );
             }
-            catch (Failure failure) when (failure.Message.Contains("?force=true", StringComparison.Ordinal))
+            catch (Failure failure) when (failure.HasCode(ProblemCodes.NeedsForce, "?force=true"))
             {
                 // The server's message names the API parameter. Show the CLI option instead.
                 var message = failure.Message.Replace("?force=true", "--force", StringComparison.Ordinal);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Errors;
 using static Dcron.Core.Primitives.DisplayText;
 
 namespace Dcron.Cli.Executions;
@@ -137,9 +138,7 @@ internal static class ExecutionKill
                 killed.Enqueue(await session.Api.KillExecutionAsync(id, why, stop));
             }
             catch (Failure failure)
-                when (failure.HttpStatus == 404
-                    || failure.Message.Contains("has ended already", StringComparison.Ordinal)
-                )
+                when (failure.HttpStatus == 404 || failure.HasCode(ProblemCodes.ExecutionEnded, "has ended already"))
             {
                 // The execution finished or was revoked after the list was read.
             }

@@ -114,12 +114,10 @@ internal sealed class JobCreate
             if (session.IsHumanReadable && created.Value.Next is [var next, ..])
                 session.Terminal.PrintNote($"Next run: {next.ToDisplayText()}");
             foreach (var warning in created.Value.Warnings)
-            {
                 session.Terminal.PrintNote($"Warning: {warning}");
-                var missing = upstream.FirstOrDefault(job =>
-                    warning.StartsWith($"after: job '{job}'", StringComparison.Ordinal)
-                );
-                if (missing is null)
+            foreach (var missing in created.Value.Warnings.Count > 0 ? upstream : [])
+            {
+                if (await ExistsAsync(session, missing, cancel))
                     continue;
                 if (await JobName.FindSimilarAsync(missing, session, cancel, except: name) is { } similar)
                     session.Terminal.PrintNote(
@@ -208,4 +206,17 @@ internal sealed class JobCreate
 
     private static Option<string?> Text(string name, string help, string text) =>
         new(name) { Description = text, HelpName = help };
+
+    private static async Task<bool> ExistsAsync(Session session, string job, CancellationToken cancel)
+    {
+        try
+        {
+            await session.Api.GetJobAsync(job, cancel);
+            return true;
+        }
+        catch (Failure failure)
+        {
+            return failure.HttpStatus != (int)HttpStatusCode.NotFound;
+        }
+    }
 }

@@ -1,6 +1,7 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Errors;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Cli.Jobs;
@@ -140,7 +141,7 @@ internal static class JobPauses
         {
             return await api.DeletePauseAsync(id, cancel);
         }
-        catch (Failure failure) when (failure.Message.Contains(id, StringComparison.Ordinal))
+        catch (Failure failure) when (failure.IsKind(ProblemKind.PauseNotFound))
         {
             throw Failure.CreateRefused(
                 $"No label pause exists for {label}. Run 'dcron cluster show' to list the active pauses.",

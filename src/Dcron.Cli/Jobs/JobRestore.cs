@@ -1,6 +1,7 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Errors;
 
 namespace Dcron.Cli.Jobs;
 
@@ -73,8 +74,7 @@ internal static class JobRestore
             return await session.Api.RestoreJobAsync(name, cancel);
         }
         catch (Failure failure)
-            when (failure.HttpStatus is 404 or 409 && failure.Message.Contains("jobs:deleted", StringComparison.Ordinal)
-            )
+            when (failure.IsKind(ProblemKind.JobNotFound) || failure.HasCode(ProblemCodes.NameTaken, "jobs:deleted"))
         {
             throw Failure.CreateRefused(
                 failure.HttpStatus == 404

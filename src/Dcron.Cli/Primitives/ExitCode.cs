@@ -1,3 +1,5 @@
+using Dcron.Contracts.Errors;
+
 namespace Dcron.Cli.Primitives;
 
 /// <summary>The exit codes of <c>dcron</c>. Scripts depend on them, so never renumber them.</summary>
@@ -32,6 +34,14 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
     /// <summary>The line number of a syntax error in a file.</summary>
     public int? LineNumber { get; init; }
 
+    private DcronApiException? ApiException { get; init; }
+
+    public bool IsKind(ProblemKind kind) => ApiException?.ProblemType == kind.Type;
+
+    /// <param name="releasedText">Identifies the error on a server before 0.5.0, which sends no code.</param>
+    public bool HasCode(string code, string releasedText) =>
+        ApiException?.ProblemCode is { } sent ? sent == code : Message.Contains(releasedText, StringComparison.Ordinal);
+
     public static Failure CreateRefused(string message, IReadOnlyList<string> details) =>
         new(Dcron.Cli.Primitives.ExitCode.Refused, message, details);
 
@@ -58,6 +68,6 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
         };
 
         Failure WithStatus(int code, IReadOnlyList<string> lines) =>
-            new(code, e.Message, lines) { HttpStatus = e.Status };
+            new(code, e.Message, lines) { HttpStatus = e.Status, ApiException = e };
     }
 }

@@ -328,6 +328,7 @@ public sealed class ApiConnection : IDisposable
             {
                 Status = status,
                 ProblemType = type,
+                ProblemCode = problem.FindMember("code")?.ToString(),
                 Details = details,
             }
         );

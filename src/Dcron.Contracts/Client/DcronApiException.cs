@@ -29,6 +29,9 @@ public sealed class DcronApiException(ApiError error, string message) : Exceptio
     /// <summary>The <see cref="Errors.ProblemKind.Type"/> of the error response, or null if it has none.</summary>
     public string? ProblemType { get; init; }
 
+    /// <summary>One of <see cref="Errors.ProblemCodes"/>, or null.</summary>
+    public string? ProblemCode { get; init; }
+
     /// <summary>Validation errors by field or parameter, such as <c>schedule: is missing</c>.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
 }

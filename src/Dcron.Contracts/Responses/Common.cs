@@ -28,7 +28,11 @@ public sealed record ProblemResponse(
         Description("Validation errors by field or parameter, if any. Errors about the whole body are under `body`.")
     ]
         IReadOnlyDictionary<string, IReadOnlyList<string>> Errors
-);
+)
+{
+    [OmitEmpty, Description("A stable refinement of `type`: `needs-force`, `execution-ended` or `name-taken`.")]
+    public string? Code { get; init; }
+}
 
 /// <summary>A response that starts with the members of a job or calendar document. The document's fields are not
 /// declared again here.</summary>
