@@ -271,19 +271,11 @@ internal sealed class AlertActor(
             ProcessNotificationQueue();
         });
 
-    // Saves a snapshot so that the journal entries that still contain the output are deleted, including those of
-    // expired alerts. A SQL journal only marks the last deleted entry and keeps its contents, so two entries are
-    // written: one to be marked, and one for the snapshot.
+    // Purges even if no alert changes, because the entries of expired alerts may contain the output.
     private void DeleteOutput(DeleteAlertOutput asked, IActorRef asker)
     {
         var (entry, answer) = AlertCommandRules.DecideDeleteOutput(state, asked);
-        PersistAndContinue(entry with { Floor = state.EvaluationWatermark }, () => { });
-        PersistAndContinue(new AlertEntry { Floor = state.EvaluationWatermark }, () =>
-        {
-            PurgeWithNextSnapshot();
-            SaveStateSnapshot(state.Snapshot);
-            asker.Tell(answer);
-        });
+        PersistAndContinue(entry, () => PurgeAndReply(() => SaveStateSnapshot(state.Snapshot), asker, answer));
     }
 
     private void PersistAndContinue(AlertEntry entry, Action then)

@@ -69,6 +69,8 @@ public sealed class AuditLog : IAudit, IDisposable
         }
     }
 
+    public Task ReplaceAsync(AuditEntry redacted) => auditClient.WriteAsync(redacted);
+
     public void RecordEvent(AuditEntry entry)
     {
         lock (gate)

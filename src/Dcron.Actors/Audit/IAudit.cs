@@ -23,6 +23,9 @@ public interface IAudit
     /// are aggregated into a count.</summary>
     void RecordEvent(AuditEntry entry);
 
+    /// <summary>Durably replaces an entry by its redacted form.</summary>
+    Task ReplaceAsync(AuditEntry redacted);
+
     /// <summary>Lists entries, newest first. A page may be shorter than the limit. Only the last page has no next
     /// cursor.</summary>
     /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException"/>

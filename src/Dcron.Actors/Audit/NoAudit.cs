@@ -17,4 +17,6 @@ public sealed class NoAudit : IAudit
 
     public Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel) =>
         Task.FromResult(new Page<AuditEntry>([], null));
+
+    public Task ReplaceAsync(AuditEntry redacted) => Task.CompletedTask;
 }

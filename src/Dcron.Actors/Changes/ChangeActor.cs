@@ -1,5 +1,6 @@
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 
 namespace Dcron.Actors.Changes;
@@ -19,7 +20,8 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribeToMember
 
     // The actor starts in every term, not on demand, because a term that is missing from its journal is treated as a
     // period whose changes were not recorded.
-    public static SchedulerFeature Feature { get; } = new("changes", CreateProps, message => message is ChangeQuestion);
+    public static SchedulerFeature Feature { get; } =
+        new("changes", CreateProps, message => message is ChangeQuestion or RedactJob { InChangeLog: true });
 
     private static Props CreateProps(SchedulerTerm term)
     {
@@ -50,6 +52,14 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribeToMember
         {
             case RecordChanges m:
                 PersistChanges(m, Sender);
+                return true;
+            case RedactJob m:
+                history.Redact(m.Job);
+                PurgeAndReply(
+                    () => SaveStateSnapshot(history.CreateSnapshot()),
+                    Sender,
+                    new JobReply.Accepted(JobChange.Updated, 0, [])
+                );
                 return true;
             case FindChange m:
                 Sender.Tell(history.Find(m, Clock.Now()));

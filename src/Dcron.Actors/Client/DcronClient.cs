@@ -223,16 +223,24 @@ public sealed class DcronClient(
     public async Task<OutputDeletionResult?> DeleteOutputAsync(
         JobId job,
         ExecutionId? execution,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool redacts = false
     )
     {
         if (HasSchedulerBeforeRelease4)
             throw new NotSupportedException(
                 "A scheduler node runs a release that cannot delete output. Upgrade it first."
             );
+        if (redacts && FindNodesBlocking(StoreFormat.V5) is [_, ..] blocking)
+            throw new NotSupportedException(
+                $"Redaction needs release 0.5.0, without allow-rollback, on {NameList.Summarize(blocking)}."
+            );
         var found = await FindJobWithRunsAsync(job, cancel);
         var running = (found.Job?.OpenExecutions ?? found.Left)
-            .Where(open => open.Attempts.Any(attempt => attempt.StartedAt is not null))
+            .Where(open =>
+                open.Attempts.Any(attempt => attempt.StartedAt is not null)
+                || (redacts && open.Request.Overrides.ChangesWork)
+            )
             .Select(open => open.Id)
             .Where(id => id == (execution ?? id))
             .ToImmutableArray();
@@ -248,7 +256,10 @@ public sealed class DcronClient(
         var step = new OutputDeleted(0, Next: null);
         do
         {
-            step = await requests.AskHistoryAsync<OutputDeleted>(new DeleteOutput(job, execution, step.Next), cancel);
+            step = await requests.AskHistoryAsync<OutputDeleted>(
+                new DeleteOutput(job, execution, step.Next, redacts),
+                cancel
+            );
             count += step.Executions;
         } while (step.Next is not null);
 
@@ -258,6 +269,12 @@ public sealed class DcronClient(
         isKnown = isKnown || count > 0 || !running.IsEmpty;
         if (!isKnown && execution is null)
             isKnown = await FindDeletedJobAsync(job, cancel) is not null;
+        if (redacts)
+        {
+            await SendChangeAsync<JobReply.Accepted>(new RedactJob(job, InChangeLog: true), cancel);
+            await SendChangeAsync<JobReply.Accepted>(new RedactJob(job, InChangeLog: false), cancel);
+        }
+
         return isKnown ? new OutputDeletionResult(count, running) : null;
     }
 

@@ -77,7 +77,13 @@ public interface IDcronClient
     /// </summary>
     /// <param name="execution">Null for all executions of the job.</param>
     /// <exception cref="NotSupportedException">A scheduler node runs a release that cannot delete output.</exception>
-    Task<OutputDeletionResult?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel);
+    /// <param name="redacts">Also removes the job's earlier definitions and the values of its manual runs.</param>
+    Task<OutputDeletionResult?> DeleteOutputAsync(
+        JobId job,
+        ExecutionId? execution,
+        CancellationToken cancel,
+        bool redacts = false
+    );
 
     /// <summary>Streams an attempt's output from a byte offset, waiting for it to start and until it ends. A slow
     /// reader gets a marked gap in the middle.</summary>

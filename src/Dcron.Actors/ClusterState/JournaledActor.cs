@@ -10,8 +10,8 @@ namespace Dcron.Actors.ClusterState;
 internal abstract class JournaledActor(long? term, FindingCode failureCode, TimeProvider clock) : UntypedPersistentActor
 {
     private readonly StoreMemory memory = StoreMemory.For(Context.System);
-    private long replayedThrough,
-        purgeThrough;
+    private readonly PendingPurges pendingPurges = new();
+    private long replayedThrough;
     private SchedulerProblem? recoveryProblem;
     private bool isRecovered;
 
@@ -35,8 +35,20 @@ internal abstract class JournaledActor(long? term, FindingCode failureCode, Time
     protected virtual IEnumerable<(string Text, string Job)> DescribeChanges(object entry) =>
         ChangeDescriptions.ForClusterEntry(entry).Select(text => (text, ""));
 
-    /// <summary>Makes the next snapshot replace all older data, which may hold a secret that a user has deleted.</summary>
-    protected void PurgeWithNextSnapshot() => purgeThrough = LastSequenceNr;
+    /// <summary>Replaces all stored data, which may hold a secret that a user has removed, by a snapshot. If that fails,
+    /// the reply is a <see cref="JobReply.Refused"/>.</summary>
+    protected void PurgeAndReply(Action saveSnapshot, IActorRef asker, object reply)
+    {
+        // A SQL journal only marks the last deleted entry and keeps its contents. So two harmless entries are written:
+        // one to be marked, and one for the snapshot.
+        var filler = new TermEntered(term!.Value);
+        Persist(filler, _ => { });
+        Persist(filler, _ =>
+        {
+            pendingPurges.Add(LastSequenceNr, asker, reply);
+            saveSnapshot();
+        });
+    }
 
     protected virtual void ReportStreamState(SchedulerProblem? problem) =>
         Context.System.EventStream.Publish(
@@ -109,6 +121,7 @@ internal abstract class JournaledActor(long? term, FindingCode failureCode, Time
                 WarnThatOldDataStays(m.Cause, "delete old snapshots");
                 break;
             case DeleteMessagesSuccess or DeleteSnapshotsSuccess:
+                pendingPurges.OnDeleted(message);
                 break;
             case var _ when !isRecovered:
                 break; // The actor is stopping, and must not write to a store that was rolled back.
@@ -185,7 +198,7 @@ internal abstract class JournaledActor(long? term, FindingCode failureCode, Time
     // Keeps two snapshots and the entries since the older one, so that a damaged newer snapshot loses nothing.
     private void TrimBefore(long saved)
     {
-        var purges = LastSnapshotSequenceNr < purgeThrough;
+        var purges = LastSnapshotSequenceNr < pendingPurges.LatestSnapshotNr;
         var oldestKept = purges ? saved : LastSnapshotSequenceNr;
         // Some snapshot stores read a bound of 0 as no bound.
         if (oldestKept > 1 && LastSnapshotSequenceNr < saved)
@@ -197,13 +210,18 @@ internal abstract class JournaledActor(long? term, FindingCode failureCode, Time
         LastSnapshotSequenceNr = Math.Max(LastSnapshotSequenceNr, saved);
     }
 
-    private void WarnThatOldDataStays(Exception cause, string failedAction) =>
+    private void WarnThatOldDataStays(Exception cause, string failedAction)
+    {
+        pendingPurges.FailAll(
+            $"The data is no longer shown, but stays in the store: the scheduler could not {failedAction} of '{PersistenceId}'. Read its log, repair the store, and repeat this."
+        );
         Log.Warning(
             cause,
             "Stream {0}: could not {1}. Old data stays in the store until the next snapshot. Check the store.",
             PersistenceId,
             failedAction
         );
+    }
 
     private sealed record SnapshotReloaded(object Result, bool IsSpare = false)
         : INoSerializationVerificationNeeded,

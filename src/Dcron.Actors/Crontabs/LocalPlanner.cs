@@ -75,13 +75,19 @@ internal sealed class LocalPlanner
 
     public ImmutableArray<DuplicateLine> DuplicateLines { get; private set; }
 
+    /// <summary>Has no earlier commands, so that a password goes when it is removed from its line.</summary>
     public LocalState State =>
         new(
             Now,
             inDoubtAttempts.Count > 0 ? LocalState.OutdatedBootId : bootId,
-            partition.Jobs.Snapshot(),
+            [.. partition.Jobs.Snapshot().Select(job => job with { EarlierDefinitions = [] })],
             DuplicateLines,
-            partition.DeletedJobs.Snapshot(Now).RemoveAll(job => job.Pause is null)
+            [
+                .. partition
+                    .DeletedJobs.Snapshot(Now)
+                    .Where(job => job.Pause is not null)
+                    .Select(job => job.WithOnlyLabels()),
+            ]
         )
         {
             OnceLines = onceLines,

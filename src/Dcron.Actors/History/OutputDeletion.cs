@@ -23,15 +23,34 @@ internal static class OutputDeletion
         foreach (var id in page?.Items.Select(execution => execution.Id) ?? [asked.Execution!.Value])
         {
             var recorded = (await store.FindAsync(id, cancel))?.Attempts ?? [];
-            var attempts = recorded.Where(a => a.Output is not ("" or OutputNotes.DeletedNote)).ToList();
+            var attempts = recorded
+                .Where(a =>
+                    a.Output is not ("" or OutputNotes.DeletedNote) || Mask(a.ManualRunRequest) != a.ManualRunRequest
+                )
+                .ToList();
             if (attempts.Count > 0)
                 changed++;
             foreach (var attempt in attempts)
-                records.Add(attempt with { Output = OutputNotes.DeletedNote, TruncatedOutputBytes = 0 });
+                records.Add(
+                    attempt with
+                    {
+                        Output = OutputNotes.DeletedNote,
+                        TruncatedOutputBytes = 0,
+                        ManualRunRequest = Mask(attempt.ManualRunRequest),
+                    }
+                );
         }
 
         if (records.Count > 0)
             await store.WriteAsync(records, [], cancel);
         return new OutputDeleted(changed, page?.Next);
+
+        RunRequest? Mask(RunRequest? run) =>
+            asked.MasksOverrides && run is not null
+                ? run with
+                {
+                    Overrides = run.Overrides.WithAllValuesMasked(),
+                }
+                : run;
     }
 }

@@ -72,7 +72,7 @@ public sealed record HistoryDeleted(JobId Job);
 /// <see cref="HistoryFailed"/>.</summary>
 /// <param name="Execution">Null for all of the job's executions, newest first.</param>
 /// <param name="Cursor">As returned in <see cref="OutputDeleted.Next"/>; null for the first step.</param>
-public sealed record DeleteOutput(JobId Job, ExecutionId? Execution, string? Cursor);
+public sealed record DeleteOutput(JobId Job, ExecutionId? Execution, string? Cursor, bool MasksOverrides = false);
 
 /// <param name="Executions">Number of executions whose output this step deleted.</param>
 /// <param name="Next">Cursor for the next step. Null after the last step.</param>

@@ -149,6 +149,10 @@ public sealed record OpenFound(ExecutionView? Execution)
 /// <summary>Client to scheduler: list a job's earlier definitions. Answered by <see cref="EarlierFound"/>.</summary>
 public sealed record AskEarlier(JobId Job);
 
+/// <summary>Removes a job's earlier definitions from its partition, or from the change log. Answered by a
+/// <see cref="JobReply"/> once the store no longer has them.</summary>
+public sealed record RedactJob(JobId Job, bool InChangeLog);
+
 /// <param name="Found">False if the job does not exist.</param>
 /// <param name="Earlier">Newest first.</param>
 public sealed record EarlierFound(bool Found, ImmutableArray<EarlierDefinition> Earlier);

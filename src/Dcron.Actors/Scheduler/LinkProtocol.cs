@@ -131,3 +131,5 @@ internal sealed record SlotsGranted(long StartSequenceNr, long LastGrantNumber, 
 
 /// <summary>Partition to scheduler, with each heartbeat: its journal statistics.</summary>
 internal sealed record JournalReported(int PartitionIndex, JournalView Statistics);
+
+internal sealed record RoutedRedaction(JobId Job, IActorRef ReplyTo) : INoSerializationVerificationNeeded;

@@ -313,6 +313,9 @@ internal sealed class SchedulerActor : JournaledActor
             case AskOpen m:
                 partitions.Route(m.Id.Job, new PartitionQuery(m.Evaluate, Sender));
                 break;
+            case RedactJob { InChangeLog: false } m:
+                partitions.Route(m.Job, new RoutedRedaction(m.Job, Sender));
+                break;
             case AskEarlier m:
                 partitions.Route(m.Job, new PartitionQuery(m.Evaluate, Sender));
                 break;

@@ -26,6 +26,10 @@ internal static partial class WireMapper
 
     public static partial OpenFound ToCore(this Proto.OpenFound proto);
 
+    public static partial Proto.RedactJob ToProto(this RedactJob model);
+
+    public static partial RedactJob ToCore(this Proto.RedactJob proto);
+
     public static partial Proto.AskEarlier ToProto(this AskEarlier model);
 
     public static partial AskEarlier ToCore(this Proto.AskEarlier proto);

@@ -33,7 +33,7 @@ internal static partial class WireMapper
     public static partial Proto.DeleteOutput ToProto(this DeleteOutput model);
 
     public static DeleteOutput ToCore(this Proto.DeleteOutput asked) =>
-        new(ToJobId(asked.Job), asked.Execution?.ToCore(), asked.HasCursor ? asked.Cursor : null);
+        new(ToJobId(asked.Job), asked.Execution?.ToCore(), asked.HasCursor ? asked.Cursor : null, asked.MasksOverrides);
 
     public static partial Proto.OutputDeleted ToProto(this OutputDeleted model);
 

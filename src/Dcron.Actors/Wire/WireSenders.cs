@@ -39,6 +39,7 @@ internal static class WireSenders
         typeof(ListJobs),
         typeof(AskOpen),
         typeof(AskEarlier),
+        typeof(RedactJob),
         typeof(FollowJobs),
         typeof(AskQueue),
         typeof(SetPause),

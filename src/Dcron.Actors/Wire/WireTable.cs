@@ -158,6 +158,7 @@ internal static class WireTable
             CreateWireType("jl", WireMapper.ToProto, Proto.JobsListed.Parser, WireMapper.ToCore),
             CreateWireType("ao", WireMapper.ToProto, Proto.AskOpen.Parser, WireMapper.ToCore),
             CreateWireType("of", WireMapper.ToProto, Proto.OpenFound.Parser, WireMapper.ToCore),
+            CreateWireType("rdj", WireMapper.ToProto, Proto.RedactJob.Parser, WireMapper.ToCore),
             CreateWireType("ae", WireMapper.ToProto, Proto.AskEarlier.Parser, WireMapper.ToCore),
             CreateWireType("aef", WireMapper.ToProto, Proto.EarlierFound.Parser, WireMapper.ToCore),
             CreateWireType("sh", WireMapper.ToProto, Proto.ShowScheduler.Parser, WireMapper.ToCore),

@@ -1,5 +1,6 @@
 using Dcron.Api.Description;
 using Dcron.Api.Http;
+using Dcron.Application.Audit;
 
 namespace Dcron.Api.Native;
 
@@ -22,6 +23,14 @@ internal static class OutputDeletionApi
                 $"Deletes the recorded output of all executions of a job, even a deleted one, {DescriptionSuffix}"
             )
             .Returns(200, "OutputDeleted")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
+        api.MapPost("/jobs/{name}/redact", RedactAsync)
+            .Needs(Right.Edit)
+            .Describe(
+                "redactJob",
+                "Deletes a job's earlier definitions, trash entry, run arguments and output. For an administrator, also their copies in the audit log."
+            )
+            .Returns(200, "JobRedacted")
             .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
     }
 
@@ -50,5 +59,28 @@ internal static class OutputDeletionApi
             return null;
         var running = deleted.StillRunningExecutions.Select(id => id.ToString());
         return JsonReply.Create(new OutputDeletedResponse(deleted.ExecutionCount, [.. running]));
+    }
+
+    private static async Task<IResult> RedactAsync(HttpContext http, string name, RedactionService redactions)
+    {
+        if (
+            (
+                PathNames.Validate(name, out JobId job)
+                ?? QueryReader.ValidateNoParameters(http.Request)
+                ?? (await StringFieldsBody.ReadAsync(http.Request)).Error
+            ) is
+            { } refusal
+        )
+            return refusal;
+        if (await redactions.RedactAsync(job, http.RequestAborted) is not var (output, redacted, left))
+            return ApiProblem.NotFound(job);
+        return JsonReply.Create(
+            new JobRedactedResponse(
+                output.ExecutionCount,
+                [.. output.StillRunningExecutions.Select(id => id.ToString())],
+                redacted,
+                left
+            )
+        );
     }
 }

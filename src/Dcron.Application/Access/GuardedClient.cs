@@ -115,13 +115,21 @@ public sealed class GuardedClient(
     public async Task<OutputDeletionResult?> DeleteOutputAsync(
         JobId job,
         ExecutionId? execution,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool redacts = false
     )
     {
-        var change = new Change("job.delete-output", $"job/{job}", execution?.ToString() ?? "all executions");
+        var change = new Change(
+            redacts ? "job.redact" : "job.delete-output",
+            $"job/{job}",
+            execution?.ToString() ?? "all executions"
+        );
         var caller = access.RequirePermission(Right.Edit, change);
         // Executions of an earlier job with this name may be another team's.
-        if (caller.IsLimitedToLabels && !await Guard.MayDeleteHistoryAsync(caller, job, change, cancel))
+        var isOwn =
+            !caller.IsLimitedToLabels
+            || (!redacts && execution is { } id && await FindExecutionAsync(id, cancel) is not null);
+        if (!isOwn && !await Guard.MayDeleteHistoryAsync(caller, job, change, cancel))
             return null;
         if (caller.IsLimitedToLabels && !await Guard.IsJobOrDeletedJobVisibleAsync(job, cancel))
             return null;
@@ -131,7 +139,7 @@ public sealed class GuardedClient(
         {
             try
             {
-                return await unguardedClient.DeleteOutputAsync(job, execution, cancel);
+                return await unguardedClient.DeleteOutputAsync(job, execution, cancel, redacts);
             }
             catch (NotSupportedException e)
             {

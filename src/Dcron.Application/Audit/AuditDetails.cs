@@ -5,6 +5,7 @@ namespace Dcron.Application.Audit;
 /// <summary>Describes commands and their replies for the audit log.</summary>
 internal static class AuditDetails
 {
+    private const string ArgumentsLabel = "arguments";
     private const string NotFoundDetail = "not found, or outside the caller's scope";
 
     public static string DescribeCommand(object? command) =>
@@ -19,7 +20,7 @@ internal static class AuditDetails
                 run.InPlaceOf is { } other ? $"in place of {other}" : "",
                 DescribeList("variables", run.Overrides.Environment.Keys),
                 DescribeList("nodes", run.Overrides.Nodes),
-                DescribeList("arguments", run.Overrides.Arguments)
+                DescribeList(ArgumentsLabel, run.Overrides.Arguments)
             ),
             JobCommand.Kill kill => $"{kill.Execution}: {kill.Reason}",
             JobCommand.MarkSucceeded mark => $"{mark.ReplacedExecution}: {mark.Reason}",
@@ -71,6 +72,27 @@ internal static class AuditDetails
             false when caller is { IsLimitedToLabels: true } => Failed(entry, NotFoundDetail),
             _ => entry.WithDoneOutcome(),
         };
+
+    /// <summary>The entry without its documents and run arguments, or null if it has none.</summary>
+    public static AuditEntry? Redact(AuditEntry entry, string by)
+    {
+        var start =
+            entry.Action == "job.run" ? entry.Detail.IndexOf($"{ArgumentsLabel} ", StringComparison.Ordinal) : -1;
+        if (entry.IsRedacted || (start < 0 && entry is { Before: null, After: null }))
+            return null;
+        var execution = ExecutionId.TryParse(entry.Detail.Split("; ")[^1], out var id) ? id.ToString() : "";
+        var kept =
+            start < 0
+                ? entry.Detail
+                : JoinParts($"{entry.Detail[..start]}{ArgumentsLabel} {SecretNames.Mask}", execution);
+        return entry with
+        {
+            Before = null,
+            After = null,
+            IsRedacted = true,
+            Detail = JoinParts(kept, $"redacted by {by}"),
+        };
+    }
 
     private static AuditEntry Done(AuditEntry entry, string detail) => entry.WithOutcome(AuditOutcome.Done, detail);
 

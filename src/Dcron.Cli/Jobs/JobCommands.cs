@@ -24,6 +24,7 @@ internal static class JobCommands
             JobNextVerb.Build(options),
             JobHistory.Build(options),
             JobRevisions.Build(options),
+            JobRedact.Build(options),
             JobWhyVerb.Build(options).AsLegacyAlias()
         );
 }

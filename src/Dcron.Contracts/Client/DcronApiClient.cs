@@ -448,6 +448,9 @@ public sealed class DcronApiClient(ApiConnection connection) : IDisposable
         CancellationToken cancel = default
     ) => DeleteAsync<OutputDeletedResponse>(BuildResourcePath("jobs", name) + "/output", cancel);
 
+    public Task<Response<JobRedactedResponse>> RedactJobAsync(string name, CancellationToken cancel = default) =>
+        PostWithoutTimeoutAsync<JobRedactedResponse>(BuildResourcePath("jobs", name) + "/redact", null, cancel);
+
     /// <summary>Server-sent events with an <see cref="OutputEvent"/> each. The caller disposes the response.</summary>
     public Task<HttpResponseMessage> OpenOutputAsync(
         string id,

@@ -15,3 +15,10 @@ public sealed record RerunPreviewResponse(
     [Description("Null if the due time can be rerun.")] string? Refusal,
     [Description("Why the work might be done twice.")] IReadOnlyList<string> Warnings
 );
+
+public sealed record JobRedactedResponse(
+    int Executions,
+    [Description("Unfinished executions. Repeat the request when they have ended.")] IReadOnlyList<string> Running,
+    int AuditEntries,
+    [Description("Entries that only an administrator can redact.")] int AuditEntriesLeft
+);

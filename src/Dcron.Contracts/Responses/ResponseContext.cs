@@ -19,7 +19,7 @@ namespace Dcron.Contracts.Responses;
     JsonSerializable(typeof(BackfillPlanResponse)),
     JsonSerializable(typeof(KilledResponse))
 ]
-[JsonSerializable(typeof(OutputDeletedResponse))]
+[JsonSerializable(typeof(OutputDeletedResponse)), JsonSerializable(typeof(JobRedactedResponse))]
 [
     JsonSerializable(typeof(MarkedResponse)),
     JsonSerializable(typeof(FindingsResponse)),

@@ -37,6 +37,12 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
     /// <summary>The number of denials or sign-ins that this entry represents.</summary>
     public int Count { get; init; } = 1;
 
+    /// <summary>Whether documents or arguments were removed. <see cref="Detail"/> says by whom.</summary>
+    public bool IsRedacted { get; init; }
+
+    /// <summary>False for the record of a request, which may arrive after that of its outcome.</summary>
+    public bool ReplacesStoredEntry => Outcome != AuditOutcome.Unknown || IsRedacted;
+
     /// <summary>True for a PUT that changed nothing. It is removed from the log, which regularly applying all jobs
     /// would otherwise flood.</summary>
     public bool IsVoid => Outcome == AuditOutcome.Unchanged && Action.EndsWith(".put", StringComparison.Ordinal);

@@ -29,6 +29,8 @@ public static class AuditJson
         json.WriteString("outcome", entry.Outcome.ToString());
         json.WriteString("detail", entry.Detail);
         json.WriteNumber("count", entry.Count);
+        if (entry.IsRedacted)
+            json.WriteBoolean("redacted", true);
         json.WriteStartObject("labels");
         foreach (var (name, value) in entry.Labels)
             json.WriteString(name, value);
@@ -57,6 +59,7 @@ public static class AuditJson
             Labels = json.GetProperty("labels")
                 .EnumerateObject()
                 .ToImmutableSortedDictionary(label => label.Name, label => label.Value.GetString()!),
+            IsRedacted = Optional("redacted") is not null,
             RevisionBefore = Optional("revisionBefore")?.GetInt64(),
             RevisionAfter = Optional("revisionAfter")?.GetInt64(),
             Before = Optional("before")?.GetRawText(),

@@ -49,6 +49,8 @@ public sealed class ChangeHistory
             EvictFromLargestCaller(change => change.EstimatedSizeBytes);
     }
 
+    public void Redact(JobId job) => changes.ForEach(change => change.Redact(job));
+
     public ChangeAnswer List(ListChanges asked, DateTimeOffset now) =>
         new([.. GetVisibleChanges(asked.Caller, now).Take(asked.Limit).Select(change => change.Summarize(now))]);
 

@@ -42,6 +42,21 @@ internal sealed class StoredChange
     public void MarkAsPrecedingHistoryGap() =>
         summary = summary.PrecedesGap ? summary : summary with { PrecedesGap = true };
 
+    /// <summary>Drops the job's documents, so that its edits and deletions can no longer be undone.</summary>
+    public void Redact(JobId job)
+    {
+        for (var i = 0; i < steps.Count; i++)
+        {
+            if (
+                steps[i] is not { Target: StepTarget.Job, Action: StepAction.Edited or StepAction.Deleted } step
+                || step.Name != job.Value
+            )
+                continue;
+            steps[i] = step with { Action = StepAction.Unknown, Data = "" };
+            stepBytes += steps[i].EstimatedSizeBytes - step.EstimatedSizeBytes;
+        }
+    }
+
     public ChangeSummary Summarize(DateTimeOffset now)
     {
         if (!areItemCountsCurrent && !summary.IsTooLarge)

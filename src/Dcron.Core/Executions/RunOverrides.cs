@@ -90,6 +90,15 @@ public sealed record RunOverrides(
         return this with { Environment = Environment.SetItems(masked) };
     }
 
+    public RunOverrides WithAllValuesMasked() =>
+        this with
+        {
+            Environment = Environment.SetItems(
+                Environment.Keys.Select(name => KeyValuePair.Create(name, SecretNames.Mask))
+            ),
+            Arguments = [.. Arguments.Select(_ => SecretNames.Mask)],
+        };
+
     public bool Equals(RunOverrides? other) =>
         other is not null
         && Environment.SequenceEqual(other.Environment)

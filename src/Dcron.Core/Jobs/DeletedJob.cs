@@ -45,6 +45,24 @@ public sealed record DeletedJob(
             : [];
     }
 
+    /// <summary>Keeps what identifies the entry, and drops the rest of its definitions.</summary>
+    public DeletedJob WithOnlyLabels()
+    {
+        var labels = JsonElement.Parse(Definitions[0].Document.AsSpan()).TryGetProperty("labels", out var found)
+            ? found.GetRawText()
+            : "{}";
+        return this with
+        {
+            Definitions =
+            [
+                Definitions[0] with
+                {
+                    Document = [.. Encoding.UTF8.GetBytes($$"""{"labels":{{labels}}}""")],
+                },
+            ],
+        };
+    }
+
     public static DeletedJob FromState(JobState job, DateTimeOffset at)
     {
         var ownPause = job.Pause is { Rule: null } ? job.Pause : null;

@@ -69,7 +69,7 @@ internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) 
     private TxnRequest BuildPut(AuditEntry entry)
     {
         var put = new TxnRequest();
-        if (entry.Outcome == AuditOutcome.Unknown)
+        if (!entry.ReplacesStoredEntry)
             put.RequireRevision(BuildKey(EntriesPrefix, entry.Id), 0);
         put.AddPut(BuildKey(EntriesPrefix, entry.Id), ByteString.CopyFromUtf8(AuditJson.Serialize(entry)));
         put.AddPut(BuildKey(GetResourceIndexPrefix(entry.Thing), entry.Id), ByteString.CopyFromUtf8(entry.Id));

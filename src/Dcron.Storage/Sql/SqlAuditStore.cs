@@ -102,7 +102,7 @@ internal sealed class SqlAuditStore : IAuditStore
         // Write in ID order, so that a write and its retry through another node cannot deadlock.
         foreach (var entry in entries.OrderBy(entry => entry.Id, StringComparer.Ordinal))
         {
-            var onConflict = entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry";
+            var onConflict = entry.ReplacesStoredEntry ? "UPDATE SET entry = excluded.entry" : "NOTHING";
             var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id" : InsertSqlPrefix + onConflict;
             var json = AuditJson.Serialize(entry);
             await transaction.ExecuteAsync(sql, cancel, ("id", entry.Id), ("thing", entry.Thing), ("entry", json));

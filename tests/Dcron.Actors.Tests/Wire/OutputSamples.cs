@@ -63,6 +63,8 @@ internal static class OutputSamples
             ("crc", new JobCommand.ResetClock(BackupId)),
             ("hde", new DeleteHistory(BackupId)),
             ("hdo", new DeleteOutput(BackupId, ExecutionId.Scheduled(BackupId, Noon), "cursor")),
+            ("rdj", new RedactJob(BackupId, InChangeLog: true)),
+            ("hdo.masks", new DeleteOutput(BackupId, null, null, MasksOverrides: true)),
             ("hdo.all", new DeleteOutput(BackupId, null, null)),
             ("hod", new OutputDeleted(3, "cursor")),
             ("hod.last", new OutputDeleted(0, null)),

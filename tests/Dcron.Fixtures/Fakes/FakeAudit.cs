@@ -44,4 +44,6 @@ internal sealed class FakeAudit : IAudit
 
     public Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel) =>
         Task.FromResult(new Page<AuditEntry>([Entry], null));
+
+    public Task ReplaceAsync(AuditEntry redacted) => Task.FromResult(LastEntry = redacted);
 }

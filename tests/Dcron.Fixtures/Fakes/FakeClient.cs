@@ -276,7 +276,12 @@ internal sealed class FakeClient : IDcronClient
             return true;
         });
 
-    public Task<OutputDeletionResult?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel) =>
+    public Task<OutputDeletionResult?> DeleteOutputAsync(
+        JobId job,
+        ExecutionId? execution,
+        CancellationToken cancel,
+        bool redacts = false
+    ) =>
         RespondAsync(() =>
         {
             var found = Executions.Values.Where(run => run.Id.Job == job && run.Id == (execution ?? run.Id)).ToList();

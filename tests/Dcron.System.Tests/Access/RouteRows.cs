@@ -200,6 +200,7 @@ internal static class RouteRows
         new(Editors, "POST /v1/restore"),
         new(Editors, "DELETE /api/executions/{id}/output"),
         new(Editors, "DELETE /api/jobs/{name}/output"),
+        new(Editors, "POST /api/jobs/{name}/redact"),
         new(Editors, "DELETE /v1/jobs/{job}/executions"),
         new(Editors, "DELETE /v1/jobs/{job}"),
         // Cluster-wide operations.

@@ -180,25 +180,82 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
         var work = new { kind = "shell", command = "echo error: latest-$((4710+1)); exit 1" };
         await Process.PutJobAsync("leak-latest", new { schedule = "@manually", work });
         await node.DcronAsync(node.AdminToken, "job", "run", "leak-latest");
-        await Until.SeenAsync("the alert is journaled", CountCopiesAsync, count => count > 0);
+        await Until.SeenAsync(
+            "the alert is journaled",
+            () => CountJournalCopiesAsync("latest-4711"),
+            count => count > 0
+        );
 
+        await QueryJournalAsync(
+            "CREATE TRIGGER keep BEFORE DELETE ON journal BEGIN SELECT RAISE(ABORT, 'denied'); END"
+        );
+        var refused = await Process.Http.DeleteAsync("/api/jobs/leak-latest/output");
+        await QueryJournalAsync("DROP TRIGGER keep");
+        Assert.Contains("stays in the store", await refused.Content.ReadAsStringAsync());
         await node.DcronAsync(node.AdminToken, "execution", "delete-output", "--job", "leak-latest", "--yes");
 
-        await Until.SeenAsync("no row has the output", CountCopiesAsync, count => count == 0);
+        Assert.Equal(0, await CountJournalCopiesAsync("latest-4711"));
+    }
 
-        async Task<long> CountCopiesAsync()
-        {
-            await using var journal = new SqliteConnection(
-                $"Data Source={node.DataDirectory}/journal.db;Mode=ReadOnly;Pooling=False"
+    [Theory]
+    [InlineData("edited")]
+    [InlineData("deleted")]
+    public async Task A_typed_password_can_be_redacted_and_only_an_administrator_changes_the_audit_log(string how)
+    {
+        var (job, password) = ($"typed-{how}", $"Quince-{how}");
+        await Process.PutJobAsync(
+            job,
+            new { schedule = "@daily", work = new { kind = "shell", command = $"true {password}" } }
+        );
+        var id = await node.DcronAsync(node.AdminToken, "run", job, "--env", $"LOGIN={password}", "--", password);
+        await node.One.WaitForResultAsync(id);
+        if (how == "edited")
+            await Process.PutJobAsync(
+                job,
+                new { schedule = "@daily", work = new { kind = "shell", command = "true" } }
             );
-            await journal.OpenAsync();
-            await using var count = journal.CreateCommand();
-            count.CommandText = """
-                SELECT count(*) FROM (SELECT message FROM journal UNION ALL SELECT snapshot FROM snapshot)
-                WHERE instr(message, CAST('latest-4711' AS BLOB))
-                """;
-            return (long)(await count.ExecuteScalarAsync())!;
+        else
+            await node.DcronAsync(node.AdminToken, "job", "delete", job, "--yes");
+        var editor = await node.DcronAsync(node.AdminToken, "token", "create", job, "--role", "editor");
+        string[] paths =
+        [
+            "/api/audit",
+            $"/api/executions/{id}",
+            how == "edited" ? $"/api/jobs/{job}/revisions" : "/api/jobs:deleted",
+        ];
+        Assert.Equal(paths, await FindAsync());
+        Assert.NotEqual(0, await CountJournalCopiesAsync(password));
+
+        Assert.Equal(200, await node.SendAsync(editor, "POST", $"/api/jobs/{job}/redact"));
+        Assert.Equal(paths[..1], await FindAsync());
+        Assert.Equal(0, await CountJournalCopiesAsync(password));
+        await node.DcronAsync(node.AdminToken, "job", "redact", job, "--yes");
+
+        Assert.Empty(await FindAsync());
+        var run = Assert.Single(await node.GetAuditEntriesAsync("--action", "job.run", "--job", job));
+        Assert.Matches($"^variables LOGIN; arguments .*; {id}; redacted by admin", JoinProperties(run, "detail"));
+
+        async Task<string[]> FindAsync()
+        {
+            var pages = await Task.WhenAll(paths.Select(path => Process.Http.GetStringAsync(path)));
+            return [.. paths.Where((_, i) => pages[i].Contains(password))];
         }
+    }
+
+    private async Task<long> CountJournalCopiesAsync(string text) =>
+        (long)
+            (
+                await QueryJournalAsync(
+                    $"SELECT count(*) FROM (SELECT message FROM journal UNION ALL SELECT snapshot FROM snapshot) WHERE instr(message, CAST('{text}' AS BLOB))"
+                )
+            )!;
+
+    private async Task<object?> QueryJournalAsync(string sql)
+    {
+        await using var journal = new SqliteConnection($"Data Source={node.DataDirectory}/journal.db;Pooling=False");
+        await journal.OpenAsync();
+        await using var command = new SqliteCommand(sql, journal);
+        return await command.ExecuteScalarAsync();
     }
 
     [Theory]

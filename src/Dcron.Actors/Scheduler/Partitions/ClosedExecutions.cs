@@ -94,6 +94,19 @@ internal sealed class ClosedExecutions
         fastPathResults.Enqueue(end);
     }
 
+    public void MaskOverrides(JobId job)
+    {
+        foreach (var (id, (ended, at)) in executions.Where(one => one.Key.Job == job).ToList())
+            executions[id] = new(
+                ended with
+                {
+                    Overrides = ended.Overrides?.WithAllValuesMasked(),
+                    ChainInputs = ended.ChainInputs?.WithAllValuesMasked(),
+                },
+                at
+            );
+    }
+
     public OpenExecution? Find(ExecutionId id, DateTimeOffset now) =>
         executions.TryGetValue(id, out var closed) && IsRetained(closed, now)
             ? closed.Execution

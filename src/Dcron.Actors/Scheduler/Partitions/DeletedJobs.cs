@@ -124,7 +124,7 @@ internal sealed class DeletedJobs(TimeSpan retention)
 
     private void Remove((DateTimeOffset At, JobId Name) key) => Remove(key.Name, one => one.DeletedAt == key.At);
 
-    private void Remove(JobId name, Predicate<DeletedJob> which)
+    public void Remove(JobId name, Predicate<DeletedJob> which)
     {
         if (!deletionsByName.TryGetValue(name, out var entries))
             return;

@@ -254,6 +254,14 @@ internal sealed class Partition(
         PendingNotifications.Recover(snapshot.PendingNotifications);
     }
 
+    public void Redact(JobId id)
+    {
+        if (Jobs.Find(id) is { } job)
+            Jobs.SetJobState(id, job with { EarlierDefinitions = [] });
+        DeletedJobs.Remove(id, _ => true);
+        ClosedExecutions.MaskOverrides(id);
+    }
+
     public PartitionSnapshot Snapshot(long term, DateTimeOffset now)
     {
         var unrecorded = HistoryOutbox.UnacknowledgedRecords;

@@ -37,6 +37,7 @@ internal sealed class PartitionActor : JournaledActor
     private readonly WakeTimer timer;
     private readonly ResendBackoff revocationBackoff = new(MaxRevocationBackoff, Random.Shared);
     private readonly List<object> inbox = [];
+    private readonly Queue<RoutedRedaction> redactions = [];
     private readonly List<ExecutionId> completedNotifications = [];
     private readonly ICanTell notifier = Context.ActorSelection($"/user/{ClusterPeers.NotifierName}");
     private PartitionRound? roundBeingPersisted;
@@ -154,7 +155,14 @@ internal sealed class PartitionActor : JournaledActor
                 break;
             case StartRound:
                 isRoundRequested = false;
-                RunRound();
+                if (redactions.TryDequeue(out var redaction))
+                    Redact(redaction);
+                else
+                    RunRound();
+                break;
+            case RoutedRedaction m:
+                redactions.Enqueue(m);
+                RequestRound();
                 break;
             case HeartbeatPing m:
                 AnswerHeartbeat(m);
@@ -291,9 +299,21 @@ internal sealed class PartitionActor : JournaledActor
             OutcomeMeters.CountOutcomes(round.Events);
             round.TraceSpans?.Emit(term, writing, durable);
             if (snapshotTrigger.TryBeginSnapshot())
-                SaveSnapshot(partition.Snapshot(term, Clock.Now()).WithCompressionIfAllowed(FormatGate));
+                SavePartitionSnapshot();
         });
     }
+
+    // Runs between rounds, because a snapshot must hold only durable events. It needs no event of its own, because no
+    // rule reads the data that it removes.
+    private void Redact(RoutedRedaction asked)
+    {
+        partition.Redact(asked.Job);
+        PurgeAndReply(SavePartitionSnapshot, asked.ReplyTo, new JobReply.Accepted(JobChange.Updated, 0, []));
+        RequestRound();
+    }
+
+    private void SavePartitionSnapshot() =>
+        SaveSnapshot(partition.Snapshot(term, Clock.Now()).WithCompressionIfAllowed(FormatGate));
 
     // Does not answer while a journal write is stuck, so that the watchdog detects it.
     private void AnswerHeartbeat(HeartbeatPing asked)
@@ -362,7 +382,7 @@ internal sealed class PartitionActor : JournaledActor
             )
         );
         RequestNodeLoadsIfNeeded();
-        if (inbox.Count > 0 || completedNotifications.Count > 0 || hasMoreUpdates)
+        if (inbox.Count > 0 || redactions.Count > 0 || completedNotifications.Count > 0 || hasMoreUpdates)
             RequestRound();
     }
 
