@@ -47,6 +47,7 @@ public static class ApplicationServices
             .AddScoped<SilenceService>()
             .AddScoped<BackupService>()
             .AddScoped<AuditReader>()
+            .AddScoped<ResilienceReader>()
             .AddScoped<RedactionService>()
             .AddScoped<DkronJobService>()
             .AddScoped<DkronImporter>();

@@ -49,22 +49,23 @@ internal static class HealthApi
 
     private static async Task<IResult> CheckReadinessAsync(HttpContext http, HealthReader health)
     {
-        var report = await health.ReadForProbeAsync(http.RequestAborted);
-        var ready = report.ToReadinessResponse(await IsAuthenticatedAsync(http));
+        var caller = await FindCallerAsync(http);
+        var report = await health.ReadForProbeAsync(caller ?? Caller.Anonymous, http.RequestAborted);
+        var ready = report.ToReadinessResponse(hasDetails: caller is not null);
         var status = ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         return JsonReply.Create(ready, status);
     }
 
-    private static async Task<bool> IsAuthenticatedAsync(HttpContext http)
+    private static async Task<Caller?> FindCallerAsync(HttpContext http)
     {
         try
         {
             var authentication = http.RequestServices.GetRequiredService<RequestAuthentication>();
-            return (await authentication.IdentifyCallerAsync(http))?.Caller is not null;
+            return (await authentication.IdentifyCallerAsync(http))?.Caller;
         }
         catch (SchedulerUnavailableException)
         {
-            return false;
+            return null;
         }
     }
 }

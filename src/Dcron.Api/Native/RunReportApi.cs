@@ -1,12 +1,8 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Dcron.Actors.Alerts;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
 using Dcron.Application.Audit;
 using Dcron.Application.RunReports;
 using Dcron.Core.RunReports;
@@ -114,11 +110,7 @@ internal static class RunReportApi
             Owner = query.GetText("owner") is { Length: > 0 } owner ? owner : null,
         };
         var cancel = http.RequestAborted;
-        var reader = new RunReportReader(client, audit.ListForJobAsync, clock)
-        {
-            IsLabelRestricted = access.Caller is { IsLimitedToLabels: true },
-            AlertClient = alerts,
-        };
+        var reader = new RunReportReader(client, audit.ListForJobAsync, clock) { AlertClient = alerts };
         var report = await reader.ReadAsync(question, await jobs.GetSyncedWithSchedulerAsync(cancel), cancel);
         return format switch
         {

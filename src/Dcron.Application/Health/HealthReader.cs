@@ -25,8 +25,8 @@ public sealed class HealthReader(
 
     /// <summary>Runs only the cheap checks. The only job problems that it reports are those that keep a job from
     /// running.</summary>
-    public Task<HealthReport> ReadForProbeAsync(CancellationToken cancel) =>
-        ReadAsync(Caller.Anonymous, ProbeTimeout, isProbe: true, cancel);
+    public Task<HealthReport> ReadForProbeAsync(Caller caller, CancellationToken cancel) =>
+        ReadAsync(caller, ProbeTimeout, isProbe: true, cancel);
 
     private async Task<HealthReport> ReadAsync(Caller caller, TimeSpan timeout, bool isProbe, CancellationToken cancel)
     {
@@ -50,7 +50,7 @@ public sealed class HealthReader(
         if (report.Cluster is not { } cluster || (isProbe && cluster.Stalls is null))
             return new([.. found]);
         if (isProbe)
-            return new([.. JobChecks.WithOkFindings([.. found, .. FindBlockedJobs()], checks: 1)]);
+            return new([.. JobChecks.WithOkFindings([.. found, .. FindBlockedJobs(caller)], checks: 1)]);
 
         var firing = 0;
         run.Add("work", ReadWorkAsync);
@@ -87,10 +87,10 @@ public sealed class HealthReader(
         }
     }
 
-    private IEnumerable<Finding> FindBlockedJobs() =>
+    private IEnumerable<Finding> FindBlockedJobs(Caller caller) =>
         JobFindings.LimitPerCode(
             from job in allJobs.CurrentWithoutRefresh.Jobs
-            where job.Problem is not null
+            where job.Problem is not null && caller.CanAccess(job.Definition)
             let finding = JobFindings.Evaluate(job, null)?.Finding
             where finding is not null
             select finding with

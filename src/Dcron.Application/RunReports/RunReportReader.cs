@@ -22,9 +22,6 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     /// and the output and edits of jobs outside the report's filter.</summary>
     public bool MaskSecrets { get; init; }
 
-    /// <summary>If true, causes must not name jobs that the caller cannot see.</summary>
-    public bool IsLabelRestricted { get; init; }
-
     /// <summary>Used to find resolved SLA alerts. If null, only firing alerts are reported.</summary>
     public IAlertClient? AlertClient { get; init; }
 
@@ -81,11 +78,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             .ToHashSet();
         var otherAlerts = alerts.FindAll(alert => !alert.Jobs.All(open.Contains));
         var isComplete = tally.UncountedJobs.Count == 0 && quarantined.Count == 0;
-        var listedAlerts = alerts
-            .Take(RunReport.MaxGroups)
-            .Select(alert =>
-                IsLabelRestricted ? alert with { Cause = chains.RedactHiddenUpstreamJob(alert.Cause) } : alert
-            );
+        var listedAlerts = alerts.Take(RunReport.MaxGroups);
         return new RunReport(question, tally.Counts, tally.TimeBuckets, [.. shown], [.. notes], isComplete)
         {
             ProblemCount = groups.Count(group => group.NeedsAttention) + otherAlerts.Count,
@@ -278,7 +271,6 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         var hasRecovered = root.IsFailure && HasSucceededAfter(job, group.RootFailures.Max(one => one.Due));
         return group with
         {
-            Cause = IsLabelRestricted ? chains.RedactHiddenUpstreamJob(group.Cause) : group.Cause,
             // Only the execution's summary has all errors, and only the entry's includes partial reruns.
             NodeSummary =
                 root.Entry.Summary?.GetNodesToRerun().Length < failed?.Summary?.GetNodesToRerun().Length

@@ -10,8 +10,8 @@ public static class RunReportText
         + report.Alerts.Length switch
         {
             0 => "",
-            1 => ", 1 alert",
-            var many => $", {many} alerts",
+            1 => ", 1 SLA alert",
+            var many => $", {many} SLA alerts",
         };
 
     public static string FormatHeading(RunReportQuery question)
@@ -38,11 +38,13 @@ public static class RunReportText
             ]);
         var rerunnable = report.CauseGroups.Where(group => !group.RerunTargets.IsEmpty);
         var branches = rerunnable.Take(1).SelectMany(GetJobsToRerun).ToList();
-        var runFrom = string.Join(' ', branches.Select(job => $"--run-from {job}"));
         if (branches.Count > 0)
-            lines.AddRange(["", $"To rerun: dcron report {window.UtcRangeText} {runFrom}"]);
+            lines.AddRange([
+                "",
+                $"To rerun: dcron rerun {string.Join(' ', branches)} --period \"{window.UtcRangeText}\"",
+            ]);
         if (report.CauseGroups.SelectMany(group => group.RerunTargets).Select(due => due.Job).Except(branches).Any())
-            lines.Add("Add --run-from for each other failed job.");
+            lines.Add("Add the names of the other failed jobs.");
         if (site is not null)
             lines.AddRange(["", RunReportDigest.GetPermalink(site, report.Query)]);
         return OutputLines.StripControlSequences(string.Join('\n', lines)) + "\n";

@@ -28,6 +28,7 @@ internal sealed class RunOptions
 
     private readonly Option<string?> rerunOf = new("--in-place-of")
     {
+        Hidden = true,
         Description = "Rerun this execution: use its due time, then continue with the dependent jobs.",
         HelpName = "ID",
     };

@@ -1,4 +1,5 @@
 using Dcron.Cli.Commands;
+using Dcron.Cli.Crontabs;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Core.RunReports;
@@ -15,6 +16,11 @@ internal static class RerunVerb
         {
             Description = "Also rerun the other jobs that fail for the same cause.",
         };
+        var period = new Option<string?>("--period")
+        {
+            Description = "Rerun every failure in this period of the run report, such as 12h, oldest first.",
+            HelpName = "WHEN",
+        };
         var consent = new Confirmation();
         return new Verb(
             "rerun",
@@ -28,6 +34,21 @@ internal static class RerunVerb
                     named.Add(
                         ExecutionId.TryParse(name, out _) ? name : await JobName.ResolveAsync(name, session, cancel)
                     );
+                if (parsed.GetValue(period) is { } when)
+                {
+                    if (parsed.GetValue(sameCause))
+                        throw Failure.CreateUsageError("Use either --period or --same-cause.");
+                    var filter = new NightFilter(when, LocalZone.FindIanaId(session.Terminal), null, null);
+                    await RunReportVerb.RerunAsync(
+                        session,
+                        filter,
+                        [.. named],
+                        question => consent.Confirm(parsed, session.Terminal, question, named: false),
+                        cancel
+                    );
+                    return;
+                }
+
                 var previews = await PreviewAsync(session, named, parsed.GetValue(sameCause), cancel);
                 var possible = previews.FindAll(one => one.Refusal is null);
                 List<string> refusals =
@@ -60,6 +81,7 @@ internal static class RerunVerb
         {
             names,
             sameCause,
+            period,
             consent.Option,
         };
     }
@@ -111,7 +133,7 @@ internal static class RerunVerb
         }
         catch (Failure failure) when (failure.HttpStatus == 404)
         {
-            throw Failure.CreateRefused("This node runs an earlier release. Use 'dcron report 1d --run-from JOB'.", []);
+            throw Failure.CreateRefused("This node runs an earlier release. Add --period 1d.", []);
         }
     }
 }

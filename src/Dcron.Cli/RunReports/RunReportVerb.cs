@@ -32,11 +32,13 @@ internal static class RunReportVerb
         {
             Description = "Rerun this job's failed or missed runs, then its dependent jobs. Can be repeated.",
             HelpName = "JOB",
+            Hidden = true,
         };
         var consent = new Confirmation();
+        consent.Option.Hidden = true;
         return new Verb(
             "report",
-            "Shows the run report: scheduled, failed and missed runs, grouped by root cause. Can also rerun a failed dependency chain.",
+            "Shows the run report: scheduled, failed and missed runs, grouped by root cause.",
             "dcron report since friday --label team=billing",
             options,
             async (parsed, session, cancel) =>
@@ -87,7 +89,7 @@ internal static class RunReportVerb
         );
     }
 
-    private static async Task RerunAsync(
+    public static async Task RerunAsync(
         Session session,
         NightFilter filter,
         string[] jobs,

@@ -86,8 +86,8 @@ public sealed class FindingCode
 
     private static readonly Dictionary<AlertKind, FindingCode> ByKind = new FindingCode[]
     {
-        new("jobs", "failed", Warning, Failed, Succeeds) { StatusText = "failed" },
-        new("jobs", "lost", Warning, Lost, Succeeds) { StatusText = "lost" },
+        new("jobs", "failed", Warning, Failed, Succeeds) { StatusText = StatusWords.Failed },
+        new("jobs", "lost", Warning, Lost, Succeeds) { StatusText = StatusWords.Lost },
         new("work", "paused", Warning, Paused, "The job is resumed") { BlocksJob = true },
         new("work", "late", Warning, Late, "A run meets the SLA") { StatusText = "missed start time" },
         new("jobs", "overdue", Warning, Overdue, Succeeds) { StatusText = "missed deadline" },
@@ -165,7 +165,7 @@ public sealed class FindingCode
                 {
                     MissReason.MayHaveRun => "may have run",
                     MissReason.NodesSkipped => "skipped nodes",
-                    _ => "did not run",
+                    _ => StatusWords.DidNotRun,
                 },
             }
         );

@@ -89,7 +89,7 @@ public static class JobFindings
         if (StoredReason.IsNodeShutdown(last.Reason) && LineConditions.MayBeKeepAlive(job.Definition, successes))
             return null;
         var failed = ForDisplay(job, failure.ToFinding() with { Cause = last.Reason });
-        return last.Outcome == Outcome.TimedOut ? failed with { StatusText = "timed out" } : failed;
+        return last.Outcome == Outcome.TimedOut ? failed with { StatusText = StatusWords.TimedOut } : failed;
     }
 
     /// <summary>An <c>@reboot</c> server never succeeds, so its next start supersedes the run that a reboot ended.</summary>

@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.RunReports;
@@ -166,6 +167,7 @@ public sealed record WorkflowStep(JobId Job, int Depth, DueFate? Result)
         Result?.Fate switch
         {
             Fate.Ran => "ran",
+            Fate.Failed when Result.Entry.Outcome == DueTimeOutcome.Cancelled => "killed",
             Fate.NeverRan => "never ran",
             Fate.LeftOut => "left out",
             Fate.Unknown => "not on record",

@@ -10,22 +10,22 @@ public static class RunReportFormatter
     public static string DisplayName(this Fate fate) =>
         fate switch
         {
-            Fate.Ran => "succeeded",
-            Fate.Failed => "failed",
-            Fate.NeverRan => "did not run",
+            Fate.Ran => StatusWords.Succeeded,
+            Fate.Failed => StatusWords.Failed,
+            Fate.NeverRan => StatusWords.DidNotRun,
             Fate.Open => "running or queued",
-            Fate.LeftOut => "skipped",
-            Fate.Marked => "marked as succeeded",
-            _ => "not recorded",
+            Fate.LeftOut => StatusWords.Skipped,
+            Fate.Marked => StatusWords.Marked,
+            _ => StatusWords.NotRecorded,
         };
 
     public static string FormatState(DueFate due) =>
         (due.Fate, due.Entry.Outcome) switch
         {
-            (Fate.Failed, DueTimeOutcome.TimedOut) => "timed out",
-            (Fate.Failed, DueTimeOutcome.Lost) => "lost",
-            (Fate.Failed, DueTimeOutcome.Cancelled) => "killed",
-            (Fate.Open, _) => due.Entry.StartedAt is null ? "waiting" : "running",
+            (Fate.Failed, DueTimeOutcome.TimedOut) => StatusWords.TimedOut,
+            (Fate.Failed, DueTimeOutcome.Lost) => StatusWords.Lost,
+            (Fate.Failed, DueTimeOutcome.Cancelled) => StatusWords.Cancelled,
+            (Fate.Open, _) => due.Entry.StartedAt is null ? StatusWords.Waiting : StatusWords.Running,
             _ => due.Fate.DisplayName(),
         };
 
@@ -40,7 +40,7 @@ public static class RunReportFormatter
             Fate.Ran when root.HasMissedNodes => "did not run on every node",
             Fate.Ran => "succeeded on rerun",
             Fate.Open => root.IsRerun ? $"{@is} being rerun" : $"{@is} still {FormatState(root)}",
-            Fate.NeverRan => "did not run",
+            Fate.NeverRan => StatusWords.DidNotRun,
             Fate.Unknown => $"{(many ? "have" : "has")} no recorded result",
             _ => root.Entry.Outcome is DueTimeOutcome.Failed or DueTimeOutcome.TimedOut
                 ? FormatState(root)
@@ -65,7 +65,7 @@ public static class RunReportFormatter
 
     public static string FormatSummary(this RunReportGroup group)
     {
-        // Omit the cause of an unexplained kill, because the title already says "was killed".
+        // Omit the cause of an unexplained kill, because the title already says "was cancelled".
         var hasCause = group.Cause.Length > 0 && !StoredReason.IsUnexplainedKill(group.Cause);
         var cause = hasCause ? ": " + StoredReason.ToDisplayText(group.Cause).TrimEnd('.') : "";
         return $"{group.FormatTitle()}{cause}. {group.DescribeBlockedJobs()}".TrimEnd();

@@ -66,27 +66,6 @@ public sealed class VisibleJobGraph(Func<JobId, JobView?> findJob)
     private int CountHiddenParents(JobId job) =>
         findJob(job)?.Definition.Schedule is AfterSchedule after ? after.Jobs.Count(parent => !IsVisible(parent)) : 0;
 
-    /// <summary>Removes the name of an upstream job that the user cannot see from a recorded reason.</summary>
-    public string RedactHiddenUpstreamJob(string reason) =>
-        StoredReason.FindUpstreamJob(reason) is { } upstream && !IsVisible(upstream)
-            ? "an upstream job outside your label scope did not succeed"
-            : reason;
-
-    public ExecutionView RedactHiddenUpstreamJob(ExecutionView run) =>
-        run with
-        {
-            Reason = RedactHiddenUpstreamJob(run.Reason),
-            Attempts = [.. run.Attempts.Select(RedactAttempt)],
-        };
-
-    private AttemptView RedactAttempt(AttemptView one) =>
-        one.Result is { } result
-            ? one with
-            {
-                Result = result with { Reason = RedactHiddenUpstreamJob(result.Reason) },
-            }
-            : one;
-
     /// <summary>The length of the longest dependency path to the job.</summary>
     public int GetDependencyDepth(JobId job)
     {

@@ -5,7 +5,19 @@ namespace Dcron.Node.Certificates;
 internal static class CertificateExpiries
 {
     /// <summary>Lists the node's certificates that expire soon. Null if there are none.</summary>
-    public static string? Describe(NodeCredentials? own, CertificateFiles? https, DateTimeOffset now)
+    public static string? Describe(NodeCredentials? own, CertificateFiles? https, DateTimeOffset now) =>
+        List(own, https)
+            .Select(one => Expiries.CheckCertificate(one.Name, one.Certificate, now))
+            .OfType<string>()
+            .ToList()
+            is [_, ..] problems
+            ? NodeProblems.Join(problems)
+            : null;
+
+    public static IEnumerable<(string Name, X509Certificate2 Certificate)> List(
+        NodeCredentials? own,
+        CertificateFiles? https
+    )
     {
         (string Name, X509Certificate2? Certificate)[] all =
         [
@@ -15,10 +27,7 @@ internal static class CertificateExpiries
             ("the CA", own?.Roots.MaxBy(CertificateChains.ValidUntil)),
             ("the certificate of dcron.http.tls", https is null ? null : TryRead(https.CertificatePath)),
         ];
-        var found = all.Select(one =>
-            one.Certificate is null ? null : Expiries.CheckCertificate(one.Name, one.Certificate, now)
-        );
-        return found.OfType<string>().ToList() is [_, ..] problems ? NodeProblems.Join(problems) : null;
+        return all.Where(one => one.Certificate is not null).Select(one => (one.Name, one.Certificate!));
     }
 
     private static X509Certificate2? TryRead(string path)

@@ -175,9 +175,27 @@ internal sealed record NodeConfig
     public ApplicationOptions ApplicationLayerOptions =>
         new(Name, DataDir, HasRole(NodeRoles.Scheduler))
         {
+            ReadLocalFacts = ReadLocalFacts,
             FindRevocationBlockerAsync = (node, cancel) =>
                 Revocations.FindRevocationBlockerAsync(Storage, node, cancel),
         };
+
+    private LocalFacts ReadLocalFacts()
+    {
+        var managed = Etcd?.ManagedSettings;
+        var store =
+            Etcd is not null ? "etcd"
+            : JournalSqlStore is { IsSqlite: true } ? "SQLite"
+            : "PostgreSQL";
+        var snapshot = managed is null ? null : EtcdMaintenance.ListSnapshots(managed.Folder).LastOrDefault();
+        var certificates = CertificateExpiries.List(Trust?.Current, HttpsCertificateFiles);
+        return new(
+            HasRole(NodeRoles.Scheduler) ? store : null,
+            managed?.KnownEtcdMembers.LatestReport?.TolerableFailures,
+            snapshot is null ? null : new DateTimeOffset(File.GetLastWriteTimeUtc(snapshot)),
+            [.. certificates.Select(one => (one.Name, CertificateChains.ValidUntil(one.Certificate)))]
+        );
+    }
 
     public bool HasRole(string role) => Roles.Contains(role);
 

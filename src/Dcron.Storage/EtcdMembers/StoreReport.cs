@@ -7,6 +7,8 @@ public sealed record StoreReport(string Text, bool IsWarning)
 {
     public bool IsQuorumLost { get; private init; }
 
+    public int TolerableFailures { get; private init; }
+
     public static StoreReport FromMembers(IReadOnlyList<StoreMember> members)
     {
         var voters = members.Where(m => m.IsVoter).ToList();
@@ -32,7 +34,7 @@ public sealed record StoreReport(string Text, bool IsWarning)
                 + $"If it is permanently gone, run 'dcron node revoke {m.Name}', then 'dcron node invite' to add a replacement."
             ),
         ];
-        return new StoreReport(string.Join(' ', sentences), away.Count > 0);
+        return new StoreReport(string.Join(' ', sentences), away.Count > 0) { TolerableFailures = tolerableFailures };
     }
 
     public static StoreReport ForLostQuorum(SavedMembership known) =>

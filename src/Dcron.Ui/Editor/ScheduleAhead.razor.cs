@@ -39,9 +39,16 @@ public sealed partial class ScheduleAhead
     {
         var known = Job?.BindCalendars(CalendarCatalogue.Create(0, calendars.Values.OfType<CalendarDefinition>()));
         var found = new List<(DateTimeOffset, string?)>();
+        DateTimeOffset? coolsUntil = null;
         var first = known?.NextDue(Clock.GetUtcNow());
         for (var at = first; at is { } next && found.Count < MaxShown; at = known!.NextDue(next))
-            found.Add((next, known!.WhyExcluded(next)));
+        {
+            var why = known!.WhyExcluded(next) ?? (next <= coolsUntil ? "cooldown" : null);
+            found.Add((next, why));
+            if (why is null)
+                coolsUntil = next + known.Cooldown;
+        }
+
         nextDueTimes = found;
     }
 

@@ -1,14 +1,22 @@
 namespace Dcron.Ui.Now;
 
 /// <summary>Keeps the rows of a live list in the order in which the viewer first saw them.</summary>
-internal sealed class StableOrder<TKey>
-    where TKey : notnull
+internal sealed class StableOrder<T>(Func<T, object> getKey)
 {
-    private Dictionary<TKey, int> positions = [];
+    public List<(T Item, bool IsGone)> Rows { get; private set; } = [];
 
-    public void Update(IEnumerable<TKey> keys) =>
-        positions = Arrange(keys, key => key).Index().ToDictionary(row => row.Item, row => row.Index);
+    /// <summary>The number of new items that wait for the hold to end.</summary>
+    public int DeferredCount { get; private set; }
 
-    public IEnumerable<T> Arrange<T>(IEnumerable<T> rows, Func<T, TKey> getKey) =>
-        rows.OrderBy(row => positions.GetValueOrDefault(getKey(row), int.MaxValue));
+    /// <param name="isHeld">Updates the rows in place, but neither adds nor removes one.</param>
+    public void Update(IReadOnlyList<T> items, bool isHeld)
+    {
+        var current = items.ToLookup(getKey);
+        var added = items.ExceptBy(Rows.Select(row => getKey(row.Item)), getKey).Select(item => (item, false)).ToList();
+        var kept = Rows.Select(row =>
+            (Item: current[getKey(row.Item)].FirstOrDefault(row.Item), IsGone: !current.Contains(getKey(row.Item)))
+        );
+        Rows = isHeld ? [.. kept] : [.. kept.Where(row => !row.IsGone), .. added];
+        DeferredCount = isHeld ? added.Count : 0;
+    }
 }

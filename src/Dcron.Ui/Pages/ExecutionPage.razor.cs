@@ -120,8 +120,6 @@ public sealed partial class ExecutionPage
             var found = await Client.FindExecutionAsync(id, CancellationToken.None, new(node ?? ""));
             if (Name != asked || node != AskedNode)
                 return;
-            if (found is not null && CallerContext.Caller is { IsLimitedToLabels: true })
-                found = new VisibleJobGraph(Jobs.Current.Find).RedactHiddenUpstreamJob(found);
             execution = found ?? execution;
             if (execution is not null)
                 SelectAttempt();

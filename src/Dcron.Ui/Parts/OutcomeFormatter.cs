@@ -16,16 +16,15 @@ internal static class OutcomeFormatter
         };
 
     public static string GetCssClass(Outcome? outcome, string? reason) =>
-        StoredReason.IsMarkedSucceeded(outcome, reason) ? "marked" : GetCssClass(outcome);
-
-    public static string GetDisplayName(Outcome? outcome, string? reason) =>
-        StoredReason.IsMarkedSucceeded(outcome, reason) ? "Marked" : GetDisplayName(outcome);
-
-    public static string GetDisplayName(Outcome? outcome) =>
-        outcome switch
+        StatusWords.ForOutcome(outcome, reason) switch
         {
-            null => "Running",
-            Outcome.TimedOut => "Timed out",
-            { } ended => ended.ToString(),
+            StatusWords.Marked => "marked",
+            StatusWords.DidNotRun => "warn",
+            _ => GetCssClass(outcome),
         };
+
+    public static string GetDisplayName(Outcome? outcome, string? reason = null) =>
+        StoredReason.IsMarkedSucceeded(outcome, reason)
+            ? "Marked"
+            : StatusWords.ForOutcome(outcome, reason).Capitalize();
 }

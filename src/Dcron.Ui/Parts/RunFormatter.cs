@@ -13,15 +13,16 @@ internal static class RunFormatter
         AttemptState.Armed,
     ];
 
-    public static string DescribeTrigger(Trigger trigger) =>
-        trigger switch
+    public static string DescribeTrigger(ExecutionView run) =>
+        run.Trigger switch
         {
+            Core.Primitives.Trigger.Backfill when run.InPlaceOf is not null => "rerun",
             Core.Primitives.Trigger.Schedule => "schedule",
             Core.Primitives.Trigger.CatchUp => "catch-up",
             Core.Primitives.Trigger.Manual => "manual",
             Core.Primitives.Trigger.After => "upstream job",
             Core.Primitives.Trigger.Backfill => "backfill",
-            _ => trigger.ToString(),
+            _ => run.Trigger.ToString(),
         };
 
     public static string FormatPeakMemory(ResourceUsage? used) =>

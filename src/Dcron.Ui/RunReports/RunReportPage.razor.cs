@@ -78,11 +78,7 @@ public sealed partial class RunReportPage
         try
         {
             var jobs = await Projection.GetSyncedWithSchedulerAsync(CancellationToken.None);
-            var reader = new RunReportReader(Client, Audit.ListForJobAsync, Clock)
-            {
-                IsLabelRestricted = CallerContext.Caller is { IsLimitedToLabels: true },
-                AlertClient = Alerts,
-            };
+            var reader = new RunReportReader(Client, Audit.ListForJobAsync, Clock) { AlertClient = Alerts };
             var found = await reader.ReadAsync(wanted, jobs, CancellationToken.None);
             if (read != latestRequestId)
                 return;

@@ -70,7 +70,7 @@ public sealed class RunReportReaderSpec
         var report = await history.ReadAsync();
 
         Assert.Equal(("2 problems, 1 since recovered", false), (report.StatusSummary, report.IsAllClear));
-        Assert.Contains("`b` was killed.", report.CauseGroups.Select(RunReportFormatter.FormatSummary));
+        Assert.Contains("`b` was cancelled.", report.CauseGroups.Select(RunReportFormatter.FormatSummary));
     }
 
     [Fact]

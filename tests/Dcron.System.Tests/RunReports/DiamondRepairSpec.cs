@@ -74,11 +74,15 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         var report = await CliRun.RunAsync(["night", "1h", "--label", "team=hint"], "", $"{Node.Http.BaseAddress}");
         var suggested = report
             .Out.Split('\n')
-            .Single(line => line.StartsWith("To rerun: dcron report ", StringComparison.Ordinal));
+            .Single(line => line.StartsWith("To rerun: dcron rerun ", StringComparison.Ordinal));
         await File.WriteAllTextAsync(FixMarkerPath, "");
 
-        var options = suggested.Split(' ').SkipWhile(word => word != "--run-from");
-        var rerun = await CliRun.RunAsync(["night", "1h", .. options, "--yes"], "", $"{Node.Http.BaseAddress}");
+        var parts = suggested.Split('"', StringSplitOptions.TrimEntries);
+        var rerun = await CliRun.RunAsync(
+            [.. parts[0].Split(' ')[3..], parts[1], "--yes"],
+            "",
+            $"{Node.Http.BaseAddress}"
+        );
 
         Assert.Equal(0, rerun.ExitCode);
         await UntilReportedAsync("4 scheduled, 4 succeeded");
@@ -112,7 +116,13 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
             (await File.ReadAllLinesAsync(RunLogPath)).Select(line => line.Split(' ')[1]).Order()
         );
 
-        Task<CliRun> RunAsync(string line) => CliRun.RunAsync(line.Split(' '), "", $"{Node.Http.BaseAddress}");
+        Task<CliRun> RunAsync(string line) =>
+            CliRun.RunAsync(line.Split(' '), "", $"{Node.Http.BaseAddress}", terminal =>
+                terminal with
+                {
+                    Clock = TimeProvider.System,
+                }
+            );
     }
 
     [Fact]

@@ -4,14 +4,17 @@ namespace Dcron.Ui.Tests.Now;
 
 public sealed class StableOrderSpec
 {
-    [Fact]
-    public void Known_rows_keep_their_order_and_new_or_returning_ones_come_last()
+    [Theory]
+    [InlineData(false, "a c d", 0)]
+    [InlineData(true, "a (b) c", 1)]
+    public void Rows_keep_their_order_and_while_held_their_place(bool isHeld, string expected, int deferred)
     {
-        var order = new StableOrder<char>();
-        foreach (var (ranked, shown) in new[] { ("abc", "abc"), ("dcba", "abcd"), ("dc", "cd"), ("adc", "cda") })
-        {
-            order.Update(ranked);
-            Assert.Equal(shown, string.Concat(order.Arrange(ranked, key => key)));
-        }
+        var order = new StableOrder<string>(item => item);
+        order.Update(["a", "b", "c"], isHeld: false);
+
+        order.Update(["d", "c", "a"], isHeld);
+
+        Assert.Equal(expected, string.Join(' ', order.Rows.Select(row => row.IsGone ? $"({row.Item})" : row.Item)));
+        Assert.Equal(deferred, order.DeferredCount);
     }
 }

@@ -48,6 +48,8 @@ internal sealed class TrustRelay(NodeTrust? trust, IActorRef scheduler)
                 .SelectMany(node => new[] { node.Name, node.Key })
                 .SelectMany(id => connectionsByNameOrKey.GetValueOrDefault(id, []));
         var open = connections.ToHashSet();
+        if (open.Count == 0)
+            return;
         var told = new TrustExcerpts(current);
         var before = earlier is null ? null : new TrustExcerpts(earlier);
         // An external CA may have certified a revoked key under several names.

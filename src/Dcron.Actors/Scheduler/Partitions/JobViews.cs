@@ -18,6 +18,8 @@ internal static class JobViews
         var after = job.CooldownUntil is { } until && until > now ? until.AddTicks(-1) : now;
         var (next, excluded) =
             job.Pause is null && fault is null ? partition.UpcomingDueTimes.Get(job.Definition, after) : ([], []);
+        if (job.Definition.Cooldown > TimeSpan.Zero)
+            next = [.. SpaceByCooldown(job, next, now).Take(UpcomingDueTimes.Count)];
         return new JobView(
             job.Definition,
             job.Revision,
@@ -173,5 +175,23 @@ internal static class JobViews
                 return NodeDisconnectedReason;
             return "";
         }
+    }
+
+    // Assumes that each run ends at once, so these are the earliest possible times.
+    private static IEnumerable<DateTimeOffset> SpaceByCooldown(
+        JobState job,
+        ImmutableArray<DateTimeOffset> dueTimes,
+        DateTimeOffset now
+    )
+    {
+        var definition = job.Definition;
+        if (!dueTimes.IsEmpty && job.Open.Any(open => open.Due <= now))
+            dueTimes = DueTimes.GetUpcoming(definition, now + definition.Cooldown, 1).Run;
+        for (
+            ;
+            dueTimes is [var due, ..];
+            dueTimes = DueTimes.GetUpcoming(definition, dueTimes[0] + definition.Cooldown, 1).Run
+        )
+            yield return due;
     }
 }

@@ -48,13 +48,12 @@ public sealed class ScopedRepairSpec(ClosedCluster cluster)
         await cluster.SignInAsync(page, await cluster.CreateTokenAsync("shop-operator", "operator", "shop"));
         await page.LoadAsync(address);
 
-        await Expect(page.Page.Locator(".cause h2"))
-            .ToContainTextAsync("an upstream job outside your label scope did not succeed");
+        await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync("hr-secret");
         await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["1 upstream not shown", "shop-mail"]);
         await Expect(page.Page.Locator(".cause-acts button")).ToHaveCountAsync(0);
         await page.NavigateInAppAsync("runs", "Timeline");
-        await Expect(page.Page.Locator(".run-table")).ToContainTextAsync("outside your label scope");
-        Assert.DoesNotContain("hr-secret", string.Concat(sent), StringComparison.Ordinal);
+        await Expect(page.Page.Locator(".run-table")).ToContainTextAsync("hr-secret");
+        Assert.DoesNotContain("executions/hr-secret", string.Concat(sent), StringComparison.Ordinal);
         await page.NavigateInAppAsync("runs?job=shop-mail", "Manual runs are not shown");
         await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["shop-load", "shop-mail"]);
         await page.NavigateInAppAsync("", "Next runs");

@@ -36,6 +36,7 @@ public sealed class ClusterControlsSpec(ProxiedNode node) : ControlsSpec(node)
         await Ui.WaitForTextAsync("Days and time windows");
 
         await GoToAsync("nodes", "Term history");
+        await Ui.WaitForTextAsync("Would jobs survive another failure?");
         await ClickAsync("Drain");
         await Field("Reason").FillAsync("new disk");
         await ConfirmAsync("Drain node");
