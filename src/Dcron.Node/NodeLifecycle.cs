@@ -429,7 +429,7 @@ internal sealed class NodeLifecycle(
         {
             case CoordinatedShutdown.ClusterDowningReason:
                 cause ??=
-                    "this node was removed from the cluster (it was unreachable, or on the minority side of a network partition)";
+                    "this node was removed from the cluster (it was unreachable, on the minority side of a network partition, or its only scheduler restarted)";
                 var advice = RevocationChecker.GetRejoinAdvice(config);
                 log.Error("{End:l}: {Cause:l}. {Advice:l}", DescribeExit(config), cause, advice);
                 return NodeExitCode.Downed;

@@ -93,6 +93,9 @@ internal static partial class WireMapper
             case JobEvent.BackfillCancelled:
                 proto.BackfillChanged = new();
                 break;
+            case JobEvent.NodeFailuresReset reset:
+                proto.FailuresResetOnNode = reset.Node;
+                break;
             case JobEvent.CountersReset:
                 proto.TallyRestarted = new();
                 break;
@@ -155,6 +158,8 @@ internal static partial class WireMapper
                 return MapMarkedSucceeded(job, at, fact.MarkedSucceeded);
             case Kind.BackfillChanged:
                 return fact.BackfillChanged.ToCore(job, at);
+            case Kind.FailuresResetOnNode:
+                return new JobEvent.NodeFailuresReset(job, at, fact.FailuresResetOnNode);
             case Kind.TallyRestarted:
                 return new JobEvent.CountersReset(job, at);
             default:

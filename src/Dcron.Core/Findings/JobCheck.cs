@@ -165,7 +165,10 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
     private bool LeavesFailedNodes(LastOutcome success) =>
         job.Definition.Target.Nodes is null
         && (
-            (!string.IsNullOrEmpty(success.Execution.Suffix) && job.NodesToRepair is { Failed.IsEmpty: false })
+            (
+                (!string.IsNullOrEmpty(success.Execution.Suffix) || StoredReason.HasSkippedNodes(success.Reason))
+                && job.NodesToRepair is { Failed.IsEmpty: false }
+            )
             || !job.EarlyFailures.IsEmpty
             || job.LastOutcomes.Any(end =>
                 end.At > success.At

@@ -222,6 +222,10 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
 
     public sealed record BackfillCancelled(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
+    /// <summary>Ends the failure count and the pause of a node whose machine is gone. Like independent nodes, it needs
+    /// storage format 5.</summary>
+    public sealed record NodeFailuresReset(JobId Job, DateTimeOffset At, string Node) : JobEvent(Job, At);
+
     public sealed record CountersReset(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 }
 

@@ -224,6 +224,7 @@ public sealed record JobState
             JobEvent.MarkedSucceeded x => ApplyMarkedSucceeded(x),
             JobEvent.BackfillBegan x => this with { Backfill = x.Backfill },
             JobEvent.BackfillCancelled x => WithBackfill(Backfill?.Cancel(x.At)),
+            JobEvent.NodeFailuresReset x => this with { FailuresByNode = NodeFailures.Without(this, x.Node) },
             JobEvent.CountersReset => this with { Counters = Counters.None },
             _ => throw new InvalidOperationException($"Unknown job event {e.GetType().Name}."),
         };

@@ -33,6 +33,9 @@ internal static class NodeFailures
         return counts.IsEmpty ? null : counts;
     }
 
+    public static ImmutableDictionary<string, int>? Without(JobState job, string node) =>
+        job.FailuresByNode?.Remove(node) is { IsEmpty: false } left ? left : null;
+
     private static ImmutableDictionary<string, int> WithoutFormerNodes(
         ImmutableDictionary<string, int> counts,
         OpenExecution open

@@ -29,7 +29,9 @@ public sealed record NodesToRepair(ImmutableArray<string> Failed, ImmutableArray
             attempt is { Id.Number: 1, Result.Outcome: Outcome.Skipped }
             && !StoredReason.Classify(attempt.Result.Reason).IsIntended()
         );
-        return Create(Combine(earlier?.Failed ?? [], GetFinalFailures(open)), Combine(earlier?.Missed ?? [], missed));
+        // A failed node that this run skipped, for example because its failures paused it, has not recovered.
+        var failed = earlier?.Failed ?? job.NodesToRepair?.Failed.RemoveAll(node => !open.Attempts.OnNode(node).Any());
+        return Create(Combine(failed ?? [], GetFinalFailures(open)), Combine(earlier?.Missed ?? [], missed));
 
         ImmutableArray<string> Combine(ImmutableArray<string> known, IEnumerable<OpenAttempt> added) =>
             [

@@ -54,6 +54,10 @@ public static class Pauses
         PlanDueExecutionsThenPause(decision, paused);
     }
 
+    /// <summary>A new machine with the same name must not inherit the pause.</summary>
+    public static void ForgetNode(Decision decision, string node) =>
+        decision.Emit(new JobEvent.NodeFailuresReset(decision.Job.Name, decision.Now, node));
+
     internal static Decision Resume(Decision decision, bool skipsMissed = false)
     {
         var job = decision.Job;

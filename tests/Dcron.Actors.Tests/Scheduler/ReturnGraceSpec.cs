@@ -400,4 +400,57 @@ public sealed class ReturnGraceSpec
         Assert.Equal(["n1", "n2"], runs[0].Attempts.Select(a => a.Id.Node)); // n2 connected after this run was armed.
         Assert.Equal(2, runs.SelectMany(run => run.Attempts).Count(a => a.Reason == StoredReason.FormatAwaited("n3")));
     }
+
+    [Theory]
+    [InlineData(NodeState.Absent, "old", "web", true, false)]
+    [InlineData(NodeState.Retired, "old", "web", false, true)]
+    [InlineData(NodeState.Connected, "new", "web", false, false)]
+    [InlineData(NodeState.Connected, "old", "db", true, true)]
+    public void A_pause_ends_with_the_machine_and_a_failure_with_its_place_in_the_target(
+        NodeState state,
+        string key,
+        string role,
+        bool staysPaused,
+        bool isSettled
+    )
+    {
+        var story = new ReturnGraceScenario(change: job =>
+            job with
+            {
+                Target = job.Target with { Nodes = null, Independent = true },
+                PauseAfterFailures = 1,
+            }
+        );
+        var web = ImmutableSortedDictionary<string, string>.Empty.Add("role", "web");
+        var node = new NodeRecord("n1", A, "", [NodeRoles.Executor], web) { Key = "old" };
+        story.ReportFinished(A, Outcome.Failed);
+        story.SendCommand(
+            new JobCommand.Put(story.Definition with { Target = story.Definition.Target with { Tags = web } })
+        );
+
+        foreach (var record in new[] { node, node with { State = state, Key = key, Tags = web.SetItem("role", role) } })
+            story.RunRound(
+                new NodeRecordsChanged(ImmutableDictionary<string, NodeRecord>.Empty.Add("n1", record), [record])
+            );
+
+        Assert.Equal(isSettled, story.Partition.OutcomeMonitor.AreFailedNodesSettled(story.Partition.Jobs.Find(Job)!));
+        story.FailOver(fromSnapshot: false);
+        Assert.Equal(staysPaused, story.Partition.Jobs.Find(Job)!.FailuresByNode is not null);
+    }
+
+    [Fact]
+    public void The_next_runs_of_a_running_job_respect_its_cooldown()
+    {
+        var story = new ReturnGraceScenario(schedule: "0 * * * * *", change: job =>
+            job with
+            {
+                Overlap = OverlapPolicy.Skip,
+                Cooldown = TimeSpan.FromSeconds(150),
+            }
+        );
+
+        var view = JobViews.CreateJobView(story.Partition.Jobs.Find(Job)!, story.Partition, story.Now);
+
+        Assert.Equal([3, 6, 9, 12, 15], view.NextDueTimes.Select(due => (due - Due).TotalMinutes));
+    }
 }

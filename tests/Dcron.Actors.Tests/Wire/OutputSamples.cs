@@ -59,6 +59,7 @@ internal static class OutputSamples
                 )
             ),
             ("pe.tally", new PartitionEvents([new JobEvent.CountersReset(BackupId, BeforeNoon)])),
+            ("pe.node-failures", new PartitionEvents([new JobEvent.NodeFailuresReset(BackupId, BeforeNoon, "web1")])),
             ("crt", new JobCommand.ResetCounters(BackupId)),
             ("crc", new JobCommand.ResetClock(BackupId)),
             ("hde", new DeleteHistory(BackupId)),

@@ -158,6 +158,21 @@ public sealed class GroupAlertsSpec
         Assert.Equal(["60 Failed", "70 Recovered", "120 Failed"], notifications);
     }
 
+    [Fact]
+    public void A_node_that_its_failures_paused_has_not_recovered_until_it_succeeds()
+    {
+        story = Start(OnAll with { Target = OnAll.Target with { Independent = true }, PauseAfterFailures = 1 });
+        End(60, "a", Outcome.Failed);
+        End(60, "bc");
+        End(120, "bc");
+        Assert.Equal(["60 Failed", "120 Skipped"], notifications);
+
+        story.At(130).RunOn("a");
+        End(130, "a");
+
+        Assert.Empty(watch!.Open);
+    }
+
     private void End(int second, string nodes, Outcome outcome = Outcome.Succeeded)
     {
         var before = story.At(second).Plan().Job;

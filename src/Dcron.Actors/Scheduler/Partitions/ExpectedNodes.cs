@@ -19,6 +19,21 @@ internal sealed class ExpectedNodes
         && record.Process == node.Incarnation
         && NodeRecordRules.WasRetiredByOperator(record);
 
+    /// <summary>The names whose machine was retired or replaced. Call it before applying the news.</summary>
+    public List<string> FindFormerMachines(NodeRecordsChanged news) =>
+        [
+            .. (AreKnown ? news.Changed : news.All.Values)
+                .Where(node =>
+                    node.State == NodeState.Retired
+                    || (
+                        node.Key.Length > 0
+                        && records?.GetValueOrDefault(node.Name)?.Key is [_, ..] key
+                        && key != node.Key
+                    )
+                )
+                .Select(node => node.Name),
+        ];
+
     public void Apply(NodeRecordsChanged news)
     {
         var changed = AreKnown ? news.Changed : news.All.Values;
@@ -39,6 +54,13 @@ internal sealed class ExpectedNodes
     /// <summary>Also true once the record of a retired node has been dropped.</summary>
     public bool IsRetired(string node) =>
         AreKnown && records!.GetValueOrDefault(node) is null or { State: NodeState.Retired };
+
+    public bool HasLeftTarget(JobState job, string node) =>
+        IsRetired(node)
+        || (
+            records?[node] is { State: NodeState.Connected } known
+            && !Targeting.Matches(job.Definition.Target, known.Tags)
+        );
 
     private void Refresh(string name)
     {

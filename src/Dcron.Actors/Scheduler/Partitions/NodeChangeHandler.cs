@@ -198,8 +198,16 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
     public void HandleNodeRecords(NodeRecordsChanged news)
     {
         hasNewNodes |= !partition.ExpectedNodes.AreKnown;
+        var former = partition.ExpectedNodes.FindFormerMachines(news);
         partition.ExpectedNodes.Apply(news);
         round.RefreshPlanningContext();
+        var counted =
+            from node in former
+            from id in partition.JobsWithNodeFailures
+            where partition.Jobs.Find(id)?.FailuresByNode?.ContainsKey(node) == true
+            select (id, node);
+        foreach (var (id, node) in counted.ToList())
+            round.ApplyRuleToJob(id, decision => Pauses.ForgetNode(decision, node));
         foreach (var node in news.Changed.Where(node => node.State == NodeState.Retired))
         {
             hasNewNodes = true; // Jobs stop waiting for it.

@@ -81,10 +81,12 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     }
 
     public bool AreFailedNodesSettled(JobState job) =>
-        job.Definition.Target.Nodes is null && RepairedNodes.CoverAllFailures(job, partition.ExpectedNodes.IsRetired);
+        job.Definition.Target.Nodes is null
+        && RepairedNodes.CoverAllFailures(job, node => partition.ExpectedNodes.HasLeftTarget(job, node));
 
     public bool AreMissedNodesRetired(JobState job) =>
-        job.NodesToRepair is { Missed: [_, ..] missed } && missed.All(partition.ExpectedNodes.IsRetired);
+        job.NodesToRepair is { Missed: [_, ..] missed }
+        && missed.All(node => partition.ExpectedNodes.HasLeftTarget(job, node));
 
     public void ClearDueTimes() => firstDueTimeCache.Clear();
 

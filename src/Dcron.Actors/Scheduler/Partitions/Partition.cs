@@ -119,6 +119,8 @@ internal sealed class Partition(
     /// <summary>Jobs that are overdue only because no node could run them. A new node wakes them.</summary>
     public HashSet<JobId> JobsWaitingForNode { get; } = [];
 
+    public HashSet<JobId> JobsWithNodeFailures { get; } = [];
+
     public ExpectedNodes ExpectedNodes { get; } = new();
 
     private static readonly TimeSpan ExpectedDueHorizon = TimeSpan.FromMinutes(1);
@@ -337,6 +339,10 @@ internal sealed class Partition(
     public void RescheduleJob(JobId id, JobState? job, PlanningContext context)
     {
         JobsWaitingForNode.Remove(id);
+        if (job?.FailuresByNode is null)
+            JobsWithNodeFailures.Remove(id);
+        else
+            JobsWithNodeFailures.Add(id);
         Quarantine.CheckDefinition(id, job);
         Dependencies.TrackJob(id, job, context.Now);
         if (job is null)
