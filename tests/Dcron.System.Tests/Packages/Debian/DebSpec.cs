@@ -98,7 +98,7 @@ public sealed class DebSpec
             .Replace("--service", "", StringComparison.Ordinal);
         await UntilNextTickAsync(machine);
         await machine.RunScriptAsync(
-            $"{join} --name second --data-dir /root/second --set akka.remote.dot-netty.tcp.port=4054"
+            $"{join} --name second --data-dir /root/second --set akka.remote.dot-netty.tcp.port=4054 --set dcron.http.port=8082"
         );
 
         // Without -q, grep fails if any process ends while it reads.
