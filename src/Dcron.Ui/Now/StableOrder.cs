@@ -5,8 +5,8 @@ internal sealed class StableOrder<T>(Func<T, object> getKey)
 {
     public List<(T Item, bool IsGone)> Rows { get; private set; } = [];
 
-    /// <summary>The number of new items that wait for the hold to end.</summary>
-    public int DeferredCount { get; private set; }
+    /// <summary>The new items that wait for the hold to end.</summary>
+    public List<T> Deferred { get; private set; } = [];
 
     /// <param name="isHeld">Updates the rows in place, but neither adds nor removes one.</param>
     public void Update(IReadOnlyList<T> items, bool isHeld)
@@ -17,6 +17,6 @@ internal sealed class StableOrder<T>(Func<T, object> getKey)
             (Item: current[getKey(row.Item)].FirstOrDefault(row.Item), IsGone: !current.Contains(getKey(row.Item)))
         );
         Rows = isHeld ? [.. kept] : [.. kept.Where(row => !row.IsGone), .. added];
-        DeferredCount = isHeld ? added.Count : 0;
+        Deferred = isHeld ? added.ConvertAll(row => row.item) : [];
     }
 }

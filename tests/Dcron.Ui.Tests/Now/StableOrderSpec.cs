@@ -15,6 +15,6 @@ public sealed class StableOrderSpec
         order.Update(["d", "c", "a"], isHeld);
 
         Assert.Equal(expected, string.Join(' ', order.Rows.Select(row => row.IsGone ? $"({row.Item})" : row.Item)));
-        Assert.Equal(deferred, order.DeferredCount);
+        Assert.Equal(deferred, order.Deferred.Count);
     }
 }
