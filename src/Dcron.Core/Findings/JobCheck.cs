@@ -162,12 +162,17 @@ internal sealed class JobCheck(JobAlertFacts job, IFindingLog log, DateTimeOffse
         || (!string.IsNullOrEmpty(success.Execution.Suffix) && job.NodesToRepair is { Missed.IsEmpty: false });
 
     // The alert also outlasts an execution that is known to fail, or its end would notify a second time.
+    // The failed nodes are known only as of the latest run, so an earlier one that skipped nodes proves no recovery.
     private bool LeavesFailedNodes(LastOutcome success) =>
         job.Definition.Target.Nodes is null
         && (
             (
                 (!string.IsNullOrEmpty(success.Execution.Suffix) || StoredReason.HasSkippedNodes(success.Reason))
                 && job.NodesToRepair is { Failed.IsEmpty: false }
+            )
+            || (
+                StoredReason.HasSkippedNodes(success.Reason)
+                && job.LastOutcomes.Any(end => end.At > success.At && end.Outcome == Outcome.Succeeded)
             )
             || !job.EarlyFailures.IsEmpty
             || job.LastOutcomes.Any(end =>

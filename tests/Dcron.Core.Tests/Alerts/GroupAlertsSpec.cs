@@ -15,6 +15,7 @@ namespace Dcron.Core.Tests.Alerts;
 public sealed class GroupAlertsSpec
 {
     private readonly List<string> notifications = [];
+    private readonly List<DateTimeOffset> recoveryTimes = [];
     private readonly Dictionary<string, ExecutionView> runs = [];
     private Story story = Start(OnAll);
     private Watch? watch;
@@ -167,10 +168,12 @@ public sealed class GroupAlertsSpec
         End(120, "bc");
         Assert.Equal(["60 Failed", "120 Skipped"], notifications);
 
-        story.At(130).RunOn("a");
-        End(130, "a");
+        story.At(180).Plan().End("bc");
+        story.At(190).RunOn("a");
+        End(190, "a");
 
         Assert.Empty(watch!.Open);
+        Assert.Equal([story.Now], recoveryTimes.Distinct());
     }
 
     private void End(int second, string nodes, Outcome outcome = Outcome.Succeeded)
@@ -195,6 +198,9 @@ public sealed class GroupAlertsSpec
             AlertFormatter.WithSummary(alert, runs[alert.Execution], quotesOutput: true)
         );
         watch = entry.Watches.SingleOrDefault() ?? watch;
+        recoveryTimes.AddRange(
+            entry.Alerts.Where(alert => alert.Kind == AlertKind.Recovered).Select(alert => alert.At)
+        );
         notifications.AddRange(entry.Alerts.Select(alert => $"{second} {alert.Kind}"));
     }
 
