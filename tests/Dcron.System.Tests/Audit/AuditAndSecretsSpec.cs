@@ -366,7 +366,10 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
         Assert.DoesNotContain("typed-in", ReadDataFiles("audit.db*"));
         Assert.Contains(
             $"({JoinProperties(all[0], "token")}): editor",
-            JoinProperties(Assert.Single(await node.GetAuditEntriesAsync("--action", "token")), "detail")
+            JoinProperties(
+                Assert.Single(await node.GetAuditEntriesAsync("--action", "token", "--thing", "token/web")),
+                "detail"
+            )
         );
         Assert.Equal(
             "anonymous Denied",
