@@ -146,8 +146,8 @@ public sealed class RerunService(
             };
             if (!overrides.SetsOnlyInputs || overrides.Environment.ContainsValue(SecretNames.Mask))
             {
-                const string reason =
-                    "its last run used overrides; use Run now on that execution's page, or 'dcron run --in-place-of'";
+                var reason =
+                    $"its last run used overrides; add them again to 'dcron run {due.Job} --in-place-of {due.RerunTarget}', or use Run now on its page";
                 done.Add(new Rerun(due.RerunTarget, null, reason));
                 continue;
             }

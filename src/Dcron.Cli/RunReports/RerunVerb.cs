@@ -86,6 +86,19 @@ internal static class RerunVerb
         };
     }
 
+    public static async Task PrintWarningsAsync(Session session, string dueTime, CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var warning in (await session.Api.PreviewRerunAsync(dueTime, cancel)).Value.Warnings)
+                session.Terminal.PrintNote($"{dueTime}: {warning}");
+        }
+        catch (Failure failure) when (failure.HttpStatus == 404)
+        {
+            // Releases before 0.5.0 have no preview.
+        }
+    }
+
     public static async Task StartAsync(Session session, List<string> dueTimes, CancellationToken cancel)
     {
         var answer = await session.Api.RerunAsync(dueTimes, session.Terminal.UserName, cancel);

@@ -106,6 +106,8 @@ internal static class RunReportVerb
             throw Failure.CreateRefused(message, [.. causes]);
         }
 
+        foreach (var oldest in dueTimes.Order(StringComparer.Ordinal).DistinctBy(due => due.Split('.')[0]))
+            await RerunVerb.PrintWarningsAsync(session, oldest, cancel);
         var which =
             dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times, oldest first and one at a time";
         confirm(

@@ -15,7 +15,7 @@ public sealed record Reversal(ChangeStep? Step, string? ConflictMessage = null);
 public sealed record ChangedItem(StepTarget TargetKind, string Name, ImmutableArray<RecordedStep> Steps)
 {
     private const string UnknownStateMessage =
-        "its earlier state was not recorded, because it was too large or was changed by two requests at once";
+        "its earlier state was not recorded, because it was too large or was changed by two requests at once, or it has since been redacted";
 
     private delegate bool Reader<T>(JsonElement root, out T? document, out IReadOnlyList<Problem> problems);
 

@@ -42,7 +42,12 @@ public static class JobFindings
         var kind = AlertKinds.Parse(alert.Kind);
         var hasFailedNodes =
             kind is AlertKind.Failed or AlertKind.Lost && byLastRun?.Finding.Reason == MissReason.NodesSkipped;
-        if (kind.IsSlaBreach() || byLastRun is null || hasFailedNodes)
+        if (hasFailedNodes)
+            return ForDisplay(
+                job,
+                FromRuns(name, kind, $"{byLastRun!.Finding.Cause}; before that, {alert.Cause}", alert.At, alert.Reason)
+            );
+        if (kind.IsSlaBreach() || byLastRun is null)
             return ForDisplay(job, FromRuns(name, kind, alert.Cause, alert.At, alert.Reason));
 
         // The alert follows the latest failure within seconds, and adds the error from its output or its summary.
@@ -145,6 +150,11 @@ public static class JobFindings
             // The line or node is available again, or the job would be blocked. Only the missed run is left to fix.
             _ when reason is MissReason.LineInactive or MissReason.NoNode => MissReason.Misfire.GetRemedy(job.Value),
             _ when reason == MissReason.MayHaveRun => reason.GetRemedy(job.Value),
+            AlertKind.Skipped
+                when reason == MissReason.Upstream && StoredReason.FindUpstreamJob(cause) is { } upstream =>
+                $"Repair the upstream job, and run 'dcron rerun {upstream}'.",
+            AlertKind.Skipped when StoredReason.HasSkippedNodes(cause) && !StoredReason.HasNodesToRerun(cause) =>
+                $"Read 'dcron logs {job}'. If it hangs on those nodes, run 'dcron job kill {job}'.",
             AlertKind.Skipped => reason.GetRemedy(job.Value),
             AlertKind.Paused => $"Correct the cause, then run 'dcron job resume {job}'.",
             AlertKind.Late => $"Run 'dcron why {job}' for its start delays.",

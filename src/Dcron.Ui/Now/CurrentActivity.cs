@@ -50,7 +50,10 @@ public sealed record CurrentActivity(
             if (attempt.State == AttemptState.Running)
                 running.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, ""));
             // An overdue attempt also counts as waiting: it has reached its node, but has no slot there yet.
-            else if (WaitingStates.Contains(attempt.State) || ExecutionViews.IsOverdueToStart(attempt, now))
+            else if (
+                (execution.Id.Due <= now && WaitingStates.Contains(attempt.State))
+                || ExecutionViews.IsOverdueToStart(attempt, now)
+            )
                 waiting.Add(new(execution.Id, attempt.Id, attempt.ActualOrPlannedStart, attempt.Reason));
 
         var together = next.GroupBy(n => n.Due, n => n.Job)

@@ -107,6 +107,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         Assert.StartsWith($"once-orders.{due}.r", (await RunAsync("rerun once-orders")).Out);
         await RunAsync("rerun once-orders");
         Assert.Matches("(?s)A manual run has succeeded since.*--yes", (await RunAsync("rerun once-rates")).Error);
+        Assert.Contains("A manual run has succeeded since", (await RunAsync("rerun once-rates --period 1h")).Error);
         Assert.StartsWith($"once-rates.{due}.r", (await RunAsync("rerun once-rates --yes")).Out);
 
         await UntilReportedAsync("5 scheduled, 5 succeeded");
