@@ -14,6 +14,9 @@ internal sealed class FailureFinder(IDcronClient client, WorkflowReader workflow
         )
             return scheduled;
         var other = LatestFailure.Find(job) is { } id ? await FindOriginalAsync(id, cancel) : null;
+        // A repeated request must not move on to a manual run that failed before the rerun.
+        if (scheduled is { IsRerun: true } && scheduled.Entry.StartedAt >= other?.Due)
+            return scheduled;
         return other ?? scheduled;
     }
 
