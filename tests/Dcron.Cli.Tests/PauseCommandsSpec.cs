@@ -68,7 +68,8 @@ public sealed class PauseCommandsSpec
             request.StartsWith("DELETE", StringComparison.Ordinal)
                 ? (
                     404,
-                    $$"""{"type":"{{Contracts.Errors.ProblemKind.PauseNotFound.Type}}","title":"No such pause","detail":"There is no pause '{{PoolId}}'; GET /api/pauses lists those there are."}"""
+                    $$"""{"type":"{{Contracts.Errors.ProblemKind.PauseNotFound.Type}}","title":"No such pause","""
+                        + $$""" "detail":"There is no pause '{{PoolId}}'; GET /api/pauses lists those there are."}"""
                 )
                 : (200, """{"change":"none"}""")
         );

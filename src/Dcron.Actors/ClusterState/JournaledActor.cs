@@ -213,7 +213,8 @@ internal abstract class JournaledActor(long? term, FindingCode failureCode, Time
     private void WarnThatOldDataStays(Exception cause, string failedAction)
     {
         pendingPurges.FailAll(
-            $"The data is no longer shown, but stays in the store: the scheduler could not {failedAction} of '{PersistenceId}'. Read its log, repair the store, and repeat this."
+            $"The data is no longer shown, but stays in the store: the scheduler could not {failedAction} of '{PersistenceId}'. "
+                + "Read its log, repair the store, and repeat this."
         );
         Log.Warning(
             cause,
