@@ -1,13 +1,17 @@
 namespace Dcron.Application.RunReports;
 
 /// <summary>Reads the due times that were missed without an execution, so that lists of runs can show them.</summary>
-public sealed class MissedRunReader(IDcronClient client)
+/// <param name="pages">Multiplies the limits on what is read.</param>
+public sealed class MissedRunReader(IDcronClient client, int pages)
 {
     private const int MaxJobs = 50;
     private const int MaxDueTimesPerJob = 200;
 
     // Finding the affected jobs among many reads the whole history of the period.
     private static readonly TimeSpan MaxPeriodForManyJobs = TimeSpan.FromDays(1);
+
+    /// <summary>Whether more pages may find more.</summary>
+    public bool HasReachedLimit { get; private set; }
 
     public async Task<List<ExecutionView>> ReadAsync(
         IReadOnlyList<JobView> jobs,
@@ -16,10 +20,10 @@ public sealed class MissedRunReader(IDcronClient client)
         CancellationToken cancel
     )
     {
-        if (jobs.Count > MaxJobs)
+        if (jobs.Count > pages * MaxJobs)
         {
             var summaries = await client.SummarizeExecutionsAsync(
-                Instants.Later(after, through - MaxPeriodForManyJobs),
+                Instants.Later(after, through - (pages * MaxPeriodForManyJobs)),
                 through,
                 cancel
             ) ?? [];
@@ -31,14 +35,12 @@ public sealed class MissedRunReader(IDcronClient client)
                 )
                 .Select(one => one.Job)
                 .ToHashSet();
-            jobs =
-            [
-                .. jobs.Where(job => job.Problem is not null || affected.Contains(job.Definition.Name)).Take(MaxJobs),
-            ];
+            jobs = [.. jobs.Where(job => job.Problem is not null || affected.Contains(job.Definition.Name))];
+            HasReachedLimit = jobs.Count > pages * MaxJobs;
         }
 
         List<ExecutionView> missed = [];
-        foreach (var some in jobs.Chunk(DueTimeCounter.MaxParallelRequests))
+        foreach (var some in jobs.Take(pages * MaxJobs).Chunk(DueTimeCounter.MaxParallelRequests))
             missed.AddRange(
                 (await Task.WhenAll(some.Select(job => ReadAsync(job, after, through, cancel)))).SelectMany(runs =>
                     runs
@@ -57,22 +59,25 @@ public sealed class MissedRunReader(IDcronClient client)
         after = Instants.Later(after, job.CreatedAt.AddSeconds(-1));
         if (after >= through || job.QuarantineReason is not null)
             return [];
-        if (
-            DueTimes.LatestBetween(job.Definition, after, through, MaxDueTimesPerJob).ToList() is
-            { Count: MaxDueTimesPerJob } latest
-        )
+        var latest = DueTimes.LatestBetween(job.Definition, after, through, pages * MaxDueTimesPerJob).ToList();
+        var isCut = latest.Count == pages * MaxDueTimesPerJob;
+        if (isCut)
             after = latest.Min();
         try
         {
             var entries = await client.ListDueTimeOutcomesAsync(job.Definition.Name, after, through, cancel) ?? [];
-            return DueFate
+            var missed = DueFate
                 .FromEntries(job, entries, through)
                 .Where(due => due is { Fate: Fate.NeverRan, Entry.Execution: null })
                 .Select(due => new ExecutionView(due.RerunTarget, Trigger.Schedule, job.Revision, [])
                 {
                     Outcome = Outcome.Skipped,
                     Reason = due.Entry.Reason,
-                });
+                })
+                .ToList();
+            if (isCut && missed.Count > 0)
+                HasReachedLimit = true;
+            return missed;
         }
         catch (TooManyDueTimesException)
         {
