@@ -123,4 +123,18 @@ public sealed class GridSpec
         {
             GetWindowSize = () => (width, 24),
         };
+
+    [Theory]
+    [InlineData(true, "Execution                 Outcome\nbackup.20261124T030000Z.  Did not run\n  misfire\n")]
+    [InlineData(false, "EXECUTION                 OUTCOME  REASON\nbackup.20261124T030000Z.  Skipped  misfire\n")]
+    public void A_terminal_has_the_status_words_and_puts_a_reason_without_room_below(bool isTerminal, string expected)
+    {
+        var output = CliRun.CreateWriter();
+        var grid = new Grid("Execution", "Outcome", "Reason") { HasReasonColumn = true };
+        grid.AddRow("backup.20261124T030000Z.", "Skipped", "misfire");
+
+        grid.Print(Terminal(output, 40) with { OutIsTerminal = isTerminal });
+
+        Assert.Equal(expected, output.ToString());
+    }
 }

@@ -62,6 +62,7 @@ internal static class AlertCommands
                 var answer = await session.Api.ListAlertsAsync(name, wanted, cancel);
                 var grid = new Grid("At", "Alert", "Told", "Cause")
                 {
+                    RelativeTimeColumn = "At",
                     Fit = new("Told") { Shortened = ["Alert"] },
                     HasReasonColumn = true,
                 };
@@ -153,6 +154,7 @@ internal static class AlertCommands
     {
         var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail")
         {
+            RelativeTimeColumn = "At",
             Fit = new("Tries") { Shortened = ["Message"] },
         };
         foreach (var one in answer.Select(item => item.Value))
@@ -196,11 +198,27 @@ internal static class AlertCommands
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
         var channels = new Grid("Channel", "Type", "Gets");
-        var open = new Grid("Since", "Not over", "Cause") { Fit = new("Since"), HasReasonColumn = true };
+        var open = new Grid("Since", "Not over", "Cause")
+        {
+            RelativeTimeColumn = "Since",
+            Fit = new("Since"),
+            HasReasonColumn = true,
+        };
         foreach (var one in status.Channels)
             channels.AddRow(one.Name, one.Type, one.Gets);
-        foreach (var one in status.Open)
-            open.AddRow(Instants.Format(one.At), one.Title + FormatStateSuffix(one), one.Cause);
+        var groups = terminal.OutIsTerminal
+            ? status.Open.GroupBy(one => (one.Kind, one.Cause, FormatStateSuffix(one))).Select(same => same.ToArray())
+            : status.Open.Chunk(1);
+        foreach (var same in groups)
+        {
+            var others = same.Length > 1 ? $", and {same.Length - 1} more" : "";
+            open.AddRow(
+                Instants.Format(same.Min(one => one.At)),
+                same[0].Title + others + FormatStateSuffix(same[0]),
+                same[0].Cause
+            );
+        }
+
         if (channels.RowCount > 0)
             channels.Print(terminal);
         else
@@ -212,7 +230,9 @@ internal static class AlertCommands
             terminal.Out.WriteLine("No alerts are firing.");
         else
             open.Print(terminal);
-        if (status.OpenCount != open.RowCount)
-            terminal.PrintNote($"Showing the latest {open.RowCount} of {status.OpenCount}.");
+        if (open.RowCount < status.Open.Count)
+            terminal.PrintNote("Equal alerts share a row. 'dcron alert ack JOB --same-cause' acknowledges them.");
+        if (status.OpenCount != status.Open.Count)
+            terminal.PrintNote($"Showing the latest {status.Open.Count} of {status.OpenCount}.");
     }
 }

@@ -1,6 +1,7 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Core.Alerts;
 
 namespace Dcron.Cli.Alerts;
 
@@ -24,6 +25,7 @@ internal static class SilenceCommands
             Description = "Acknowledge the alerts of this node instead.",
             HelpName = "NAME",
         };
+        var sameCause = new SameCauseOption();
         var remove = new Option<bool>("--remove") { Description = "Remove the acknowledgement." };
         var reason = new ReasonOptions();
         var verb = new Verb(
@@ -39,13 +41,20 @@ internal static class SilenceCommands
                 if (jobName is null == nodeName is null)
                     throw Failure.CreateUsageError("Specify either a job name or --node NAME.");
                 jobName = await JobName.ResolveFilterAsync(jobName, session, cancel);
-                var answer = removes
-                    ? await session.Api.UnacknowledgeAlertsAsync(jobName, nodeName, cancel)
-                    : await session.Api.AcknowledgeAlertsAsync(
-                        jobName,
-                        nodeName,
-                        reason.Read(parsed, session.Terminal),
-                        cancel
+                var why = reason.Read(parsed, session.Terminal);
+                var jobs = await sameCause.SelectJobsAsync(
+                    removes ? "Unacknowledge" : "Acknowledge",
+                    jobName is null ? [] : [jobName],
+                    parsed,
+                    session,
+                    cancel
+                );
+                List<Response<AlertResponse>> answer = [];
+                foreach (var name in jobs?.ToList<string?>() ?? [jobName])
+                    answer.AddRange(
+                        removes
+                            ? await session.Api.UnacknowledgeAlertsAsync(name, nodeName, cancel)
+                            : await session.Api.AcknowledgeAlertsAsync(name, nodeName, why, cancel)
                     );
                 PrintAffected(session, answer, jobName ?? nodeName, removes ? "unacknowledged" : "acknowledged");
             }
@@ -55,6 +64,7 @@ internal static class SilenceCommands
             node,
             remove,
         };
+        sameCause.AddTo(verb);
         reason.AddTo(verb);
         return verb;
     }
@@ -119,6 +129,7 @@ internal static class SilenceCommands
             Description = "Silence the alerts of this node instead of jobs. Can be repeated.",
             HelpName = "NAME",
         };
+        var sameCause = new SameCauseOption();
         var kinds = new Option<string[]>("--kind")
         {
             Description = "Only this kind of alert, such as late. Can be repeated.",
@@ -151,19 +162,18 @@ internal static class SilenceCommands
                     Nodes = parsed.GetValue(nodes),
                     Kinds = parsed.GetValue(kinds),
                 };
-                var answer = await session.Api.CreateSilenceAsync(request, cancel);
-                var silence = answer.Value;
-                var summary = $"{silence.Description} until {Instants.Format(silence.Until)}";
-                session.PrintMessage(answer, silence.Id, $"created silence {silence.Id} for {summary}");
-                var pairs = silence.Labels.Select(label => $"{label.Key}={label.Value}");
-                var search =
-                    silence.Nodes.Count > 0
-                        ? UnmatchedFilters.FindForNodesAsync(session.Api, silence.Nodes, cancel)
-                        : UnmatchedFilters.FindForJobsAsync(session.Api, silence.Jobs, pairs, cancel);
-                foreach (var unmatched in await search)
-                    session.Terminal.PrintNote(
-                        $"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'."
-                    );
+                var all = await sameCause.SelectJobsAsync(
+                    "Silence",
+                    parsed.GetValue(jobs) ?? [],
+                    parsed,
+                    session,
+                    cancel
+                );
+                foreach (
+                    var part in all?.Chunk(Silence.MaxValuesPerFilter).Select(some => request with { Jobs = some })
+                        ?? [request]
+                )
+                    await CreateAsync(session, part, cancel);
             }
         )
         {
@@ -173,8 +183,26 @@ internal static class SilenceCommands
             kinds,
             until,
         };
+        sameCause.AddTo(verb);
         reason.AddTo(verb);
         return verb;
+    }
+
+    private static async Task CreateAsync(Session session, SilenceRequest request, CancellationToken cancel)
+    {
+        var answer = await session.Api.CreateSilenceAsync(request, cancel);
+        var silence = answer.Value;
+        var summary = $"{silence.Description} until {Instants.Format(silence.Until)}";
+        session.PrintMessage(answer, silence.Id, $"created silence {silence.Id} for {summary}");
+        var pairs = silence.Labels.Select(label => $"{label.Key}={label.Value}");
+        var search =
+            silence.Nodes.Count > 0
+                ? UnmatchedFilters.FindForNodesAsync(session.Api, silence.Nodes, cancel)
+                : UnmatchedFilters.FindForJobsAsync(session.Api, silence.Jobs, pairs, cancel);
+        foreach (var unmatched in await search)
+            session.Terminal.PrintNote(
+                $"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'."
+            );
     }
 
     private static Verb BuildListVerb(GlobalOptions options) =>
@@ -183,6 +211,7 @@ internal static class SilenceCommands
             var answer = await session.Api.ListSilencesAsync(cancel);
             var grid = new Grid("Id", "Until", "Matches", "By", "Reason")
             {
+                RelativeTimeColumn = "Until",
                 Fit = new("By") { Shortened = ["Matches"] },
             };
             foreach (var one in answer.Select(item => item.Value))

@@ -1,6 +1,8 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Cli.Status;
+using Dcron.Core.Findings;
 
 namespace Dcron.Cli.Doctor;
 
@@ -20,11 +22,15 @@ internal static class DoctorVerb
                 var (rows, root) = await ServerFindings.FetchWithEndpointCheckAsync(session, cancel);
                 if (parsed.GetValue(compat) is not null)
                     rows = CompatibleRows.ForDoctor(rows);
+                var hasFailingJobs =
+                    parsed.GetValue(compat) is null
+                    && rows.Exists(row => Finding.GetJobName(row.ServerFinding.Subject) is not null);
+                var causes = hasFailingJobs ? await FailureCauses.ReadForTerminalAsync(session, cancel) : [];
                 var named = rows.Where(row => row.Status != CheckRow.OkStatus).Select(row => row.CheckName).Distinct();
                 session.Print(
                     json => CheckRow.WriteJsonArray(json, rows),
                     named,
-                    () => PrintFindings(session.Terminal, rows, root)
+                    () => PrintFindings(session.Terminal, rows, root, causes)
                 );
                 var failed = rows.Where(row => row.Status == CheckRow.FailStatus)
                     .DistinctBy(row => row.CheckName)
@@ -38,7 +44,12 @@ internal static class DoctorVerb
         };
     }
 
-    private static void PrintFindings(Terminal terminal, List<CheckRow> rows, CheckRow? root)
+    private static void PrintFindings(
+        Terminal terminal,
+        List<CheckRow> rows,
+        CheckRow? root,
+        IReadOnlyList<CauseResponse> causes
+    )
     {
         if (root is not null)
         {
@@ -50,8 +61,14 @@ internal static class DoctorVerb
         }
 
         var grid = new Grid("Check", "Status", "Finding");
-        foreach (var row in rows)
+        foreach (var row in FailureCauses.OmitGrouped(rows, causes))
             grid.AddRow(row.CheckName, row.Status, row.CauseAndRemedy);
         grid.Print(terminal);
+        if (causes.Count == 0)
+            return;
+        terminal.Out.WriteLine();
+        ProblemSummary
+            .Format([], causes, ProblemSummary.GetWidth(terminal), int.MaxValue)
+            .ForEach(terminal.Out.WriteLine);
     }
 }

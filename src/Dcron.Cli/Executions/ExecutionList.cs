@@ -89,6 +89,7 @@ internal static class ExecutionList
     {
         var grid = new Grid("Execution", "Outcome", "Nodes", "Attempts", "Started", "Took", "Reason")
         {
+            RelativeTimeColumn = "Started",
             Fit = new("Attempts", "Started", "Took", "Nodes") { Shortened = ["Nodes"] },
             HasReasonColumn = true,
         };

@@ -1,6 +1,7 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Cli.Status;
 
 namespace Dcron.Cli.Jobs;
 
@@ -116,14 +117,16 @@ internal static class JobList
     {
         try
         {
-            await PrintAsync(session.Terminal, jobs);
+            var causes = filter.State == "failing" ? await FailureCauses.ReadForTerminalAsync(session, cancel) : [];
+            await PrintAsync(session.Terminal, jobs, causes);
         }
         catch (Failure e) when (e.HttpStatus == 503 && session.Terminal.OutIsTerminal)
         {
             if (await ReadPartialListAsync(session, filter, cancel) is { Count: > 0 } available)
                 await PrintAsync(
                     session.Terminal,
-                    available.Where(job => IsLineOf(crontabNode, job)).ToAsyncEnumerable()
+                    available.Where(job => IsLineOf(crontabNode, job)).ToAsyncEnumerable(),
+                    causes: []
                 );
             throw;
         }
@@ -146,13 +149,21 @@ internal static class JobList
         }
     }
 
-    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<JobResponse>> jobs)
+    private static async Task PrintAsync(
+        Terminal terminal,
+        IAsyncEnumerable<Response<JobResponse>> jobs,
+        IReadOnlyList<CauseResponse> causes
+    )
     {
+        var causesByJob = causes
+            .SelectMany(cause => cause.Jobs, (cause, job) => (job, cause.Cause))
+            .ToLookup(one => one.job, one => one.Cause);
         var listed = new List<Row>();
         var isStale = false;
         await foreach (var job in jobs)
         {
-            listed.Add(ToRow(job.Value, new JobOutline(job.Json), terminal.OutIsTerminal));
+            var outline = new JobOutline(job.Json);
+            listed.Add(ToRow(job.Value, outline, causesByJob[outline.Name], terminal.OutIsTerminal));
             isStale |= job.IsStale;
         }
 
@@ -181,16 +192,19 @@ internal static class JobList
     }
 
     // Warnings are truncated on a terminal, or every row would wrap. 'dcron job show' has the full text.
-    private static Row ToRow(JobResponse job, JobOutline outline, bool isShort)
+    private static Row ToRow(JobResponse job, JobOutline outline, IEnumerable<string> causes, bool isShort)
     {
         var nextDue = job.Next is [var next, ..] ? next.ToDisplayText() : "";
         var lastOutcome = job.Last switch
         {
             [{ Marked: true }, ..] => "Marked",
-            [var last, ..] => last.Outcome,
+            [var last, ..] => isShort ? ValueText.FormatOutcome(last.Outcome, last.Reason) : last.Outcome,
             _ => "",
         };
-        var warnings = Excerpt.TakeAndAppendEllipsis(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue);
+        var warnings = Excerpt.TakeAndAppendEllipsis(
+            string.Join("; ", causes.Union(job.Warnings)),
+            isShort ? 32 : int.MaxValue
+        );
         var schedule = FormatSchedule(outline);
         var source = FormatCrontabSource(outline);
         return new(outline.Name, schedule, outline.Timezone, FormatState(job), nextDue, lastOutcome, warnings, source)

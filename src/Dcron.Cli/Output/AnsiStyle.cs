@@ -18,7 +18,15 @@ internal static class AnsiStyle
         word switch
         {
             "Succeeded" or "up" or "created" or "ok" => Success,
-            "Failed" or "TimedOut" or "Lost" or "down" or "unreachable" or "fail" or "quarantined" => Error,
+            "Failed"
+            or "TimedOut"
+            or "Timed out"
+            or "Did not run"
+            or "Lost"
+            or "down"
+            or "unreachable"
+            or "fail"
+            or "quarantined" => Error,
             "Skipped" or "Cancelled" or "paused" or "leaving" or "joining" or "exiting" or "drained" or "warning" =>
                 Warning,
             "running" or "armed" => InProgress,

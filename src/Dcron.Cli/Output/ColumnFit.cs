@@ -33,6 +33,12 @@ internal sealed record ColumnFit(params string[] MinorColumns)
                 columns[i] = columns[i] with { Width = Math.Max(GetMinWidth(columns[i]), columns[i].Width - excess) };
         }
 
+        if (
+            Shortened.Contains(columns[^1].Heading)
+            && GetExcess(column => column.Width) is > 0 and var rest
+            && GetExcess(GetMinWidth) <= 0
+        )
+            columns[^1] = columns[^1] with { Width = columns[^1].Width - rest };
         return columns;
 
         int GetExcess(Func<TableColumn, int> getWidth) =>

@@ -41,6 +41,9 @@ internal sealed class Grid(params string[] headings)
         var shown = terminal.OutIsTerminal
             ? Array.ConvertAll(headings, heading => TerminalHeadingOverrides.GetValueOrDefault(heading, heading))
             : headings;
+        if (terminal.OutIsTerminal && HasReasonColumn && Array.IndexOf(headings, "Outcome") is >= 0 and var outcome)
+            foreach (var row in rows)
+                row[outcome] = ValueText.FormatOutcome(row[outcome], row[^1]);
         var cells =
             terminal.OutIsTerminal && HasReasonColumn
                 ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.ToDisplayText(row[^1])])
@@ -82,7 +85,30 @@ internal sealed class Grid(params string[] headings)
         var before = widths[..^1].Sum(width => width + ColumnFit.Separator.Length);
         var room = terminal.GetWindowSize().Width - before;
         var fold = room >= ColumnFit.MinWrapWidth && room < widths[^1] ? room : int.MaxValue;
-        PrintLine(terminal.Out, widths, shown, heading => AnsiStyle.ApplyStyle(terminal, AnsiStyle.Heading, heading));
+        var windowWidth = terminal.GetWindowSize().Width;
+        if (
+            windowWidth >= 2 * ColumnFit.MinWrapWidth
+            && widths.Length > 1
+            && room < Math.Min(ColumnFit.MinWrapWidth, widths[^1])
+        )
+        {
+            // Long names leave no room for the last column, so it goes below them.
+            PrintLine(terminal.Out, widths, shown[..^1], PaintHeading);
+            foreach (var row in body)
+            {
+                PrintLine(terminal.Out, widths, row[..^1], Paint);
+                foreach (
+                    var line in TextWidth
+                        .Wrap(row[^1], windowWidth - ColumnFit.Separator.Length)
+                        .Where(line => line.Length > 0)
+                )
+                    terminal.Out.WriteLine(ColumnFit.Separator + Paint(line));
+            }
+
+            return;
+        }
+
+        PrintLine(terminal.Out, widths, shown, PaintHeading);
         foreach (var row in body)
         {
             var last = TextWidth.Wrap(row[^1], fold);
@@ -90,6 +116,8 @@ internal sealed class Grid(params string[] headings)
             foreach (var more in last.Skip(1))
                 terminal.Out.WriteLine(new string(' ', before) + more);
         }
+
+        string PaintHeading(string heading) => AnsiStyle.ApplyStyle(terminal, AnsiStyle.Heading, heading);
 
         string Paint(string cell) => AnsiStyle.ApplyStyle(terminal, AnsiStyle.ForStatus(cell), cell);
     }

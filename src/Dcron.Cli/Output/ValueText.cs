@@ -19,4 +19,11 @@ internal static class ValueText
 
     /// <summary>Formats the <c>change</c> field of a PUT response.</summary>
     public static string FormatChangeKind(string? change) => change is "none" ? "unchanged" : change ?? "";
+
+    /// <summary>An outcome in the words of the web UI. Any other state is unchanged.</summary>
+    public static string FormatOutcome(string name, string reason) =>
+        Enum.TryParse<Outcome>(name, out var outcome)
+        && StatusWords.ForOutcome(outcome, reason.Length == 0 ? null : reason) is var words
+            ? char.ToUpperInvariant(words[0]) + words[1..]
+            : name;
 }

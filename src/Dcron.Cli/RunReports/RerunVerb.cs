@@ -2,6 +2,7 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Crontabs;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Cli.Status;
 using Dcron.Core.RunReports;
 
 namespace Dcron.Cli.RunReports;
@@ -12,10 +13,7 @@ internal static class RerunVerb
     {
         var names = JobName.CreateListArgument(options, ArgumentArity.OneOrMore);
         names.Description = "Job names, or execution IDs.";
-        var sameCause = new Option<bool>("--same-cause")
-        {
-            Description = "Also rerun the other jobs that fail for the same cause.",
-        };
+        var sameCause = FailureCauses.CreateOption();
         var period = new Option<string?>("--period")
         {
             Description = "Rerun every failure in this period of the run report, such as 12h, oldest first.",
@@ -133,12 +131,8 @@ internal static class RerunVerb
     {
         try
         {
-            var causes = addsSameCause ? (await session.Api.ListCausesAsync(cancel)).Value.Items : [];
             var jobs = named.ConvertAll(name => name.Split('.')[0]);
-            var others = causes
-                .Where(cause => cause.Jobs.Any(jobs.Contains))
-                .SelectMany(cause => cause.Jobs)
-                .Except(jobs);
+            var others = addsSameCause ? await FailureCauses.FindOtherJobsAsync(session, jobs, cancel) : [];
             List<RerunPreviewResponse> previews = [];
             foreach (var name in named.Concat(others))
                 previews.Add((await session.Api.PreviewRerunAsync(name, cancel)).Value);

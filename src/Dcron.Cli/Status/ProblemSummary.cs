@@ -1,6 +1,5 @@
 using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;
-using Dcron.Core.Findings;
 
 namespace Dcron.Cli.Status;
 
@@ -9,6 +8,10 @@ internal static class ProblemSummary
 {
     private const string Indent = "  ";
     private const int MaxCauseLength = 240;
+    private const int DefaultScreenWidth = 80;
+
+    public static int GetWidth(Terminal terminal) =>
+        terminal.GetWindowSize().Width is >= ColumnFit.MinWrapWidth and var known ? known : DefaultScreenWidth;
 
     /// <param name="causes">Empty if the server cannot group the jobs.</param>
     public static List<string> Format(
@@ -18,17 +21,7 @@ internal static class ProblemSummary
         int height
     )
     {
-        var grouped = causes.SelectMany(cause => cause.Jobs.Concat(cause.Blocked)).ToHashSet<string?>();
-        var others = problems.Where(row =>
-            !grouped.Contains(Finding.GetJobName(row.ServerFinding.Subject))
-            && (
-                causes.Count == 0
-                || (
-                    row.ServerFinding.Code != FindingCode.MoreJobs.Name
-                    && row.ServerFinding.Code != FindingCode.AlertsFiring.Name
-                )
-            )
-        );
+        var others = FailureCauses.OmitGrouped(problems, causes);
         List<string[]> blocks =
         [
             .. others.Select(row => new[] { $"{row.CheckName}: {row.CauseAndRemedy}" }),

@@ -14,7 +14,6 @@ internal static class StatusVerb
 
     // Leaves room for the verdict on standard error and for the prompt.
     private const int ScreenLines = 22;
-    private const int DefaultScreenWidth = 80;
 
     public static Verb Build(GlobalOptions options)
     {
@@ -61,15 +60,11 @@ internal static class StatusVerb
         var alerts = await FetchOrAddWarningAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings);
         var firing = alerts?.Value.OpenCount + outages.Count;
         var queue = await FetchOrAddWarningAsync("queue", () => api.GetQueueAsync(MaxQueueItems, cancel), findings);
-        var causes =
-            session is { IsHumanReadable: true, Terminal.OutIsTerminal: true } && !isCompatible
-                ? await FetchOrAddWarningAsync("jobs", () => api.ListCausesAsync(cancel), findings)
-                : null;
         var waiting = queue?.Value.Items.Count ?? 0;
         return new(api.Connection.Endpoint, findings, cluster, firing, outages)
         {
             WaitingExecutionCount = waiting,
-            Causes = causes?.Value.Items ?? [],
+            Causes = isCompatible ? [] : await FailureCauses.ReadForTerminalAsync(session, cancel),
         };
     }
 
@@ -134,9 +129,7 @@ internal static class StatusVerb
         if (!terminal.OutIsTerminal || report.Problems.Count == 0)
             return;
 
-        var width = terminal.GetWindowSize().Width is >= ColumnFit.MinWrapWidth and var known
-            ? known
-            : DefaultScreenWidth;
+        var width = ProblemSummary.GetWidth(terminal);
         terminal.Out.WriteLine();
         ProblemSummary
             .Format(report.Problems, report.Causes, width, ScreenLines - 1 - facts.CountLines(width))
