@@ -102,4 +102,21 @@ public sealed class LocalDowntimeSpec : IDisposable
         Assert.Equal([10, 40, 50, 60, 70, 80, 90], world.GetStartedSeconds(Tick.IdOn("a")));
         Assert.Equal(["misfire: its node was stopping; the policy is skip"], SkipReasons);
     }
+
+    [Theory]
+    [InlineData("tick")]
+    [InlineData("renamed")]
+    public void The_saved_state_has_no_command_that_was_removed_from_the_crontab(string name)
+    {
+        var typed = (Tick with { Command = "login Quince" }).ToWatchedLine("a");
+        var planner = new LocalPlanner(SimulatedScheduler.Settings, saved: null, "boot", world.Now, NoLogger.Instance);
+        planner.RunRound([new WatchedCrontabs([typed], [])], world.Now);
+
+        planner.RunRound([new WatchedCrontabs([new Line(name, "*/10 * * * * *").ToWatchedLine("a")], [])], world.Now);
+
+        var job = Assert.Single(planner.State.Jobs);
+        Assert.NotEqual(typed.Job.Work, job.Definition.Work);
+        Assert.Empty(job.EarlierDefinitions);
+        Assert.Empty(planner.State.Removed);
+    }
 }

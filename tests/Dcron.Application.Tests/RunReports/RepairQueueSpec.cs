@@ -27,6 +27,20 @@ public sealed class RepairQueueSpec
         );
 
     [Fact]
+    public async Task A_repeated_rerun_does_not_move_on_to_a_manual_run_that_failed_before_it()
+    {
+        var manual = FakeRunHistory.Id("head", 4) with { Suffix = "m1" };
+        // The manual run is the job's last outcome, as it is until the rerun's result reaches the view.
+        history
+            .FinishExecution(FakeRunHistory.Id("head", 3) with { Suffix = "r1" }, Succeeded)
+            .FinishExecution(manual, Failed, Trigger.Manual);
+
+        var preview = await history.Repair.PreviewAsync(manual.Job, null, default);
+
+        Assert.Equal("it already succeeded", preview.RejectionReason);
+    }
+
+    [Fact]
     public async Task Each_rerun_starts_after_the_previous_workflow_run_has_finished()
     {
         var results = await RepairAsync("head", 3, 1, 2);

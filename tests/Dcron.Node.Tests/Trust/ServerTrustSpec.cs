@@ -1,4 +1,6 @@
 using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Dcron.Cli.Api;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
@@ -82,4 +84,26 @@ public sealed class ServerTrustSpec
                 .Throws<Failure>(() => new ServerTrust(new Uri("http://host1"), OtherClusterToken, NullTerminal))
                 .Message
         );
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_publicly_trusted_server_gets_the_token_only_at_an_address_that_the_user_gave(
+        bool isLearned,
+        bool isTrusted
+    )
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        using var key = ECDsa.Create();
+        using var shown = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            now,
+            now.AddDays(1)
+        );
+        var trust = new ServerTrust(new Uri("https://localhost"), OtherClusterToken, NullTerminal)
+        {
+            TrustsOnlyClusterNodes = isLearned,
+        };
+
+        Assert.Equal(isTrusted, trust.Accepts(shown, null, SslPolicyErrors.None));
+    }
 }

@@ -143,7 +143,9 @@ public sealed class ReusedNameSpec(AuthenticatedCluster cluster)
         var second = await cluster.CreateTokenAsync("tenants", Role.Editor, "tenants");
         var run = await cluster.CreateJobWithRunAsync("house", "owners");
         await cluster.SendAsAdminAsync("DELETE /api/jobs/house");
-        await cluster.SendAsAdminAsync("PUT /api/jobs/house", AuthenticatedCluster.CreateJobJson("house", "tenants"));
+        var ownRun = await cluster.CreateJobWithRunAsync("house", "tenants");
+        Assert.Equal(200, (await cluster.SendAsync(second, $"DELETE /api/executions/{ownRun}/output")).Status);
+        Assert.Equal(403, (await cluster.SendAsync(second, $"DELETE /api/executions/{run}/output")).Status);
 
         Assert.Equal(200, (await cluster.SendAsync(second, "DELETE /v1/jobs/house")).Status);
 
