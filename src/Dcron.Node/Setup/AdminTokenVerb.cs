@@ -8,7 +8,7 @@ internal static class AdminTokenVerb
 {
     public static async Task RunAsync(SetupArguments call, TextWriter notes)
     {
-        var config = NodeConfig.Load(call.ConfigFilePaths, call.SettingOverrides, call.Environment);
+        var config = NodeOptions.LoadExistingNode(call.ConfigFilePaths, call.SettingOverrides, call.Environment);
         if (!config.HasRole(NodeRoles.Scheduler))
             throw new StartException(
                 NodeExitCode.ConfigurationError,

@@ -197,7 +197,7 @@ internal static class JoinVerb
         if (!call.CallerStartsNode)
             output.WriteLine($"  Start it:  {draft.StartCommand}");
         output.WriteLine(
-            "If the node was revoked while offline, move that directory elsewhere and join again: the invitation is still valid."
+            "If the node was revoked while offline, move that directory elsewhere and join again with an unused invitation."
         );
     }
 

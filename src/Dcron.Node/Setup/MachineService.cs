@@ -33,10 +33,13 @@ internal sealed class MachineService(SystemdMachine machine, ServicePlan? instal
         );
     }
 
+    public async Task<bool> IsRunningAsync(CancellationToken cancel) =>
+        await machine.TryRunCommandAsync(CreateCommand("status"), cancel) is not null;
+
     /// <summary>If the change fails, a node that was running is started again.</summary>
     public async Task RunWhileStoppedAsync(Func<Task> change, CancellationToken cancel)
     {
-        var wasRunning = await machine.TryRunCommandAsync(CreateCommand("status"), cancel) is not null;
+        var wasRunning = await IsRunningAsync(cancel);
         try
         {
             // Fails if no service is installed yet.

@@ -60,6 +60,17 @@ internal sealed class MachineSetup(SetupArguments call, SystemdMachine machine, 
     {
         var isNew = !NodeConfigFile.ExistsIn(ServiceUnit.DataDir);
         var change = isNew ? null : await PlanChangeAsync();
+        var isRunning = await service.IsRunningAsync(cancel);
+        if (isRunning && change is { HasChanges: false })
+        {
+            await StartAndReportAsync(keepsRunning: true, cancel);
+            return;
+        }
+
+        if (isRunning)
+            await call.Out.WriteLineAsync(
+                "Stopping the node to change its settings. Jobs that do not finish during its shutdown may be lost."
+            );
         await service.RunWhileStoppedAsync(
             async () =>
             {
@@ -70,7 +81,7 @@ internal sealed class MachineSetup(SetupArguments call, SystemdMachine machine, 
             },
             cancel
         );
-        await StartAndReportAsync(cancel);
+        await StartAndReportAsync(keepsRunning: false, cancel);
 
         Task<NodeReconfiguration> PlanChangeAsync() => NodeReconfiguration.PlanAsync(call, LoadConfig(), store, cancel);
     }
@@ -84,15 +95,19 @@ internal sealed class MachineSetup(SetupArguments call, SystemdMachine machine, 
             && own.HasRole(NodeRoles.Scheduler)
             && NodeReconfiguration.ListensOnLocalhost(own)
             && NodeReconfiguration.IsOnlyNode(own);
+        var hasJoined = !replacesNode && NodeConfigFile.ExistsIn(ServiceUnit.DataDir);
         var join = () =>
             JoinVerb.RunAsync(call with { ReplacesLocalNode = replacesNode }, address, token, replace, cancel);
         if (replacesNode)
             await EnsureNoJobsAreLostAsync(cancel);
         await (replacesNode ? service.RunWhileStoppedAsync(join, cancel) : join());
-        await StartAndReportAsync(cancel);
+        await StartAndReportAsync(hasJoined && await service.IsRunningAsync(cancel), cancel);
     }
 
-    private NodeConfig LoadConfig() => NodeConfig.Load(SharedFiles, DataDirSetting, call.Environment);
+    public static NodeConfig LoadServiceConfig(IDictionary environment) =>
+        NodeConfig.Load(SharedFiles, DataDirSetting, environment);
+
+    private NodeConfig LoadConfig() => LoadServiceConfig(call.Environment);
 
     private string[] CreateCliCommand(params string[] arguments) =>
         [service.Cli, .. arguments, "--context", LoadConfig().Trust!.Current.Cluster.Id];
@@ -118,7 +133,7 @@ internal sealed class MachineSetup(SetupArguments call, SystemdMachine machine, 
         );
     }
 
-    private async Task StartAndReportAsync(CancellationToken cancel)
+    private async Task StartAndReportAsync(bool keepsRunning, CancellationToken cancel)
     {
         var config = LoadConfig();
         var cluster = config.Trust!.Current.Cluster;
@@ -132,8 +147,11 @@ internal sealed class MachineSetup(SetupArguments call, SystemdMachine machine, 
             );
         }
 
-        await call.Out.WriteLineAsync("\nStarting the service.");
-        await service.InstallAndStartAsync(cancel);
+        await call.Out.WriteLineAsync(
+            keepsRunning ? "The service already runs with these settings." : "\nStarting the service."
+        );
+        if (!keepsRunning)
+            await service.InstallAndStartAsync(cancel);
         if (canInvite)
             await WaitAsync(
                 "its API does not answer root's dcron",

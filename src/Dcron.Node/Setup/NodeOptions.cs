@@ -1,3 +1,4 @@
+using System.Collections;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 
@@ -30,6 +31,20 @@ internal sealed class NodeOptions
 
     public static string[] ToSetArguments(string key, string? value) =>
         value is null ? [] : [$"{key}={HoconPath.QuoteText(value)}"];
+
+    /// <summary>For commands that need an existing node. Without options or <c>./data</c>, that is the service's.</summary>
+    public static NodeConfig LoadExistingNode(string[] files, string[] settings, IDictionary environment)
+    {
+        var config = NodeConfig.Load(files, settings, environment);
+        var isUnspecified = files is [] && settings is [] && config.DataDir == ConfigLayers.ResolveDataDir([]);
+        return
+            OperatingSystem.IsLinux()
+            && isUnspecified
+            && !Directory.Exists(config.DataDir)
+            && NodeConfigFile.ExistsIn(ServiceUnit.DataDir)
+            ? MachineSetup.LoadServiceConfig(environment)
+            : config;
+    }
 
     public string[] GetConfigFiles(ParseResult parsed) => parsed.GetValue(ConfigOption) ?? [];
 

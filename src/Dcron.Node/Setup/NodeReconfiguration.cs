@@ -8,6 +8,8 @@ namespace Dcron.Node.Setup;
 /// tokens and other settings.</summary>
 internal sealed class NodeReconfiguration(SetupArguments call, NodeDraft draft, NodeConfig config, bool copiesStore)
 {
+    public required bool HasChanges { get; init; }
+
     /// <summary>Changes nothing, so the node may still be running.</summary>
     /// <exception cref="StartException">The change is not possible.</exception>
     public static async Task<NodeReconfiguration> PlanAsync(
@@ -46,7 +48,8 @@ internal sealed class NodeReconfiguration(SetupArguments call, NodeDraft draft, 
         var copiesStore = wasSqlite
             ? config.JournalSqlStore is not { IsSqlite: true } && File.Exists(sqlite.JournalFile)
             : runsEtcd && sqlite.UnmigratedJournalWarning is not null;
-        return new(call, draft, config, copiesStore);
+        var differs = config.RawSettings.All.Any(one => before.RawSettings.Find(one.Path)?.ToHocon() != one.ToHocon());
+        return new(call, draft, config, copiesStore) { HasChanges = copiesStore || differs };
     }
 
     public static bool IsOnlyNode(NodeConfig config) =>

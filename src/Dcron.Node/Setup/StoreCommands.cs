@@ -107,7 +107,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                     if (prepare is not null)
                         await prepare(parsed, cancel);
                     var settings = options.GetSettingOverrides(parsed);
-                    var config = NodeConfig.Load(options.GetConfigFiles(parsed), settings, environment);
+                    var config = NodeOptions.LoadExistingNode(options.GetConfigFiles(parsed), settings, environment);
                     await act(config, parsed, cancel);
                     return (int)NodeExitCode.Ok;
                 }

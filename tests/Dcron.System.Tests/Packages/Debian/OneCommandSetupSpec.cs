@@ -5,6 +5,7 @@ public sealed class OneCommandSetupSpec
 {
     private const string CopyEtcd = "cp $(command -v etcd) media/";
     private const string InstallEtcd = "mv /media/etcd /usr/local/bin";
+    private const string ShowProcess = "systemctl show --property=MainPID dcrond";
     private const string InstallDeb = "dpkg -i /media/dcron.deb";
 
     [Fact, Trait("tier", "release")]
@@ -29,6 +30,10 @@ public sealed class OneCommandSetupSpec
         await first.RunScriptAsync($"dcron job show tick; {InstallEtcd}");
         var join = GetLastLine(await first.RunScriptAsync(init));
         Assert.Contains("r7", await first.RunScriptAsync("dcron node show host1"));
+        var process = await first.RunScriptAsync(ShowProcess);
+        join = GetLastLine(await first.RunScriptAsync(init));
+        Assert.Equal(process, await first.RunScriptAsync(ShowProcess));
+        Assert.Contains("1 voting member", await first.RunScriptAsync("dcrond store status"));
 
         await second.RunScriptAsync("dcron job create own --schedule @daily -- true");
         Assert.Contains("its jobs would stop", await second.RunFailingScriptAsync(join));
@@ -45,6 +50,9 @@ public sealed class OneCommandSetupSpec
             "can tolerate 1 failure",
             await third.RunScriptAsync($"/root/dcron-*/{join}; systemctl is-enabled dcrond")
         );
+
+        process = await third.RunScriptAsync(ShowProcess);
+        Assert.EndsWith(process, await third.RunScriptAsync($"/root/dcron-*/{join}; {ShowProcess}"));
 
         var ticks = await first.RunScriptAsync("cat /tmp/ticks");
         await first.StopAsync("KILL");
