@@ -142,9 +142,7 @@ internal sealed class GlobalOptions(Terminal terminal)
         [
             .. file.GetEndpoints(name).Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token)),
         ];
-        return KnownApiNodes.ForContext(file, own[0], Terminal) is { } known
-            ? known.AppendTo(own).ConvertAll(one => one with { OnApiNodesAnnounced = known.Save })
-            : own;
+        return KnownApiNodes.ForContext(file, own[0], Terminal) is { } known ? known.AppendTo(own) : own;
     }
 
     private string? FindContextToken(string context) =>

@@ -8,6 +8,9 @@ namespace Dcron.Cli.Contexts;
 /// They have a separate file, so that no ordinary command rewrites the user's contexts.</summary>
 internal sealed class KnownApiNodes(string path, Terminal terminal)
 {
+    // Spares commands the wait for a dead machine, but soon returns to the address that the user chose.
+    private static readonly TimeSpan FallbackPeriod = TimeSpan.FromMinutes(10);
+
     /// <summary>Null unless the token names a CA that can vouch for the nodes.</summary>
     public static KnownApiNodes? ForContext(ContextFile file, ApiEndpoint first, Terminal terminal)
     {
@@ -20,7 +23,8 @@ internal sealed class KnownApiNodes(string path, Terminal terminal)
     public List<ApiEndpoint> AppendTo(List<ApiEndpoint> own)
     {
         var token = own[0].Token;
-        var learned = Read()
+        var (nodes, fallback) = ReadNodesAndFallback();
+        var learned = nodes
             .Split(',', StringSplitOptions.TrimEntries)
             .Select(node => Uri.TryCreate($"https://{node}/", UriKind.Absolute, out var url) ? url : null)
             .OfType<Uri>()
@@ -34,19 +38,44 @@ internal sealed class KnownApiNodes(string path, Terminal terminal)
             })
             .ToList();
         // The context's address comes last again: it may only have been slow, and an error should name it.
-        return learned.Count < 2
-            ? own
-            : [.. own, .. learned.ExceptBy(own.Select(one => one.Address), one => one.Address), own[0]];
+        List<ApiEndpoint> all =
+            learned.Count < 2
+                ? own
+                : [.. own, .. learned.ExceptBy(own.Select(one => one.Address), one => one.Address), own[0]];
+        return
+        [
+            .. all.OrderBy(one => one.Address.Authority != fallback)
+                .Select(one =>
+                    one with
+                    {
+                        OnApiNodesAnnounced = announced =>
+                            Save(announced, own.Contains(one) ? "" : one.Address.Authority),
+                    }
+                ),
+        ];
     }
 
-    public void Save(string nodes)
+    private (string Nodes, string Fallback) ReadNodesAndFallback()
     {
-        if (nodes == Read())
+        var lines = Read().Split('\n');
+        var isCurrent =
+            lines.Length == 3
+            && Instants.TryParse(lines[2], out var since)
+            && (terminal.Clock.GetUtcNow() - since).Duration() < FallbackPeriod;
+        return (lines[0], isCurrent ? lines[1] : "");
+    }
+
+    private void Save(string nodes, string fallback)
+    {
+        if ((nodes, fallback) == ReadNodesAndFallback())
             return;
         try
         {
             using var file = new PrivateOutputFile(path);
-            file.Write(Encoding.UTF8.GetBytes(nodes), overwrite: true);
+            file.Write(
+                Encoding.UTF8.GetBytes($"{nodes}\n{fallback}\n{Instants.Format(terminal.Clock.GetUtcNow())}"),
+                overwrite: true
+            );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
