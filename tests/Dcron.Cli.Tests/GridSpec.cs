@@ -137,4 +137,16 @@ public sealed class GridSpec
 
         Assert.Equal(expected, output.ToString());
     }
+
+    [Fact]
+    public void Puts_all_other_cells_below_a_very_long_name()
+    {
+        var (output, name) = (CliRun.CreateWriter(), new string('x', 38));
+        var grid = new Grid("Execution", "Outcome", "Reason");
+        grid.AddRow(name, "Failed", "disk full");
+
+        grid.Print(Terminal(output, 40));
+
+        Assert.Equal($"Execution\n{name}\n  Failed  disk full\n", output.ToString());
+    }
 }

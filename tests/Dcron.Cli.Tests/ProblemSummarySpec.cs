@@ -23,7 +23,7 @@ public sealed class ProblemSummarySpec
             CheckRow.Create("nodes", "node-gone", "warning", "n1 has been absent since it crashed", "Start it."),
         ];
 
-        var lines = ProblemSummary.Format(rows, [cause, cause, cause], width: 40, height: 10);
+        var lines = ProblemSummary.Format(rows, [cause, cause], width: 40, height: 10);
 
         Assert.Equal(
             [
@@ -34,9 +34,15 @@ public sealed class ProblemSummarySpec
                 "  Correct it, and run:",
                 "  dcron rerun a --same-cause",
                 "  Runbook: https://wiki/a",
-                "2 problems did not fit. Run 'dcron doctor'.",
+                "a, b (failed): disk full",
+                "  dcron rerun a --same-cause",
+                "Details did not fit. Run 'dcron doctor'.",
             ],
             lines
+        );
+        Assert.Equal(
+            [.. lines[^3..^1], "1 problem did not fit. Run 'dcron doctor'."],
+            ProblemSummary.Format(rows, [cause, cause], width: 40, height: 4)[1..]
         );
     }
 }

@@ -81,7 +81,7 @@ internal static class NodeChecks
         var cause = missing is [var one]
             ? $"{one.Name} is absent since {Instants.Format(one.Since)}: {one.Reason}"
             : $"{NameList.Summarize(names)} are absent";
-        const string remedy = "Start dcrond there, or run 'dcron node retire' for a node that is gone for good.";
+        var remedy = $"Start dcrond there. {AdviseRemoval(names[0], missing[0])}";
         return new Finding(FindingCode.NodeAbsent, cause, remedy) { Since = missing.Min(node => node.Since) }.ForNodes(
             names
         );
@@ -110,8 +110,15 @@ internal static class NodeChecks
         var cause = $"downed after a failure and still missing: {NameList.Summarize(missing)}";
         var remedy =
             "Run 'dcron cluster status' for the cause, then restart dcrond there. "
-            + "If it is gone for good, run 'dcron node retire'.";
+            + AdviseRemoval(missing[0], cluster?.OfflineNodes?.FirstOrDefault(node => node.Name == missing[0]));
         return new Finding(FindingCode.NodeDowned, cause, remedy).ForNodes(missing);
+    }
+
+    // Revoking also retires the node, and only that removes its member from the managed etcd.
+    private static string AdviseRemoval(string name, NodeRecord? record)
+    {
+        var verb = record is { Key.Length: > 0 } && record.Roles.Contains(NodeRoles.Scheduler) ? "revoke" : "retire";
+        return $"If it is gone for good, run 'dcron node {verb} {name}'.";
     }
 
     private static Finding CheckClocks(List<NodeView> nodes)

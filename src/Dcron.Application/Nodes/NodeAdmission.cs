@@ -78,7 +78,7 @@ public sealed class NodeAdmission(
         var text = (token with { Fingerprint = fingerprint }).Text;
         const string sqliteNote =
             "This invitation excludes the scheduler role because a SQLite store cannot be shared between nodes. "
-            + "Migrate it with 'dcron store copy'.";
+            + "Migrate it with 'dcrond init --service --store etcd' on the scheduler node, or else with 'dcron store copy'.";
         var excludesScheduler = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler);
         return new(
             made.Id,

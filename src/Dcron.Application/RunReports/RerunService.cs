@@ -205,6 +205,8 @@ public sealed class RerunService(
         due switch
         {
             null => "the job was not due at that time",
+            { BlockingJob: { } upstream } =>
+                $"it is waiting for an upstream job; rerun from that job: dcron rerun {upstream}",
             { IsBlockedByUpstream: true } => "it is waiting for an upstream job; rerun from that job",
             { Fate: Fate.Ran, HasMissedNodes: false } => "it already succeeded",
             { Fate: Fate.Marked } => "it was marked as succeeded",

@@ -64,6 +64,8 @@ internal static class ExecutionList
                 if (filter with { Outcomes = null } != new ExecutionFilter() || filter.Outcomes is { Count: > 0 })
                     executions = session.PrintNoteIfEmpty(executions, "No executions match the filters.");
                 await session.PrintListAsync(executions, one => one.Id, () => PrintAsync(session.Terminal, executions));
+                if (filter is { Node: null, State: null, Outcomes: null or [] })
+                    await MissedDueTimes.PrintAsync(session, name, cancel);
                 // Check that the job exists only after the list turns out to be empty, because a deleted job keeps its
                 // history.
                 if (isEmpty && JobId.TryParse(name, out var named))

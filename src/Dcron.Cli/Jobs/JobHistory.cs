@@ -44,6 +44,7 @@ internal static class JobHistory
                         "No executions were due since that time."
                     );
                 await session.PrintListAsync(executions, one => one.Id, () => PrintAsync(session.Terminal, executions));
+                await MissedDueTimes.PrintAsync(session, job, cancel);
             }
         )
         {

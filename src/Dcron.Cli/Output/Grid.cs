@@ -92,14 +92,20 @@ internal sealed class Grid(params string[] headings)
             && room < Math.Min(ColumnFit.MinWrapWidth, widths[^1])
         )
         {
-            // Long names leave no room for the last column, so it goes below them.
-            PrintLine(terminal.Out, widths, shown[..^1], PaintHeading);
+            // Long names leave no room for the last columns, so they go below them.
+            var kept = widths.Length - 1;
+            while (kept > 1 && widths[..kept].Sum() + ((kept - 1) * ColumnFit.Separator.Length) > windowWidth)
+                kept--;
+            PrintLine(terminal.Out, widths, shown[..kept], PaintHeading);
             foreach (var row in body)
             {
-                PrintLine(terminal.Out, widths, row[..^1], Paint);
+                PrintLine(terminal.Out, widths, row[..kept], Paint);
                 foreach (
                     var line in TextWidth
-                        .Wrap(row[^1], windowWidth - ColumnFit.Separator.Length)
+                        .Wrap(
+                            string.Join(ColumnFit.Separator, row[kept..]).Trim(),
+                            windowWidth - ColumnFit.Separator.Length
+                        )
                         .Where(line => line.Length > 0)
                 )
                     terminal.Out.WriteLine(ColumnFit.Separator + Paint(line));

@@ -22,7 +22,7 @@ internal static class RerunVerb
         var consent = new Confirmation();
         return new Verb(
             "rerun",
-            "Repeats a job's latest failed or missed due time on the nodes that failed, then continues with its dependent jobs.",
+            "Repeats a job's latest failed or missed due time, then continues with its dependent jobs. A job for all nodes runs only where it failed.",
             "dcron rerun nightly-backup",
             options,
             async (parsed, session, cancel) =>
@@ -54,7 +54,10 @@ internal static class RerunVerb
                     .. previews.Except(possible).Select(one => $"{one.DueTime ?? one.Job}: {one.Refusal}"),
                 ];
                 if (possible.Count == 0)
-                    throw Failure.CreateRefused("nothing was rerun", refusals);
+                    throw Failure.CreateRefused(
+                        "nothing was rerun",
+                        [.. refusals, "For an earlier failed or missed due time, add --period 1d."]
+                    );
                 if (previews.Count > named.Count || possible.Exists(one => one.Warnings.Count > 0))
                 {
                     foreach (var one in possible)

@@ -27,24 +27,39 @@ internal static class ProblemSummary
             .. others.Select(row => new[] { $"{row.CheckName}: {row.CauseAndRemedy}" }),
             .. causes.Select(Describe),
         ];
-        List<string> lines = [];
-        foreach (var (shown, block) in blocks.Index())
+        var full = blocks.ConvertAll(Wrap);
+        if (full.Sum(lines => lines.Count) <= height)
+            return [.. full.SelectMany(lines => lines)];
+
+        // Every problem gets a line and its command, before any gets its full text.
+        var room = height - 1;
+        List<List<string>> shown = [];
+        foreach (var block in blocks)
         {
-            var wrapped = block
-                .Where(text => text.Length > 0)
-                .SelectMany(text => TextWidth.Wrap(text.ReplaceControlCharacters(), width - Indent.Length))
-                .Select((line, i) => i == 0 ? line : Indent + line)
-                .ToList();
-            if (lines.Count + wrapped.Count >= height)
-                return
-                [
-                    .. shown > 0 ? lines : wrapped.Take(height - 1),
-                    $"{DisplayText.Pluralize(blocks.Count - shown, "problem")} did not fit. Run 'dcron doctor'.",
-                ];
-            lines.AddRange(wrapped);
+            var brief = Wrap([
+                TextWidth.Shorten(block[0], width - Indent.Length),
+                .. block.Skip(1).Where(text => text.StartsWith("dcron ", StringComparison.Ordinal)),
+            ]);
+            if (brief.Count > room)
+                break;
+            room -= brief.Count;
+            shown.Add(brief);
         }
 
-        return lines;
+        for (var i = 0; i < shown.Count; i++)
+            if (full[i].Count - shown[i].Count is var more && more <= room)
+                (shown[i], room) = (full[i], room - more);
+        var omitted =
+            shown.Count < blocks.Count ? DisplayText.Pluralize(blocks.Count - shown.Count, "problem") : "Details";
+        return [.. shown.SelectMany(lines => lines), $"{omitted} did not fit. Run 'dcron doctor'."];
+
+        List<string> Wrap(string[] block) =>
+            [
+                .. block
+                    .Where(text => text.Length > 0)
+                    .SelectMany(text => TextWidth.Wrap(text.ReplaceControlCharacters(), width - Indent.Length))
+                    .Select((line, i) => i == 0 ? line : Indent + line),
+            ];
     }
 
     private static string[] Describe(CauseResponse cause)
@@ -52,7 +67,7 @@ internal static class ProblemSummary
         var rerun = $"'dcron rerun {cause.Jobs[0]}";
         return
         [
-            $"{NameList.Summarize(cause.Jobs)} ({cause.Status}): {TextWidth.Shorten(cause.Cause, MaxCauseLength)}",
+            $"{NameList.Summarize(cause.Jobs, 2)} ({cause.Status}): {TextWidth.Shorten(cause.Cause, MaxCauseLength)}",
             cause.Blocked.Count == 0 ? "" : $"Blocks {NameList.Summarize(cause.Blocked)}.",
             // A command that wraps cannot be copied.
             .. cause.Remedy.Split($" {rerun}'.") is [var advice, ""]

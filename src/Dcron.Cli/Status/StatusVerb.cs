@@ -91,7 +91,14 @@ internal static class StatusVerb
         facts.Add("endpoint", report.Endpoint);
         if (report.Cluster is { } cluster)
         {
-            var active = $"term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.ToDisplayText()}";
+            var since = cluster.Scheduler.Since;
+            var active =
+                $"term {cluster.Scheduler.Term}, "
+                + (
+                    terminal.OutIsTerminal
+                        ? $"began {DisplayText.FormatRelative(since, terminal.Clock.GetUtcNow())}"
+                        : $"active since {since.ToDisplayText()}"
+                );
             facts.Add("scheduler", $"{cluster.Scheduler.Node} ({active})");
             var away = cluster.Awaited ?? [];
             var nodes = NodeCommands.ListCountedNodes(cluster, terminal);
@@ -116,7 +123,10 @@ internal static class StatusVerb
         }
 
         var outages = report.OutageAlerts is [] ? "" : $", including {string.Join(" and ", report.OutageAlerts)}";
-        if (report.FiringAlertCount is { } firing)
+        // A terminal counts as the alert lists do, which have no outage alerts.
+        if (terminal.OutIsTerminal && report is { FiringAlertCount: { } all, OutageAlerts: [_, ..] own })
+            facts.Add("alerts", $"{all - own.Count} firing, plus {string.Join(" and ", own)}");
+        else if (report.FiringAlertCount is { } firing)
             facts.Add("alerts", $"{firing} firing{outages}");
         else if (outages.Length > 0)
             facts.Add("alerts", $"at least {report.OutageAlerts.Count} firing{outages}");

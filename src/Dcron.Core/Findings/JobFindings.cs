@@ -151,8 +151,9 @@ public static class JobFindings
             _ when reason is MissReason.LineInactive or MissReason.NoNode => MissReason.Misfire.GetRemedy(job.Value),
             _ when reason == MissReason.MayHaveRun => reason.GetRemedy(job.Value),
             AlertKind.Skipped
-                when reason == MissReason.Upstream && StoredReason.FindUpstreamJob(cause) is { } upstream =>
-                $"Repair the upstream job, and run 'dcron rerun {upstream}'.",
+                when reason == MissReason.Upstream
+                    && (StoredReason.FindUpstreamJob(cause) ?? StoredReason.FindUpstreamJobInCause(cause))
+                        is { } upstream => $"Repair the upstream job, and run 'dcron rerun {upstream}'.",
             AlertKind.Skipped when StoredReason.HasSkippedNodes(cause) && !StoredReason.HasNodesToRerun(cause) =>
                 $"Read 'dcron logs {job}'. If it hangs on those nodes, run 'dcron job kill {job}'.",
             AlertKind.Skipped => reason.GetRemedy(job.Value),

@@ -67,7 +67,7 @@ public sealed record Candidates(
             NodeStanding.Able => null,
             NodeStanding.Draining => DrainedReason,
             NodeStanding.Unreachable => "it was unreachable",
-            NodeStanding.Unheard => "it had not yet reported to the new active scheduler",
+            NodeStanding.Unheard => "it had not connected since the scheduler changed",
             _ => throw new ArgumentOutOfRangeException(nameof(node), node.Standing, "Unknown node state."),
         };
     }

@@ -88,7 +88,7 @@ public static class MissReasons
             MissReason.MayHaveRun =>
                 $"Check its effects before you rerun or backfill it. If it did run, end this with 'dcron alert close {job}'.",
             MissReason.NodesSkipped =>
-                $"Retire those nodes with 'dcron node retire', or repair them and run 'dcron rerun {job}'.",
+                $"Retire those nodes with 'dcron node retire NAME', or repair them and run 'dcron rerun {job}'.",
             MissReason.QueueFull => "Schedule the job less often, or give it more capacity.",
             MissReason.Upstream => "Repair and rerun the upstream job, with 'dcron rerun JOB'.",
             MissReason.UpstreamMissing =>

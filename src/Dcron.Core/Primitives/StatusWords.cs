@@ -26,6 +26,7 @@ public static class StatusWords
             Outcome.Lost => Lost,
             Outcome.Cancelled => Cancelled,
             _ when StoredReason.IsMarkedSucceeded(outcome, reason) => Marked,
+            _ when reason is not null && StoredReason.IsUpstreamFailure(reason) => DidNotRun,
             _ => reason is null || StoredReason.IsIntendedSkip(reason) ? Skipped : DidNotRun,
         };
 }

@@ -192,6 +192,15 @@ public static class StoredReason
         (Classify(reason) is not MissReason.Overlap and var found && found.IsIntended())
         || HasPrefix(reason, DependencyPrefix + "'");
 
+    /// <summary>Whether a dependency skip names an upstream job that failed or was missed.</summary>
+    internal static bool IsUpstreamFailure(string reason) =>
+        reason.Split('\'', 3) is [DependencyPrefix, _, var result]
+        && (
+            result.Split('(', 2) is [" was skipped ", var why]
+                ? !IsIntendedSkip(why)
+                : result.Split(',')[0] is " failed" or " timed out" or " was lost" or " was cancelled"
+        );
+
     /// <summary>The node's execution policy forbids the attempt.</summary>
     internal static bool IsForbiddenByPolicy(string reason) => HasPrefix(reason, NotAllowedPrefix);
 

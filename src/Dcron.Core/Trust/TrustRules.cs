@@ -163,7 +163,8 @@ public static class TrustRules
             return (
                 state,
                 "The cluster's store is SQLite, which cannot be shared with a second scheduler node. "
-                    + "Invite with the roles executor and api, or move to etcd or PostgreSQL first: dcron store copy."
+                    + "Invite with the roles executor and api, or move to etcd or PostgreSQL first: "
+                    + "dcrond init --service --store etcd, or dcron store copy without the service."
             );
         }
 

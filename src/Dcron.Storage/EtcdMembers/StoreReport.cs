@@ -9,6 +9,8 @@ public sealed record StoreReport(string Text, bool IsWarning)
 
     public int TolerableFailures { get; private init; }
 
+    private string UnreachableUrls { get; init; } = "";
+
     public static StoreReport FromMembers(IReadOnlyList<StoreMember> members)
     {
         var voters = members.Where(m => m.IsVoter).ToList();
@@ -34,7 +36,11 @@ public sealed record StoreReport(string Text, bool IsWarning)
                 + $"If it is permanently gone, run 'dcron node revoke {m.Name}', then 'dcron node invite' to add a replacement."
             ),
         ];
-        return new StoreReport(string.Join(' ', sentences), away.Count > 0) { TolerableFailures = tolerableFailures };
+        return new StoreReport(string.Join(' ', sentences), away.Count > 0)
+        {
+            TolerableFailures = tolerableFailures,
+            UnreachableUrls = string.Concat(away.Select(m => new Uri($"{m.ClientUrl}"))),
+        };
     }
 
     public static StoreReport ForLostQuorum(SavedMembership known) =>
@@ -71,7 +77,16 @@ public sealed record StoreReport(string Text, bool IsWarning)
         if (IsQuorumLost)
             return new EtcdHealth(EtcdCondition.Unhealthy, Text, plugin?.Members ?? []);
         if (plugin is { Condition: not EtcdCondition.Healthy })
-            return plugin with { Description = $"{Text} {plugin.Description}" };
+        {
+            // This report already explains its unreachable members, without the client library's terms.
+            var rest = plugin
+                .Members.Where(m =>
+                    m.Problem.Length > 0 && UnreachableUrls.Contains($"{m.Endpoint}", StringComparison.Ordinal)
+                )
+                .Aggregate(plugin.Description, (text, m) => text.Replace(m.Problem, "", StringComparison.Ordinal));
+            return plugin with { Description = $"{Text} {rest.Trim()}" };
+        }
+
         return new EtcdHealth(IsWarning ? EtcdCondition.Degraded : EtcdCondition.Healthy, Text, plugin?.Members ?? []);
     }
 }

@@ -274,7 +274,7 @@ public sealed class RunReportReaderSpec
         Assert.Equal(
             [
                 null,
-                "it is waiting for an upstream job; rerun from that job",
+                "it is waiting for an upstream job; rerun from that job: dcron rerun a",
                 "it already succeeded",
                 "the job is paused; resume it first",
                 "the job does not exist",

@@ -17,7 +17,7 @@ public sealed class CandidatesSpec
     [InlineData("", NodeStanding.Unreachable, "it lacks the tag dc=eu and gpu=yes")]
     [InlineData("gpu=yes dc=eu", NodeStanding.Draining, "it was being drained")]
     [InlineData("gpu=yes dc=eu", NodeStanding.Unreachable, "it was unreachable")]
-    [InlineData("gpu=yes dc=eu", NodeStanding.Unheard, "it had not yet reported to the new active scheduler")]
+    [InlineData("gpu=yes dc=eu", NodeStanding.Unheard, "it had not connected since the scheduler changed")]
     public void Explains_why_a_node_is_not_a_candidate(string tags, NodeStanding standing, string? reason)
     {
         var candidates = FindCandidates(Gpu, Node("n1", tags, standing));

@@ -99,6 +99,7 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
             "once-load\nonce-orders\nonce-rates\n",
             (await RunAsync("job list --state failing -l team=once -o name")).Out
         );
+        Assert.Contains("dcron rerun once-", (await RunAsync("why once-load")).Out);
         Assert.Equal(1, (await RunAsync("run once-orders --wait")).ExitCode);
         await File.WriteAllTextAsync(FixMarkerPath, "");
         Assert.Equal(0, (await RunAsync("run once-rates --wait")).ExitCode);
@@ -178,6 +179,9 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
             await page.Page.Locator(".run-grid a[aria-label^=stock-load][aria-label$='did not run']").Last.ClickAsync();
             await page.WaitForAddressAsync($"executions/stock-load.{dueTimes[0]}");
             await Expect(page.FindByRole(AriaRole.Button, "Rerun")).ToBeVisibleAsync();
+
+            await page.NavigateInAppAsync("runs?outcome=skipped&q=stock-load", "stock-load");
+            await Expect(page.Page.Locator(".run-table .badge").First).ToContainTextAsync("Did not run");
 
             await page.NavigateInAppAsync("night?when=1h&label=team%3Dstock", "2 problems need attention");
             await File.WriteAllTextAsync(FixMarkerPath, "");
@@ -291,6 +295,13 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["homeless"]);
         await page.FindByRole(AriaRole.Link, "Older runs").WaitForAsync();
         await page.AssertAllLayoutsAsync("run-grid-full");
+        var history = await CliRun.RunAsync(["job", "history", "homeless"], "", $"{Node.Http.BaseAddress}", terminal =>
+            terminal with
+            {
+                OutIsTerminal = true,
+            }
+        );
+        Assert.Matches("Recently missed.*\n.*no eligible node", history.Out);
 
         await page.FindByRole(AriaRole.Link, "Older runs").ClickAsync();
         await page.WaitForTextAsync("Latest runs");
