@@ -38,7 +38,8 @@ internal static class FailureCauses
         var causes = (await session.Api.ListCausesAsync(cancel)).Value.Items;
         if (causes.Count > 0 && !causes.Any(cause => cause.Jobs.Any(jobs.Contains)))
             session.Terminal.PrintNote(
-                $"{NameList.Summarize(jobs)} has no failure of its own now. For --same-cause, name a job that does: {NameList.Summarize([.. causes.Select(cause => cause.Jobs[0])])}."
+                $"{NameList.Summarize(jobs)} has no failure of its own now. For --same-cause, name a job that does: "
+                    + $"{NameList.Summarize([.. causes.Select(cause => cause.Jobs[0])])}."
             );
         return [.. causes.Where(cause => cause.Jobs.Any(jobs.Contains)).SelectMany(cause => cause.Jobs).Except(jobs)];
     }
