@@ -1,5 +1,4 @@
 using Dcron.Cli.Doctor;
-using Dcron.Cli.Status;
 using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Tests;

@@ -1,7 +1,6 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Cli.Status;
 using Dcron.Core.Findings;
 
 namespace Dcron.Cli.Doctor;

@@ -1,7 +1,7 @@
 using Dcron.Cli.Commands;
+using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Cli.Status;
 
 namespace Dcron.Cli.Jobs;
 

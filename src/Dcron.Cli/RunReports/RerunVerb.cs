@@ -1,8 +1,8 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Crontabs;
+using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Cli.Status;
 using Dcron.Core.RunReports;
 
 namespace Dcron.Cli.RunReports;

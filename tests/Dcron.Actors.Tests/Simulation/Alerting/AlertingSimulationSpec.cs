@@ -192,8 +192,9 @@ public sealed class AlertingSimulationSpec
                 .ForEach(start => world.SendCommand(new JobCommand.Kill(start.Id.Execution, "killed")));
         if (Says($"dcron job resume {job}"))
             world.SendCommand(new JobCommand.Resume(job));
-        if (Says($"dcron rerun {job}") || Says($"dcron run {job}"))
-            Run(job);
+        foreach (var named in workload.Jobs.Select(one => one.Name).Union([job]))
+            if (Says($"'dcron rerun {named}'") || Says($"dcron run {named}"))
+                Run(named);
         if (Says("rerun the upstream job"))
             Run(DrawnWorkload.FindParent(workload.Jobs.Single(one => one.Name == job))!.Value);
 

@@ -1,9 +1,8 @@
 using Dcron.Cli.Commands;
-using Dcron.Cli.Doctor;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Findings;
 
-namespace Dcron.Cli.Status;
+namespace Dcron.Cli.Doctor;
 
 /// <summary>The failing jobs, as the server groups them by cause.</summary>
 internal static class FailureCauses

@@ -1,7 +1,6 @@
-using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;
 
-namespace Dcron.Cli.Status;
+namespace Dcron.Cli.Doctor;
 
 /// <summary>Lays out the current problems for one screen: those of the cluster, then the failing jobs by cause.</summary>
 internal static class ProblemSummary
