@@ -26,6 +26,10 @@ internal sealed class ExecutorReports(
 
     internal static readonly TimeSpan BusyBatchInterval = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>How long reports wait behind the requests of a burst. A longer queue is an overload, which must not
+    /// hold back its results.</summary>
+    internal static readonly TimeSpan MaxBurstDelay = TimeSpan.FromSeconds(3);
+
     private const int MaxReportsPerMessage = 500;
 
     private readonly HistoryOutbox historyOutbox = new();
@@ -39,6 +43,8 @@ internal sealed class ExecutorReports(
     private DateTimeOffset countedSince;
     private int recentReportCount;
     private DateTimeOffset nextBatchAt;
+    private DateTimeOffset? burstBeganAt;
+    private DateTimeOffset lastHeldAt;
 
     /// <summary>Null if no report is being delayed.</summary>
     public DateTimeOffset? BatchDeadline { get; private set; }
@@ -83,6 +89,8 @@ internal sealed class ExecutorReports(
     public void SendOrDelayReports()
     {
         var now = clock.Now();
+        if (IsBurstStarting(now) && (BatchDeadline is null || BatchDeadline <= now))
+            (lastHeldAt, nextBatchAt, BatchDeadline) = (now, now + BusyBatchInterval, null);
         if (!hasPendingOrderReply && !now.HasReachedDeadline(nextBatchAt, BusyBatchInterval))
         {
             if (BatchDeadline is not null)
@@ -96,6 +104,12 @@ internal sealed class ExecutorReports(
 
         PlanNextBatch(now);
         SendPendingReports();
+    }
+
+    private bool IsBurstStarting(DateTimeOffset now)
+    {
+        burstBeganAt = ledger.QueuedRequestCount < BusyReportCount ? null : burstBeganAt ?? now;
+        return burstBeganAt is { } began && !now.HasReachedDeadline(began + MaxBurstDelay, MaxBurstDelay);
     }
 
     // A quiet executor reports at once, so that dependent jobs and waiting users are not delayed for nothing.
@@ -138,8 +152,10 @@ internal sealed class ExecutorReports(
     /// <summary>Requeues results whose acknowledgement is overdue.</summary>
     public void RequeueOverdue(DateTimeOffset now)
     {
+        // Results that waited behind a burst were sent later than they ended.
+        var held = (now - lastHeldAt).Duration() < MaxBurstDelay ? MaxBurstDelay : TimeSpan.Zero;
         if (resendBackoff.GetResendCutoff(now) is { } endedBefore)
-            resendBackoff.ScheduleNext(RequeueUnacknowledged(endedBefore), now);
+            resendBackoff.ScheduleNext(RequeueUnacknowledged(endedBefore - held), now);
     }
 
     public void HandleSchedulerAcknowledgement(AttemptId id)
@@ -163,7 +179,7 @@ internal sealed class ExecutorReports(
     public void SendHistoryRecords()
     {
         // A backlog does not wait for the next batch of reports, or pacing would limit the history's throughput.
-        if (BatchDeadline is not null && !historyOutbox.IsBacklogged)
+        if (BatchDeadline is not null && (!historyOutbox.IsBacklogged || IsBurstStarting(clock.Now())))
             return;
         var targets = peers.GetHistoryActors();
         if (targets.Count == 0)

@@ -51,6 +51,8 @@ public sealed class ExecutorLedger
     /// <see cref="ExecutorCapacity.RequestPoolCapacity"/>.</summary>
     public int RequestSlotsInUse => requestSlots.SlotsInUse;
 
+    public int QueuedRequestCount => requestSlots.WaitingCount;
+
     public int AwaitingSlotCount => commandSlots.WaitingCount + requestSlots.WaitingCount;
 
     /// <summary>Armed attempts that were to start after the given instant and have passed their start

@@ -7,6 +7,7 @@ using Dcron.Actors.Settings;
 using Dcron.Core.Executor;
 using Dcron.Core.Health;
 using Dcron.Core.Primitives;
+using Dcron.Core.Work;
 using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
@@ -85,6 +86,29 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
             (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.Select(report => report.GetType())
         );
         Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Reports_wait_behind_a_burst_of_requests_until_a_limit_or_a_pause(bool pauses)
+    {
+        (Runner, MeasureOpenFiles) = (new(HttpWork.KindName), _ => null);
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
+        var work = new HttpWork { Url = "http://localhost/" };
+        var burst = Enumerable.Range(0, 2000).Select(i => Attempt($"job-{i}", Noon, work)).ToList();
+        await SendOrdersAsync(executor, [.. burst.Select(attempt => new Order.Arm(attempt))]);
+        await WaitUntilIdleAsync(executor);
+
+        await AdvanceAsync(executor, ExecutorReports.MaxBurstDelay - ExecutorReports.BusyBatchInterval);
+        await AssertNoMessageAsync(Scheduler);
+        if (pauses)
+            executor.Tell(new OrderBatch(1, Self, 2, [new Order.Disarm(burst[^1].Id, 1)]), ActorRefs.NoSender);
+        else
+            await AdvanceAsync(executor, ExecutorReports.BusyBatchInterval);
+
+        Assert.Equal(new Report.Started(burst[0].Id, Noon), (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports[0]);
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public abstract class ExecutorTest(ITestOutputHelper output)
 
     private protected SteppedClock Clock { get; } = new(Noon);
     private protected SteppedBootClock BootClock => field ??= new SteppedBootClock(Clock);
-    private protected ScriptedRunner Runner { get; } = new();
+    private protected ScriptedRunner Runner { get; set; } = new();
     private protected IWorkRunner Noop { get; set; } = new NoopRunner();
     private protected TestProbe Scheduler => field ??= CreateTestProbe("scheduler");
     private protected TestProbe Directory => field ??= CreateTestProbe("directory");
