@@ -172,6 +172,15 @@ internal static class Catalogue
             IsExcludedFromAll: true
         ),
         new(
+            "day",
+            "500 shell jobs, due each minute: the timeline and the run report for a day",
+            "--jobs --settle --store",
+            s =>
+                s.GetJobCounts(10, 500)
+                    .SelectMany(jobs => s.Stores.Select(store => new BusyDay(jobs, store, s.GetTiming(70, 1)))),
+            IsExcludedFromAll: true
+        ),
+        new(
             "fleet-history",
             "50 runs on 1,000 simulated executors: job history, run report and job page",
             "--nodes",

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Playwright;
 
 namespace Dcron.Benchmarks;
@@ -40,17 +39,19 @@ internal sealed class FleetHistory(int nodeCount, int runCount) : Scenario
 
         // A job without runs shows how much of each time is the start of the CLI or the browser's own work.
         await Jobs.PutAsync(node, 1, _ => (IdleJob, Fleet.CreateJobJson("@manually", "true")));
-        await MeasureAsync(
+        await ViewTimes.MeasureAsync(
             report,
             "dcron job history, no runs",
             () => node.RunOnTerminalAsync($"job history {IdleJob}"),
             below: null
         );
-        await MeasureAsync(report, "dcron job history, terminal", () => node.RunOnTerminalAsync($"job history {Job}"));
-        await MeasureAsync(report, "dcron job history, piped (every attempt)", () =>
+        await ViewTimes.MeasureAsync(report, "dcron job history, terminal", () =>
+            node.RunOnTerminalAsync($"job history {Job}")
+        );
+        await ViewTimes.MeasureAsync(report, "dcron job history, piped (every attempt)", () =>
             node.RunOnTerminalAsync($"job history {Job} >/dev/null")
         );
-        await MeasureAsync(report, "dcron report", () => node.RunOnTerminalAsync("report 1h"));
+        await ViewTimes.MeasureAsync(report, "dcron report", () => node.RunOnTerminalAsync("report 1h"));
         await MeasurePageAsync(node, report);
     }
 
@@ -65,7 +66,7 @@ internal sealed class FleetHistory(int nodeCount, int runCount) : Scenario
         await page.GetByLabel("API token").FillAsync(node.Http.DefaultRequestHeaders.Authorization!.Parameter!);
         await page.Keyboard.PressAsync("Enter");
         await page.WaitForSelectorAsync("table.rows tbody tr.job a");
-        await MeasureAsync(
+        await ViewTimes.MeasureAsync(
             report,
             "job page, no runs",
             async () =>
@@ -75,24 +76,10 @@ internal sealed class FleetHistory(int nodeCount, int runCount) : Scenario
             },
             below: null
         );
-        await MeasureAsync(report, "job page with its runs", async () =>
+        await ViewTimes.MeasureAsync(report, "job page with its runs", async () =>
         {
             await page.GotoAsync($"{node.Endpoint}jobs/{Job}");
             await page.EvaluateAsync(WaitScript, new { selector = ".w7 table a[href^='executions/']", text = "" });
         });
-    }
-
-    private static async Task MeasureAsync(Report report, string view, Func<Task> read, double? below = 1)
-    {
-        List<double> seconds = [];
-        while (seconds.Count < 3)
-        {
-            var since = Stopwatch.StartNew();
-            await read();
-            seconds.Add(since.Elapsed.TotalSeconds);
-        }
-
-        report.AddFigure($"{view}: first", seconds[0], "s");
-        report.AddFigure($"{view}: median of three", seconds.Order().ElementAt(1), "s", below: below);
     }
 }

@@ -39,10 +39,11 @@ public sealed record BackupFile(
     public static BackupFile Create(
         DateTimeOffset at,
         BackupContents contents,
-        IReadOnlyList<ReadOnlyMemory<byte>> pages
+        IReadOnlyList<ReadOnlyMemory<byte>> pages,
+        Version? release = null
     )
     {
-        var file = new BackupFile(CurrentFormatVersion, CurrentRelease, at, contents, "", pages);
+        var file = new BackupFile(CurrentFormatVersion, release ?? CurrentRelease, at, contents, "", pages);
         return file with { Sha256 = file.ComputeChecksum() };
     }
 
