@@ -49,14 +49,13 @@ public sealed class ChartBuilder
 
     /// <summary>Counts one execution, unless its due time is outside the chart.</summary>
     /// <param name="count">Pass -1 to subtract an execution that is counted elsewhere.</param>
-    public void Add(RecordedExecution execution, int count = 1)
+    public void Add(RecordedExecution execution, int count = 1) => Add(ChartedExecution.From(execution), count);
+
+    /// <inheritdoc cref="Add(RecordedExecution, int)"/>
+    public void Add(ChartedExecution execution, int count = 1)
     {
-        var due = execution.Id.Due;
-        if (due < from || due >= End)
-            return;
-        var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Compute(execution);
-        var outcome = ExecutionViews.GetDecidingAttempt(execution).Result.Outcome;
-        Add((int)((due - from).Ticks / stepLength.Ticks), outcome, (long?)late?.TotalMilliseconds, count);
+        if (execution.Id.Due is var due && due >= from && due < End)
+            Add((int)((due - from).Ticks / stepLength.Ticks), execution.Outcome, execution.LatenessMs, count);
     }
 
     public HistoryChart Build() => new(stepLength, [.. countsByStep.Select(BuildStep)]);
@@ -103,5 +102,19 @@ public sealed class ChartBuilder
         public Dictionary<Outcome, int> CountByOutcome { get; } = [];
 
         public Dictionary<long, int> CountByLatenessMs { get; } = [];
+    }
+}
+
+/// <summary>What a chart counts of an execution.</summary>
+public readonly record struct ChartedExecution(ExecutionId Id, Outcome Outcome, long? LatenessMs)
+{
+    public static ChartedExecution From(RecordedExecution execution)
+    {
+        var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Compute(execution);
+        return new(
+            execution.Id,
+            ExecutionViews.GetDecidingAttempt(execution).Result.Outcome,
+            (long?)late?.TotalMilliseconds
+        );
     }
 }

@@ -9,7 +9,6 @@ namespace Dcron.Storage.Etcd;
 /// a partly failed batch.</summary>
 public sealed class EtcdExecutionStore : IRowStore
 {
-    private const int MaxParallelRequests = 4;
     private const int JobsPerTransaction = 50;
 
     private readonly EtcdSettings settings;
@@ -27,6 +26,7 @@ public sealed class EtcdExecutionStore : IRowStore
     private readonly HistoryLimit sizeLimit;
     private long bytesWrittenSinceSizeCheck;
     private long packBytesAtSizeCheck;
+    private volatile EtcdRunCounts? runCounts;
 
     /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
     /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of
@@ -50,6 +50,11 @@ public sealed class EtcdExecutionStore : IRowStore
     }
 
     public IPackStore Packs => packs;
+
+    /// <summary>A smaller history is quick to scan, and its node stays idle.</summary>
+    internal int MinRunsToCount { get; init; } = 20_000;
+
+    internal bool HasRunCounts => runCounts is { IsReady: true };
 
     public HistoryEviction? LastEviction { get; private set; }
 
@@ -139,12 +144,18 @@ public sealed class EtcdExecutionStore : IRowStore
     }
 
     public Task AddToChartAsync(ChartBuilder chart, ReadChart request, CancellationToken cancel) =>
-        WrapErrorsAsync(() => search.AddToChartAsync(chart, request, cancel));
+        WrapErrorsAsync(async () =>
+            request.Job is null && runCounts is { } counts && await counts.TryAddToChartAsync(chart, request, cancel)
+                ? chart
+                : await search.AddToChartAsync(chart, request, cancel)
+        );
 
     public Task AddToSummaryAsync(SummaryBuilder summary, CancellationToken cancel) =>
         WrapErrorsAsync(async () =>
         {
-            await indexScan.SummarizeAsync(summary, cancel);
+            await indexScan.AddSkipsAsync(summary, cancel);
+            if (runCounts is not { } counts || !await counts.TryAddToSummaryAsync(summary, cancel))
+                await indexScan.SummarizeAsync(summary, cancel);
             return true;
         });
 
@@ -154,14 +165,15 @@ public sealed class EtcdExecutionStore : IRowStore
     ) =>
         WrapErrorsAsync(async () =>
         {
-            var ranges = dueTimes.Select(id =>
-                BuildAttemptRange(id.Job, id.Due.ToUnixTimeSeconds(), id.Due.ToUnixTimeSeconds())
-            );
-            var rows = new List<AttemptRow>();
-            foreach (var transactions in ranges.Chunk(JobsPerTransaction * 2).Chunk(MaxParallelRequests))
-            foreach (var response in await Task.WhenAll(transactions.Select(t => reader.ReadRangesAsync(t, cancel))))
-                rows.AddRange(response.SelectMany(kvs => kvs).Select(EtcdHistoryReader.ParseWithoutOutput));
-            return AttemptRow.SortAndGroupByExecution(rows);
+            List<RecordedExecution> known = [];
+            List<ExecutionId> unread = [];
+            foreach (var id in dueTimes)
+                if (runCounts?.FindExecutions(id) is { } executions)
+                    known.AddRange(executions);
+                else
+                    unread.Add(id);
+            known.AddRange(await reader.ReadAtDueTimesAsync(unread, cancel));
+            return known;
         });
 
     public Task<HashSet<ExecutionId>> ListExecutionIdsAsync(
@@ -174,7 +186,7 @@ public sealed class EtcdExecutionStore : IRowStore
         {
             if (jobs is not null)
             {
-                var ranges = jobs.Select(job => BuildAttemptRange(job, from, through, keysOnly: true));
+                var ranges = jobs.Select(job => reader.BuildAttemptRange(job, from, through, keysOnly: true));
                 var attempts = await ReadJobRangesAsync(ranges, cancel);
                 return [.. attempts.Select(kv => EtcdHistoryKeys.ParseExecutionId(keys.GetPathFromAttemptKey(kv.Key)))];
             }
@@ -234,10 +246,15 @@ public sealed class EtcdExecutionStore : IRowStore
     ) => WrapErrorsAsync(() => trimming.TrimThroughAsync(newest, maxRows, cancel));
 
     public Task RunMaintenanceAsync(CancellationToken cancel) =>
-        WrapErrorsAsync(() => reader.Summaries.DeleteOrphansAsync(cancel));
+        WrapErrorsAsync(async () =>
+        {
+            await MaintainRunCountsAsync(cancel);
+            return await reader.Summaries.DeleteOrphansAsync(cancel);
+        });
 
     public ValueTask DisposeAsync()
     {
+        runCounts?.Dispose();
         connection.Dispose();
         return ValueTask.CompletedTask;
     }
@@ -247,13 +264,19 @@ public sealed class EtcdExecutionStore : IRowStore
     internal Task MarkTrimmedAsync(TrimPointRow[] rows, CancellationToken cancel) =>
         trimming.AdvanceTrimPointsAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
 
-    private RangeRequest BuildAttemptRange(JobId job, long from, long through, bool keysOnly = false) =>
-        new()
+    private async Task MaintainRunCountsAsync(CancellationToken cancel)
+    {
+        if (runCounts is { NeedsReplacement: false })
         {
-            Key = keys.GetAttemptRangeStart(job.Value, from),
-            RangeEnd = keys.GetAttemptRangeStart(job.Value, through + 1),
-            KeysOnly = keysOnly,
-        };
+            runCounts.StartRefresh();
+            return;
+        }
+
+        runCounts?.Dispose();
+        runCounts = null;
+        if (await indexScan.CountEntriesAsync(cancel) >= MinRunsToCount)
+            runCounts = new(connection, keys, reader, indexScan, clock);
+    }
 
     private async Task<List<KeyValue>> ReadJobRangesAsync(IEnumerable<RangeRequest> ranges, CancellationToken cancel)
     {

@@ -95,6 +95,32 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         return [.. response.Responses.Select(r => r.ResponseRange.Kvs)];
     }
 
+    /// <inheritdoc cref="IRowStore.ReadExecutionsAtDueTimesAsync"/>
+    public async Task<List<RecordedExecution>> ReadAtDueTimesAsync(
+        IEnumerable<ExecutionId> dueTimes,
+        CancellationToken cancel
+    )
+    {
+        const int rangesPerTransaction = 100,
+            maxParallelRequests = 4;
+        var ranges = dueTimes.Select(id =>
+            BuildAttemptRange(id.Job, id.Due.ToUnixTimeSeconds(), id.Due.ToUnixTimeSeconds())
+        );
+        var rows = new List<AttemptRow>();
+        foreach (var transactions in ranges.Chunk(rangesPerTransaction).Chunk(maxParallelRequests))
+        foreach (var response in await Task.WhenAll(transactions.Select(t => ReadRangesAsync(t, cancel))))
+            rows.AddRange(response.SelectMany(kvs => kvs).Select(ParseWithoutOutput));
+        return AttemptRow.SortAndGroupByExecution(rows);
+    }
+
+    public RangeRequest BuildAttemptRange(JobId job, long from, long through, bool keysOnly = false) =>
+        new()
+        {
+            Key = keys.GetAttemptRangeStart(job.Value, from),
+            RangeEnd = keys.GetAttemptRangeStart(job.Value, through + 1),
+            KeysOnly = keysOnly,
+        };
+
     public static RangeRequest BuildPrefixRange(ByteString prefix) =>
         new() { Key = prefix, RangeEnd = EtcdHistoryKeys.GetPrefixRangeEnd(prefix) };
 
@@ -134,7 +160,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         bool descending,
         [EnumeratorCancellation] CancellationToken cancel,
         int page = PageSize,
-        bool keysOnly = false
+        bool keysOnly = false,
+        long revision = 0
     )
     {
         var request = new RangeRequest
@@ -143,6 +170,7 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
             RangeEnd = end,
             Limit = page,
             KeysOnly = keysOnly,
+            Revision = revision,
         };
         if (descending)
         {

@@ -10,6 +10,8 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
 {
     private const int PageSize = EtcdHistoryReader.LargePageSize;
 
+    private readonly ByteString trimPointPrefix = keys.GetTrimPointKey("");
+
     public async Task SummarizeAsync(SummaryBuilder summary, CancellationToken cancel)
     {
         var name = new char[JobId.MaxLength];
@@ -26,16 +28,31 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                 summary.RecordOtherAttempt(job, entry.DueUnixSeconds);
         }
 
+        await foreach (var kv in ScanTrimPointsAsync(cancel))
+            summary.RecordTrimmedThrough(GetTrimmedJob(kv), ParseTrimPoint(kv));
+    }
+
+    public async Task AddSkipsAsync(SummaryBuilder summary, CancellationToken cancel)
+    {
         await foreach (var kv in ScanPrefixAsync(keys.AllSkipsPrefix, EtcdHistoryReader.PageSize * 4, cancel))
             if (EtcdHistoryValues.ParseSkip(kv.Value) is var skip)
                 summary.Add(skip.ToRecord(JobId.Parse(skip.Job)));
-        var trimPoints = keys.GetTrimPointKey("");
-        await foreach (var kv in ScanPrefixAsync(trimPoints, PageSize, cancel))
-        {
-            var millis = long.Parse(kv.Value.Span, CultureInfo.InvariantCulture);
-            var jobName = Encoding.UTF8.GetString(kv.Key.Span[trimPoints.Length..]);
-            summary.RecordTrimmedThrough(jobName, DateTimeOffset.FromUnixTimeMilliseconds(millis));
-        }
+    }
+
+    public IAsyncEnumerable<KeyValue> ScanTrimPointsAsync(CancellationToken cancel, long revision = 0) =>
+        ScanPrefixAsync(trimPointPrefix, PageSize, cancel, revision);
+
+    public string GetTrimmedJob(KeyValue trimPoint) =>
+        Encoding.UTF8.GetString(trimPoint.Key.Span[trimPointPrefix.Length..]);
+
+    public static DateTimeOffset ParseTrimPoint(KeyValue trimPoint) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(trimPoint.Value.Span, CultureInfo.InvariantCulture));
+
+    public async Task<long> CountEntriesAsync(CancellationToken cancel)
+    {
+        var all = EtcdHistoryReader.BuildPrefixRange(keys.IndexPrefix);
+        all.CountOnly = true;
+        return (await connection.RangeAsync("Counting the history", all, cancel)).Count;
     }
 
     public async Task CountExecutionsAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
@@ -88,14 +105,26 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     }
 
     /// <summary>Enumerates all index entries, newest first.</summary>
-    public IAsyncEnumerable<IReadOnlyList<KeyValue>> ReadAllPagesAsync(CancellationToken cancel)
+    public IAsyncEnumerable<IReadOnlyList<KeyValue>> ReadAllPagesAsync(CancellationToken cancel, long revision = 0)
     {
         var from = DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1;
-        return ReadPagesAsync(from, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel);
+        return ReadPagesAsync(from, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel, revision);
     }
 
-    private IAsyncEnumerable<KeyValue> ScanPrefixAsync(ByteString start, int page, CancellationToken cancel) =>
-        reader.ScanAsync(start, EtcdHistoryKeys.GetPrefixRangeEnd(start), descending: false, cancel, page);
+    private IAsyncEnumerable<KeyValue> ScanPrefixAsync(
+        ByteString start,
+        int page,
+        CancellationToken cancel,
+        long revision = 0
+    ) =>
+        reader.ScanAsync(
+            start,
+            EtcdHistoryKeys.GetPrefixRangeEnd(start),
+            descending: false,
+            cancel,
+            page,
+            revision: revision
+        );
 
     // For each page, etcd walks its index to the end of the requested range, so requesting the whole remainder would
     // take quadratic time. Each request therefore spans only as many seconds as the previous page did. The next page is
@@ -103,7 +132,8 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     private async IAsyncEnumerable<IReadOnlyList<KeyValue>> ReadPagesAsync(
         long from,
         long through,
-        [EnumeratorCancellation] CancellationToken cancel
+        [EnumeratorCancellation] CancellationToken cancel,
+        long revision = 0
     )
     {
         if (from > through)
@@ -141,6 +171,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                     Key = start,
                     RangeEnd = keys.GetIndexRangeStart(Oldest() - 1),
                     Limit = PageSize,
+                    Revision = revision,
                 },
                 cancel
             );
