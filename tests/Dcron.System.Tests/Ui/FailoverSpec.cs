@@ -34,6 +34,12 @@ public sealed class FailoverSpec(UiCluster ui)
                     .ToContainTextAsync("it ");
             await onOther.FindByRole(AriaRole.Button, $"Retire {old.Name}").WaitForAsync();
             await onOther.TakeScreenshotAsync("absent-node");
+            var size = onOther.Page.ViewportSize!;
+            await onOther.Page.SetViewportSizeAsync(390, 2000);
+            await Assertions
+                .Expect(onOther.FindByRole(AriaRole.Button, $"Retire {old.Name}"))
+                .ToBeInViewportAsync(new() { Ratio = 0.99f });
+            await onOther.Page.SetViewportSizeAsync(size.Width, size.Height);
             await onOther.FindByRole(AriaRole.Button, $"Retire {old.Name}").ClickAsync();
             await onOther.FindByRole(AriaRole.Button, "Yes, retire").ClickAsync();
             await onOther.WaitForTextAsync("2 of 2 up");
