@@ -91,7 +91,6 @@ internal static class AuditVerb
     {
         var grid = new Grid("At", "Who", "From", "Door", "Action", "Thing", "Outcome", "Detail")
         {
-            RelativeTimeColumn = "At",
             Fit = new("Door", "From", "Detail"),
         };
         await foreach (var entry in entries.Select(item => item.Value))
