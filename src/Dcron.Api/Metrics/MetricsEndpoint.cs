@@ -42,14 +42,18 @@ public static class MetricsEndpoint
         services
             .AddOpenTelemetry()
             .ConfigureResource(resource => resource.Clear().AddService("dcron", serviceInstanceId: node))
-            .WithMetrics(metrics => metrics.AddDcronMeters().AddPrometheusExporter());
+            .WithMetrics(metrics => metrics.AddDcronMeters(withJobGauges: false).AddPrometheusExporter());
         return services;
     }
 
-    public static MeterProviderBuilder AddDcronMeters(this MeterProviderBuilder metrics) =>
+    public static MeterProviderBuilder AddDcronMeters(this MeterProviderBuilder metrics, bool withJobGauges = true) =>
         metrics
             .AddMeter(MeterNames)
-            .AddView(instrument => new MetricStreamConfiguration { CardinalityLimit = GetSeriesLimit(instrument) });
+            .AddView(instrument =>
+                !withJobGauges && instrument.Meter.Name == JobMeters.MeterName
+                    ? MetricStreamConfiguration.Drop
+                    : new MetricStreamConfiguration { CardinalityLimit = GetSeriesLimit(instrument) }
+            );
 
     /// <summary>Requires the job read model.</summary>
     /// <param name="exportsOverOtlp">Whether the metrics are read even without a scrape.</param>
@@ -62,7 +66,7 @@ public static class MetricsEndpoint
                 IDcronClient GetClient() => provider.GetRequiredKeyedService<IDcronClient>(Unguarded.ServiceKey);
                 return new JobMeters(jobs, () => new JobWarningProvider(GetClient(), jobs, jobs, clock), clock)
                 {
-                    WaitsForFirstScrape = !exportsOverOtlp,
+                    ExportsOverOtlp = exportsOverOtlp,
                 };
             })
             .AddHostedService(provider => provider.GetRequiredService<JobMeters>());
@@ -74,9 +78,7 @@ public static class MetricsEndpoint
         if (app.Services.GetService<AccessSettings>() is { AllowsAnonymousMetrics: true })
             route.WithoutAuthentication();
         if (app.Services.GetService<JobMeters>() is { } meters)
-            route.Add(endpoint =>
-                endpoint.RequestDelegate = WrapScrapeWithMeterRefresh(meters, endpoint.RequestDelegate!)
-            );
+            route.Add(endpoint => endpoint.RequestDelegate = AddJobSeries(meters, endpoint.RequestDelegate!));
         return app;
     }
 
@@ -90,10 +92,6 @@ public static class MetricsEndpoint
         return HasHighCardinality(instrument.Name) ? null : DefaultSeriesLimit;
     }
 
-    private static RequestDelegate WrapScrapeWithMeterRefresh(JobMeters meters, RequestDelegate scrape) =>
-        async http =>
-        {
-            await meters.RefreshBeforeScrapeAsync(http.RequestAborted);
-            await scrape(http);
-        };
+    private static RequestDelegate AddJobSeries(JobMeters meters, RequestDelegate scrape) =>
+        http => JobSeriesWriter.ScrapeAsync(http, meters, scrape);
 }

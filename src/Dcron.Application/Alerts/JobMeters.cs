@@ -12,7 +12,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
 {
     public const string MeterName = "Dcron.Jobs";
 
-    /// <summary>Keeps a scrape below the exporter's limit on the size of a response.</summary>
+    /// <summary>Bounds the size of a scrape, and the memory of an OTLP export.</summary>
     public const int MaxJobs = 150_000;
 
     private const int MinSeriesLimit = 20_000;
@@ -28,8 +28,8 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
     private ITimer? resizeTimer;
     private bool isDisposed;
 
-    /// <summary>Saves the 5 MiB that the gauges reserve on a node that is never scraped.</summary>
-    public bool WaitsForFirstScrape { get; init; }
+    /// <summary>Only that export needs instruments. A scrape calls <see cref="ReadAsync"/>.</summary>
+    public bool ExportsOverOtlp { get; init; }
 
     private Sample? UnexpiredSample =>
         latestSample is { } known && clock.GetElapsedTime(known.TakenTimestamp) < SampleLifetime ? known : null;
@@ -37,7 +37,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _ = warningProvider.Value;
-        if (WaitsForFirstScrape)
+        if (!ExportsOverOtlp)
             return Task.CompletedTask;
         EnsureGaugesFit();
         resizeTimer = clock.CreateTimer(_ => EnsureGaugesFit(), null, SampleLifetime, SampleLifetime);
@@ -45,12 +45,11 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
     }
 
     /// <summary>Refreshes the node list, so that jobs are not evaluated against the last scrape's nodes.</summary>
-    public async Task RefreshBeforeScrapeAsync(CancellationToken cancel)
+    public async Task<IReadOnlyList<JobReading>> ReadAsync(CancellationToken cancel)
     {
         if (UnexpiredSample is null)
             await warningProvider.Value.ReadBlockersAsync(cancel);
-        _ = GetSample();
-        EnsureGaugesFit();
+        return GetSample().Readings;
     }
 
     /// <summary>Null for other meters.</summary>
@@ -72,7 +71,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
     // spare series are for deleted jobs, which keep theirs for one more collection.
     private void EnsureGaugesFit()
     {
-        var count = latestSample?.JobCount ?? 0;
+        var count = latestSample?.Readings.Length ?? 0;
         lock (gate)
         {
             if (isDisposed || currentMeter?.SeriesLimit >= count + count / 4)
@@ -85,30 +84,14 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
 
     private void CreateGauges(Meter meter)
     {
-        meter.CreateObservableGauge(
-            "dcron.job.healthy",
-            () => GetSample().Health,
-            unit: null,
-            "1 if the job is healthy and 0 if it is failing, by job_name. Absent while a user has paused it or drained its node."
-        );
-        meter.CreateObservableGauge(
-            "dcron.job.last_success.timestamp",
-            () => GetSample().LastSuccessTimes,
-            "s",
-            "Unix time at which an attempt last succeeded, by job_name."
-        );
-        meter.CreateObservableGauge(
-            "dcron.job.last_duration",
-            () => GetSample().LastDurations,
-            "s",
-            "Duration of the last attempt that succeeded, failed or timed out, by job_name."
-        );
-        meter.CreateObservableGauge(
-            "dcron.job.crontab.info",
-            () => GetSample().CrontabLines,
-            unit: null,
-            "1 for each per-node crontab line, by job_name, line and node. Join it with the other job metrics on job_name."
-        );
+        foreach (var gauge in JobGauge.All)
+            meter.CreateObservableGauge(
+                gauge.Name,
+                () =>
+                    gauge.GetSeries(GetSample().Readings).Select(one => new Measurement<double>(one.Value, one.Labels)),
+                gauge.IsInSeconds ? "s" : null,
+                gauge.Description
+            );
     }
 
     private Sample GetSample()
@@ -118,45 +101,25 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
 
         // Without a scheduler the state is unknown, and a stale value would look healthy.
         if (jobs.Current is not { IsFullyLoaded: true, StaleSince: null } readModel)
-            return new Sample(0, 0, [], [], [], []);
+            return new Sample(0, []);
         var blockers = warningProvider.Value.GetBlockersFromCache();
 
         // The lines of a large group must not displace the other jobs.
-        var measured = readModel.Jobs.OrderBy(job => job.Definition.IsLocal).Take(MaxJobs).ToList();
-        return latestSample = new Sample(
-            clock.GetTimestamp(),
-            measured.Count,
-            Measure(job => GetHealthValue(job, blockers)),
-            Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()),
-            Measure(job => job.Counters.Durations.Last?.TotalSeconds),
-            [.. measured.Where(job => job.Definition.IsLocal).Select(DescribeLine)]
-        );
-
-        Measurement<double>[] Measure(Func<JobView, double?> read) =>
-            [
-                .. from job in measured
-                let value = read(job)
-                where value is not null
-                select new Measurement<double>(
-                    value.Value,
-                    new KeyValuePair<string, object?>("job_name", job.Definition.Name.Value)
-                ),
-            ];
+        var measured = readModel
+            .Jobs.Where(job => !job.Definition.IsLocal)
+            .Concat(readModel.Jobs.Where(job => job.Definition.IsLocal));
+        var readings = new JobReading[Math.Min(MaxJobs, readModel.Count)];
+        foreach (var (index, job) in measured.Take(MaxJobs).Index())
+            readings[index] = new(
+                job.Definition,
+                GetHealthValue(job, blockers),
+                job.Counters.LastSuccess?.ToUnixTimeSeconds(),
+                job.Counters.Durations.Last?.TotalSeconds
+            );
+        return latestSample = new Sample(clock.GetTimestamp(), readings);
     }
 
-    private static Measurement<double> DescribeLine(JobView job)
-    {
-        var name = job.Definition.Name.Value;
-        KeyValuePair<string, object?>[] labels =
-        [
-            new("job_name", name),
-            new("line", WatchedNames.GetShortName(name)),
-            new("node", job.Definition.Crontab!.Nodes[0]),
-        ];
-        return new(1, labels);
-    }
-
-    private static double? GetHealthValue(JobView job, JobBlockers blockers)
+    private static int? GetHealthValue(JobView job, JobBlockers blockers)
     {
         var blocker = blockers.FindBlockingProblem(job);
         var isDrained = blocker?.Reason == MissReason.NoNode && blockers.HasDrainedNode(job);
@@ -165,14 +128,7 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarningProvider> crea
         return JobFindings.Evaluate(job, blocker) is null ? 1 : 0;
     }
 
-    private sealed record Sample(
-        long TakenTimestamp,
-        int JobCount,
-        Measurement<double>[] Health,
-        Measurement<double>[] LastSuccessTimes,
-        Measurement<double>[] LastDurations,
-        Measurement<double>[] CrontabLines
-    );
+    private sealed record Sample(long TakenTimestamp, JobReading[] Readings);
 
     private sealed class SizedMeter(int seriesLimit) : Meter(MeterName)
     {

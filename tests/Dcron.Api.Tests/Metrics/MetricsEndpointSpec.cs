@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Api.Metrics;
@@ -15,6 +16,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using OpenTelemetry.Exporter;
+using OpenTelemetry.Metrics;
 
 namespace Dcron.Api.Tests.Metrics;
 
@@ -94,7 +96,14 @@ public sealed class MetricsEndpointSpec
     {
         var clock = new FakeTimeProvider(FakeClient.Now);
         List<JobView> jobs = [];
-        await using var app = CreateApp(new FakeClient(), new FakeProjection(() => jobs), clock);
+        var exporter = new HealthyJobsExporter();
+        using var export = OpenTelemetry
+            .Sdk.CreateMeterProviderBuilder()
+            .AddDcronMeters()
+            .AddReader(new BaseExportingMetricReader(exporter))
+            .Build();
+        export.ReclaimUnobservedSeries();
+        await using var app = CreateApp(new FakeClient(), new FakeProjection(() => jobs), clock, withOtlp: true);
         await app.StartAsync();
         using var http = new HttpClient();
         var schedule = ScheduleParser.Parse("@daily", null, JobId.Parse("any"));
@@ -119,17 +128,78 @@ public sealed class MetricsEndpointSpec
             Assert.Single(lines, "# TYPE dcron_job_healthy gauge");
             var series = Array.FindAll(lines, line => line.StartsWith("dcron_job_healthy", StringComparison.Ordinal));
             Assert.Equal((count, count), (series.Length, series.Count(line => line.Contains($"round{round}-"))));
+
+            clock.Advance(TimeSpan.FromMinutes(1));
+            export.ForceFlush();
+            Assert.Equal(count, exporter.SeriesCount);
         }
     }
 
-    private static WebApplication CreateApp(FakeClient client, FakeProjection jobs, TimeProvider clock)
+    private sealed class HealthyJobsExporter : OpenTelemetry.BaseExporter<Metric>
+    {
+        public int SeriesCount { get; private set; }
+
+        public override OpenTelemetry.ExportResult Export(in OpenTelemetry.Batch<Metric> batch)
+        {
+            SeriesCount = 0;
+            foreach (var metric in batch)
+                if (metric.Name == "dcron.job.healthy")
+                    foreach (ref readonly var point in metric.GetMetricPoints())
+                        SeriesCount++;
+            return OpenTelemetry.ExportResult.Success;
+        }
+    }
+
+    [Theory]
+    [InlineData("text/plain", DecompressionMethods.None)]
+    [InlineData("text/plain", DecompressionMethods.GZip)]
+    [InlineData("application/openmetrics-text", DecompressionMethods.GZip)]
+    public async Task Writes_job_series_once_in_the_negotiated_format(string format, DecompressionMethods compression)
+    {
+        var name = JobId.Parse("grüße");
+        var job = new JobDefinition
+        {
+            Name = name,
+            Schedule = ScheduleParser.Parse("@daily", null, name),
+            Work = new NoopWork(),
+        };
+        var view = new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], [])
+        {
+            Counters = Counters.None with { LastSuccess = DateTimeOffset.FromUnixTimeSeconds(1798924680) },
+        };
+        await using var app = CreateApp(
+            new FakeClient(),
+            new FakeProjection(() => [view]),
+            TimeProvider.System,
+            withOtlp: true
+        );
+        await app.StartAsync();
+        using var http = new HttpClient(new SocketsHttpHandler { AutomaticDecompression = compression });
+        http.DefaultRequestHeaders.Accept.ParseAdd($"{format};version=1.0.0");
+
+        var lines = (await http.GetStringAsync(new Uri(app.Urls.Single() + "/metrics"))).TrimEnd().Split('\n');
+
+        const string metric = "dcron_job_last_success_timestamp_seconds";
+        Assert.Single(lines, $"# TYPE {metric} gauge");
+        Assert.Single(lines, metric + """{otel_scope_name="Dcron.Jobs",job_name="grüße"} 1798924680""");
+        Assert.Equal(format != "text/plain", lines.Contains($"# UNIT {metric} seconds"));
+        Assert.Equal(format == "text/plain" ? -1 : lines.Length - 1, Array.IndexOf(lines, "# EOF"));
+        Assert.Contains(lines, line => line.StartsWith("dotnet_gc_", StringComparison.Ordinal));
+    }
+
+    private static WebApplication CreateApp(
+        FakeClient client,
+        FakeProjection jobs,
+        TimeProvider clock,
+        bool withOtlp = false
+    )
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         builder
             .Services.AddDcronMetrics("n1")
-            .AddJobMetrics()
+            .AddJobMetrics(withOtlp)
             .AddSingleton(clock)
             .Configure<PrometheusAspNetCoreOptions>(options => options.ScrapeResponseCacheDurationMilliseconds = 0)
             .AddKeyedSingleton<IJobProjection>(Unguarded.ServiceKey, jobs)

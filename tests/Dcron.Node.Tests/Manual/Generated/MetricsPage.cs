@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dcron.Api.Metrics;
+using Dcron.Application.Alerts;
 
 namespace Dcron.Node.Tests.Manual.Generated;
 
@@ -45,11 +46,18 @@ internal static partial class MetricsPage
                 "",
                 .. Markdown.Table(
                     ["Metric", "Type", "Description"],
-                    [.. files.SelectMany(file => calls[file]).Select(RenderRow)]
+                    [
+                        .. files.SelectMany(file =>
+                            file == "JobMeters.cs" ? JobGauge.All.Select(RenderRow) : calls[file].Select(RenderRow)
+                        ),
+                    ]
                 ),
             ]);
         return string.Join('\n', lines);
     }
+
+    private static string RenderRow(JobGauge gauge) =>
+        Markdown.Row(Markdown.Code(gauge.PrometheusName), "gauge", Markdown.Text(gauge.Description));
 
     private static string RenderRow(Match call)
     {
