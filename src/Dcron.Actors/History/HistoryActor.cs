@@ -46,6 +46,7 @@ public sealed class HistoryActor : UntypedActor
     private DateTimeOffset? migratedThrough;
     private long rejectedBatchCount;
     private HistoryEviction? loggedEviction;
+    private string? loggedCountingFailure;
     private (long Count, string Latest) rejectedRecords = (0, "");
     private TimeSpan backoff = InitialBackoff;
     private (string Reason, DateTimeOffset Since, int Times)? currentWriteFailure;
@@ -336,7 +337,7 @@ public sealed class HistoryActor : UntypedActor
         {
             needsMaintenance = false;
             var maintaining = RunInBackground(store.RunMaintenanceAsync);
-            StartCleanup(CleanupTask.StoreMaintenance, [], maintaining, _ => LogEviction());
+            StartCleanup(CleanupTask.StoreMaintenance, [], maintaining, _ => LogStoreWarnings());
         }
         else if (trimPlan.HasQueuedJobs)
         {
@@ -412,10 +413,18 @@ public sealed class HistoryActor : UntypedActor
         trimPlan.Postpone(jobs);
     }
 
-    private void LogEviction()
+    private void LogStoreWarnings()
     {
         if (store.LastEviction is { } eviction && eviction != loggedEviction)
             log.Warning("{0}", (loggedEviction = eviction).Warning);
+        var failure = store.CountingFailure;
+        if (failure is not null && failure != loggedCountingFailure)
+            log.Warning(
+                "Cannot count runs as they are written, so the timeline and the run report are slower. "
+                    + "Retrying; if this repeats, check the store. Cause: {0}",
+                failure
+            );
+        loggedCountingFailure = failure;
     }
 
     private void OnMinutePassed()
@@ -431,7 +440,7 @@ public sealed class HistoryActor : UntypedActor
                 rejectedBatchCount
             );
         rejectedBatchCount = 0;
-        LogEviction();
+        LogStoreWarnings();
         LogMigrationProgress();
         mayNeedMigration = true;
         mayHaveExpiredRows |= maxAge > TimeSpan.Zero || pendingDeletedJobsTrim is not null;

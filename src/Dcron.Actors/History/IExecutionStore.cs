@@ -102,6 +102,9 @@ public interface IExecutionStore
     /// <summary>The last time this node evicted history to stay within the size limit, or null.</summary>
     HistoryEviction? LastEviction => null;
 
+    /// <summary>Why the store has lost the counts that keep its views fast, or null if it has not.</summary>
+    string? CountingFailure => null;
+
     /// <summary>A warning if the disk was nearly full at the last <see cref="RunMaintenanceAsync"/>. Empty otherwise,
     /// or if unknown.</summary>
     string LowSpaceWarning => "";

@@ -11,6 +11,8 @@ public sealed class EtcdExecutionStore : IRowStore
 {
     private const int JobsPerTransaction = 50;
 
+    private static readonly TimeSpan MaxCountingRetryDelay = TimeSpan.FromMinutes(30);
+
     private readonly EtcdSettings settings;
     private readonly EtcdConnection connection;
     private readonly EtcdHistoryKeys keys;
@@ -27,6 +29,8 @@ public sealed class EtcdExecutionStore : IRowStore
     private long bytesWrittenSinceSizeCheck;
     private long packBytesAtSizeCheck;
     private volatile EtcdRunCounts? runCounts;
+    private DateTimeOffset countingRetryAt;
+    private TimeSpan countingRetryDelay;
 
     /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
     /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of
@@ -57,6 +61,8 @@ public sealed class EtcdExecutionStore : IRowStore
     internal bool HasRunCounts => runCounts is { IsReady: true };
 
     public HistoryEviction? LastEviction { get; private set; }
+
+    public string? CountingFailure { get; private set; }
 
     /// <exception cref="StoreUnavailableException">etcd is unavailable, or a newer release wrote the history. The
     /// message gives the remedy.</exception>
@@ -268,12 +274,26 @@ public sealed class EtcdExecutionStore : IRowStore
     {
         if (runCounts is { NeedsReplacement: false })
         {
+            if (runCounts.IsReady)
+                (CountingFailure, countingRetryDelay) = (null, TimeSpan.Zero);
             runCounts.StartRefresh();
             return;
         }
 
+        // Loading the counts reads the whole index, which must not keep a struggling etcd busy.
+        if (runCounts?.Failure is { } failure)
+        {
+            CountingFailure = failure;
+            countingRetryAt = clock.GetUtcNow() + countingRetryDelay;
+            countingRetryDelay = TimeSpan.FromMinutes(
+                Math.Clamp(2 * countingRetryDelay.TotalMinutes, 2, MaxCountingRetryDelay.TotalMinutes)
+            );
+        }
+
         runCounts?.Dispose();
         runCounts = null;
+        if (!clock.GetUtcNow().HasReachedDeadline(countingRetryAt, MaxCountingRetryDelay))
+            return;
         if (await indexScan.CountEntriesAsync(cancel) >= MinRunsToCount)
             runCounts = new(connection, keys, reader, indexScan, clock);
     }

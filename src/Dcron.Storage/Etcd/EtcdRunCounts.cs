@@ -19,7 +19,8 @@ internal sealed class EtcdRunCounts : IDisposable
         trimFollower;
     private readonly EtcdHistoryReader reader;
     private readonly TimeProvider clock;
-    private readonly Task following;
+    private readonly Task<Task> following;
+    private volatile string? catchUpFailure;
     private Task refreshing = Task.CompletedTask;
 
     public EtcdRunCounts(
@@ -57,6 +58,13 @@ internal sealed class EtcdRunCounts : IDisposable
     public bool NeedsReplacement => HasStopped || counts.HasManyUnusedNames;
 
     public bool IsReady => indexFollower.IsLoaded && trimFollower.IsLoaded && !HasStopped;
+
+    /// <summary>Why the counts have stopped, or null if they have not failed.</summary>
+    public string? Failure =>
+        catchUpFailure
+        ?? (
+            following.IsCompleted ? following.Result.Exception?.InnerException?.Message ?? "etcd ended the watch" : null
+        );
 
     private bool HasStopped => following.IsCompleted || stop.IsCancellationRequested;
 
@@ -124,10 +132,12 @@ internal sealed class EtcdRunCounts : IDisposable
         {
             if (await follower.CatchUpAsync(timeout.Token))
                 return true;
+            catchUpFailure = "etcd went back to an earlier revision";
         }
         catch (Exception e) when (e is EtcdException || timeout.IsCancellationRequested)
         {
             // An etcd that is out of space refuses the barrier, but can still be scanned.
+            catchUpFailure = Failure ?? (e is EtcdException ? e.Message : "the watch fell behind");
         }
 
         await stop.CancelAsync();

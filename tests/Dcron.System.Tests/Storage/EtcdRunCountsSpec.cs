@@ -49,6 +49,8 @@ public sealed class EtcdRunCountsSpec(EtcdExecutionStoreSpec.EtcdFixture etcd)
 
         Assert.Equal(await ReadViewsAsync(scanned), await ReadViewsAsync(counting));
         Assert.False(counting.HasRunCounts);
+        await counting.RunMaintenanceAsync(default);
+        Assert.Contains("space", counting.CountingFailure, StringComparison.Ordinal);
     }
 
     private static async Task StartCountingAsync(EtcdExecutionStore store)

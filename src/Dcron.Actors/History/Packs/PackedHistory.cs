@@ -40,6 +40,8 @@ public sealed class PackedHistory(IRowStore rowStore, TimeProvider clock) : IExe
     public HistoryEviction? LastEviction =>
         new[] { rowStore.LastEviction, maintenance.LastEviction }.MaxBy(e => e?.EvictedAt);
 
+    public string? CountingFailure => rowStore.CountingFailure;
+
     public string LowSpaceWarning => rowStore.LowSpaceWarning;
 
     public int JobsPerTrimStep => rowStore.JobsPerTrimStep;
