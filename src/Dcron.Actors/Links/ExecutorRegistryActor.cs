@@ -108,11 +108,12 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         // the table lists it.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(IncarnationOf);
         var listed = Facts.Members?.Members.Select(m => m.Process) ?? [];
-        registration.SetGateways(SchedulerNodes.Select(IncarnationOf).Concat(listed).Except(withoutHub));
-        registration.RecordReport(report);
+        var uptime = Clock.GetElapsedTime(startTimestamp);
+        registration.SetGateways(SchedulerNodes.Select(IncarnationOf).Concat(listed).Except(withoutHub), uptime);
+        registration.RecordReport(report, uptime);
         foreach (var (node, gateway) in registration.TakeChangedRoutes())
             scheduler.Tell(new LinkRouted(node, gateway is { } by ? gateways[by] : null));
-        var uptime = Clock.GetElapsedTime(startTimestamp);
+
         if (registration.DecideNextChange(uptime, Facts.Members?.Number ?? 0) is not { } step)
             return;
         Persist(step.Change, change =>

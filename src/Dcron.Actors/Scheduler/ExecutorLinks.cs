@@ -141,14 +141,14 @@ internal sealed class ExecutorLinks(
 
     public void HandleRegistryPersisted(RegistryPersisted persisted)
     {
-        var ends = persisted.DepartedExecutors.ToDictionary(end => end.Process, end => end.StoppedBy);
+        var ends = persisted.DepartedExecutors.ToDictionary(end => end.Process);
         foreach (var barred in persisted.Registry.BarReasonsByProcess.Keys)
             CloseLink(barred, gone: null);
         foreach (var (process, node) in Registry.Nodes)
         {
             if (persisted.Registry.Nodes.ContainsKey(process))
                 continue;
-            var stoppedBy = ends.GetValueOrDefault(process);
+            var stoppedBy = ends.TryGetValue(process, out var end) ? end.StoppedBy ?? GetLeaseEnd(node, end) : null;
             var isFree =
                 readyLinkedExecutors.Remove(process)
                 || stoppedBy is not null
@@ -160,6 +160,15 @@ internal sealed class ExecutorLinks(
             partitions.TellAll(BuildNodesAwaited(persisted.Registry));
         registry = persisted.Registry;
         DepartedExecutors = persisted.DepartedExecutors;
+    }
+
+    /// <summary>When the last lease of a silent executor ended, by its own clock. Null if that is unknown.</summary>
+    private DateTimeOffset? GetLeaseEnd(LinkedNode node, Absence removal)
+    {
+        if (node.MayHaveLeaseFromOldCluster(MembershipTable))
+            return null;
+        var latestClock = clock.Now() + Instants.MaxClockSkew + ClockLeads.For(context.System).Get(node.Process);
+        return latestClock - removal.LeaseAge + node.Lease;
     }
 
     public void HandleLinkRouted(LinkRouted routed)

@@ -51,7 +51,10 @@ internal static partial class WireMapper
     private static RegistryChange ToCoreRequired(Proto.RollChange? change) => RequireNotNull(change).ToCore();
 
     private static Absence ToCore(Proto.LinkAbsence absence) =>
-        new(ToIncarnation(absence.Process), ToInstant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft);
+        new(ToIncarnation(absence.Process), ToInstant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft)
+        {
+            LeaseAge = ToDuration(absence.LeaseAge),
+        };
 
     private static int Convert(LinkOffer word) => (int)word;
 

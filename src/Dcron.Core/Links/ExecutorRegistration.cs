@@ -4,7 +4,7 @@ namespace Dcron.Core.Links;
 
 /// <summary>
 /// Manages linked executors from the gateways' reports: which are admitted or barred, which gateway reaches each, and
-/// when an executor's work may move. Work moves one lease period after every gateway has stopped renewing its lease.
+/// when an executor's work may move. Work moves once every gateway has barred it and its last lease has expired.
 /// This class does no I/O.
 /// </summary>
 /// <param name="localGateway">The gateway on the active scheduler's node.</param>
@@ -26,6 +26,9 @@ public sealed class ExecutorRegistration(
     private readonly Dictionary<Incarnation, TimeSpan> renewalsStoppedAt = [];
     private long elapsedSeconds;
 
+    // A former gateway cannot report, so it may have renewed leases until it left. Zero covers earlier terms.
+    private TimeSpan lastGatewayLeftAt;
+
     public ExecutorRegistry Registry { get; private set; } = ExecutorRegistry.Empty;
 
     /// <summary>Applies a change that has been written to the journal.</summary>
@@ -44,19 +47,23 @@ public sealed class ExecutorRegistration(
     }
 
     /// <summary>Sets the scheduler nodes to expect reports from: all that could renew an execution lease.</summary>
-    public void SetGateways(IEnumerable<Incarnation> schedulerNodes)
+    public void SetGateways(IEnumerable<Incarnation> schedulerNodes, TimeSpan now)
     {
         HashSet<Incarnation> all = [localGateway, .. schedulerNodes];
         foreach (var gone in gateways.Keys.Except(all).ToList())
+        {
             gateways.Remove(gone);
+            lastGatewayLeftAt = now;
+        }
+
         foreach (var gateway in all)
             gateways.TryAdd(
                 gateway,
-                new GatewayState(new ConnectionsReport(gateway, 0, [], [], []), [], ReportedAtSeconds: null)
+                new GatewayState(new ConnectionsReport(gateway, 0, [], [], []), [], ReportedAtSeconds: null, now)
             );
     }
 
-    public void RecordReport(ConnectionsReport report)
+    public void RecordReport(ConnectionsReport report, TimeSpan now)
     {
         if (!gateways.TryGetValue(report.From, out var before))
             return;
@@ -64,7 +71,12 @@ public sealed class ExecutorRegistration(
         // executors need time to reconnect too.
         if (elapsedSeconds - before.ReportedAtSeconds > MaxReportAgeSeconds)
             absentSinceSeconds.Clear();
-        gateways[report.From] = new GatewayState(report, report.Absent.ToDictionary(a => a.Process), elapsedSeconds);
+        gateways[report.From] = new GatewayState(
+            report,
+            report.Absent.ToDictionary(a => a.Process),
+            elapsedSeconds,
+            now
+        );
     }
 
     /// <summary>Called once per second.</summary>
@@ -88,7 +100,7 @@ public sealed class ExecutorRegistration(
     }
 
     /// <summary>The next registry change to write, or null if there is none.</summary>
-    /// <param name="now">The time on a monotonic clock.</param>
+    /// <param name="now">The time since this object was created, on a monotonic clock.</param>
     /// <param name="listNumber">The version of the membership table, or 0 if there is none.</param>
     public RegistryStep? DecideNextChange(TimeSpan now, long listNumber)
     {
@@ -102,7 +114,7 @@ public sealed class ExecutorRegistration(
             if (Registry.BarReasonsByProcess.ContainsKey(node.Process))
             {
                 if (HasLeaseExpired(node, now))
-                    gone.Add(new Absence(node.Process));
+                    gone.Add(new Absence(node.Process) { LeaseAge = now - renewalsStoppedAt[node.Process] });
             }
             else if (!isHeard && FindConfirmedStop(node) is { } end)
                 gone.Add(end);
@@ -214,7 +226,13 @@ public sealed class ExecutorRegistration(
     private bool HasLeaseExpired(LinkedNode node, TimeSpan now)
     {
         if (gateways.Values.All(gateway => gateway.Report.Version >= barVersionByProcess[node.Process]))
-            renewalsStoppedAt.TryAdd(node.Process, now);
+            renewalsStoppedAt.TryAdd(
+                node.Process,
+                gateways
+                    .Values.Select(gateway => gateway.GetLatestRenewal(node.Process))
+                    .Append(lastGatewayLeftAt)
+                    .Max()
+            );
         return renewalsStoppedAt.TryGetValue(node.Process, out var since)
             && now - since >= leaseDuration
             && now - since >= node.Lease;
@@ -223,8 +241,13 @@ public sealed class ExecutorRegistration(
     private sealed record GatewayState(
         ConnectionsReport Report,
         Dictionary<Incarnation, Absence> AbsentExecutors,
-        long? ReportedAtSeconds
-    );
+        long? ReportedAtSeconds,
+        TimeSpan ReceivedAt
+    )
+    {
+        public TimeSpan GetLatestRenewal(Incarnation executor) =>
+            ReceivedAt - (AbsentExecutors.GetValueOrDefault(executor)?.LeaseAge ?? TimeSpan.Zero);
+    }
 }
 
 /// <param name="Removals">How each executor that this change removes has stopped.</param>

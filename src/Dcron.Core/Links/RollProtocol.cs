@@ -24,4 +24,9 @@ public sealed record ConnectionsReport(
 /// <param name="StoppedBy">The time, by the executor's clock, after which it started nothing, as shown by its shutdown
 /// notice or closed port. Null if it is merely silent.</param>
 /// <param name="HasLeft">Whether the executor announced its shutdown.</param>
-public sealed record Absence(Incarnation Process, DateTimeOffset? StoppedBy = null, bool HasLeft = false);
+public sealed record Absence(Incarnation Process, DateTimeOffset? StoppedBy = null, bool HasLeft = false)
+{
+    /// <summary>The executor's last lease from the reporting gateway, or in a removal from any gateway, began at least
+    /// this long ago. Gateways of earlier releases report zero.</summary>
+    public TimeSpan LeaseAge { get; init; }
+}

@@ -7,7 +7,7 @@ namespace Dcron.Core.Tests.Links;
 /// <summary>
 /// One linked executor and three gateways; the first is on the active scheduler's node. One character per gateway gives
 /// its view of the executor: H connected, M missing, C port closed, F graceful shutdown, D down requested, B outdated
-/// registry, ? no report, - gateway left the cluster.
+/// registry, ? no report, - gateway left the cluster, A missing, with the age of the gateway's last renewal.
 /// </summary>
 public sealed class ExecutorRegistrationSpec
 {
@@ -25,7 +25,11 @@ public sealed class ExecutorRegistrationSpec
     private readonly List<Absence> removals = [];
     private ExecutorRegistration registration = CreateRegistration();
     private Incarnation? route;
+    private readonly int[] renewedAt = new int[3];
     private int second;
+    private int termBeganAt;
+
+    private TimeSpan Uptime => TimeSpan.FromSeconds(second - termBeganAt);
 
     [Theory]
     [InlineData("HHH 60", "by 0")]
@@ -70,6 +74,31 @@ public sealed class ExecutorRegistrationSpec
         }
 
         Assert.Equal(expected, Standing);
+    }
+
+    [Theory]
+    [InlineData("AAA", 0, "AAA", 8)]
+    [InlineData("AAH", 20, "AAA", 8)]
+    // A gateway of an earlier release, one that has left, and one that renewed the lease until it saw the bar.
+    [InlineData("AAA", 0, "AAM", 3)]
+    [InlineData("AAA", 3, "AA-", 4)]
+    [InlineData("AAA", 7, "AAH", 3)]
+    public void Dates_the_last_lease_by_the_latest_possible_renewal(string first, int seconds, string then, int age)
+    {
+        Admit(Web);
+        Advance(first, seconds);
+        Advance(then, 30);
+        Assert.Equal(TimeSpan.FromSeconds(age), Assert.Single(removals).LeaseAge);
+    }
+
+    [Fact]
+    public void Dates_no_lease_before_the_term_began()
+    {
+        Admit(Web);
+        Advance("AAA", 7);
+        FailOver();
+        Advance("AA-", 30);
+        Assert.Equal(TimeSpan.FromSeconds(3), Assert.Single(removals).LeaseAge);
     }
 
     [Fact]
@@ -151,12 +180,14 @@ public sealed class ExecutorRegistrationSpec
         var whole = registration.Registry.ToSnapshotChange();
         registration = CreateRegistration();
         registration.Apply(whole);
+        termBeganAt = second;
     }
 
     private void Advance(string gateways, int seconds, params ImmutableArray<LinkCall> calls)
     {
         registration.SetGateways(
-            gateways.Index().Where(hub => hub.Item != '-').Select(hub => new Incarnation(hub.Index))
+            gateways.Index().Where(hub => hub.Item != '-').Select(hub => new Incarnation(hub.Index)),
+            Uptime
         );
         for (var end = second + seconds; second < end; second++)
         {
@@ -165,7 +196,15 @@ public sealed class ExecutorRegistrationSpec
             {
                 ImmutableArray<Absence> absent = how is 'H' or 'D'
                     ? []
-                    : [new(Web.Process, how is 'C' or 'F' ? DateTimeOffset.UnixEpoch : null, how == 'F')];
+                    :
+                    [
+                        new(Web.Process, how is 'C' or 'F' ? DateTimeOffset.UnixEpoch : null, how == 'F')
+                        {
+                            LeaseAge = TimeSpan.FromSeconds(how == 'A' ? second - renewedAt[index] : 0),
+                        },
+                    ];
+                if (how is 'H' or 'D')
+                    renewedAt[index] = second;
                 registration.RecordReport(
                     new ConnectionsReport(
                         new Incarnation(index),
@@ -173,13 +212,14 @@ public sealed class ExecutorRegistrationSpec
                         calls,
                         absent,
                         how == 'D' ? [new(Web.Process, "")] : []
-                    )
+                    ),
+                    Uptime
                 );
             }
 
             foreach (var (_, hub) in registration.TakeChangedRoutes())
                 route = hub;
-            if (registration.DecideNextChange(TimeSpan.FromSeconds(second), listNumber: 0) is not { } step)
+            if (registration.DecideNextChange(Uptime, listNumber: 0) is not { } step)
                 continue;
             registration.Apply(step.Change);
             removals.AddRange(step.Removals);

@@ -19,6 +19,7 @@ internal sealed class ExecutorConnections(
 )
 {
     private readonly Cluster cluster = Cluster.Get(system);
+    private readonly long startedAt = bootClock.ElapsedMilliseconds;
     private readonly LinkTimeouts timeouts = LinkDefaults.GetTimeouts(system);
     private readonly Dictionary<Incarnation, ExecutorSession> sessions = [];
 
@@ -154,6 +155,7 @@ internal sealed class ExecutorConnections(
         connections[line] = sessions[node.Process] = caller ??= new ExecutorSession(system, self.Path, call);
         caller.LinkRequest = call with { Node = node };
         caller.Connection = line;
+        caller.LastRequestAt = bootClock.ElapsedMilliseconds;
         caller.TerminationProof = null;
         caller.VerifiedLivenessPort = null;
         AdmitOrRefuse(caller);
@@ -262,7 +264,11 @@ internal sealed class ExecutorConnections(
         sessions.GetValueOrDefault(process)?.TerminationProof is var (proof, at)
         && (proof.HasLeft || bootClock.ElapsedMilliseconds - at < CrashVotes.VoteLifetime.TotalMilliseconds)
             ? proof
-            : new Absence(process);
+            : new Absence(process) { LeaseAge = GetLeaseAge(process) };
+
+    // Without a session, only an earlier instance of this gateway can have confirmed a lease.
+    private TimeSpan GetLeaseAge(Incarnation process) =>
+        TimeSpan.FromMilliseconds(bootClock.ElapsedMilliseconds - (FindSession(process)?.LastRequestAt ?? startedAt));
 
     public ExecutorSession? FindSession(Incarnation process) => sessions.GetValueOrDefault(process);
 

@@ -37,6 +37,10 @@ internal sealed class ExecutorSession
 
     public PulseRequest? LastLeaseRequest { get; set; }
 
+    /// <summary>When the executor last requested a link or a lease, by the boot clock. A lease counts from its
+    /// request.</summary>
+    public long LastRequestAt { get; set; }
+
     public TimeSpan? ClockOffset { get; set; }
 
     /// <summary>The executor's <see cref="LivenessPort"/>. Null if this node cannot reach it.</summary>

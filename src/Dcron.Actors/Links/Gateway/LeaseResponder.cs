@@ -37,6 +37,7 @@ internal sealed class LeaseResponder(
         if (clockOffsets.ShouldWarn(request.From, offset))
             log.Warning("Node {0}: {1}.", request.Node, NodeView.FormatClockWarning(offset));
         caller.LastLeaseRequest = request;
+        caller.LastRequestAt = bootClock.ElapsedMilliseconds;
         caller.ClockOffset = offset;
         clockLeads.Record(request.From, offset);
         var verdictAgeMs = bootClock.ElapsedMilliseconds - lastMembershipCheck?.RequestBootClockMs;
