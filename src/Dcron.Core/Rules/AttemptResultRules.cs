@@ -81,6 +81,19 @@ public static class AttemptResultRules
                 var hasStarted = decision.Context.HasAttemptStarted(attempt.Id);
                 if (attempt.StartAt > doubtfulThrough && !hasStarted)
                     MoveAttemptOffNode(decision, attempt);
+                else if (
+                    WasOnlyBeingMoved(decision.Job, open, attempt)
+                    && ShouldKeepAttemptOpen(
+                        decision.Job,
+                        attempt with
+                        {
+                            Phase = AttemptPhase.Armed,
+                        },
+                        hasStarted,
+                        doubt
+                    )
+                )
+                    HandleRevocationRefused(decision, attempt.Id);
                 else if (ShouldKeepAttemptOpen(decision.Job, attempt, hasStarted, doubt))
                     continue;
                 else if (hasStarted || !Rollbacks.TryEndPossiblyStartedAttempt(decision, attempt))
@@ -135,6 +148,20 @@ public static class AttemptResultRules
     }
 
     private static bool IsPlaced(OpenAttempt attempt) => attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking;
+
+    /// <summary>Whether a change of the job, and not just a move to another node, awaits a node's confirmation.</summary>
+    internal static bool IsRevokingForChange(JobState job) =>
+        job.Open.Any(open =>
+            open.Attempts.Any(a => a.Phase == AttemptPhase.Revoking && !WasOnlyBeingMoved(job, open, a))
+        );
+
+    // Such an attempt may still run as it was armed. Its unanswered revocation is given up, because it would block the
+    // job's later due times until the node returns.
+    private static bool WasOnlyBeingMoved(JobState job, OpenExecution open, OpenAttempt attempt) =>
+        attempt.Phase == AttemptPhase.Revoking
+        && open is { Withdrawn: false, Attempts.Length: 1 }
+        && open.Revision == job.Revision
+        && MayStartAttempt(job, open, attempt.Id);
 
     private static bool ShouldKeepAttemptOpen(
         JobState job,
@@ -335,8 +362,8 @@ public static class AttemptResultRules
             select a.Id.Node,
         ];
 
-    // Places a revoked attempt again after an edit, a drain or a tag change. The execution remains and uses the current
-    // definition.
+    // Places a revoked attempt again after an edit, a drain, a tag change or rebalancing. The execution remains and
+    // uses the current definition.
     private static void ReassignRevokedAttempt(Decision decision, OpenExecution open, OpenAttempt attempt)
     {
         var job = decision.Job;
@@ -346,7 +373,10 @@ public static class AttemptResultRules
             PendingPlacement.HasPlaceholderNode(attempt.Id)
             || job.Definition is { Overlap: not OverlapPolicy.Allow } or { Target.Independent: true }
             || decision.Context.Slots.HasConcurrencyLimit(job.Definition);
-        var node = waits ? null : NodeGroups.FindEligibleNode(job, decision.Context, attempt.Id.Node);
+        var node = waits
+            ? null
+            : Rebalancing.FindNewNode(job, decision.Context, open, attempt)
+                ?? NodeGroups.FindEligibleNode(job, decision.Context, attempt.Id.Node);
         if (node is null && !waits && !NodeGroups.RunsOnGroup(job, open))
             node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
         MoveAttempt(decision, attempt, node);

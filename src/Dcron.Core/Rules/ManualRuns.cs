@@ -171,7 +171,7 @@ internal static class ManualRuns
 
     private static string? WhyRunRefused(JobState job, JobCommand.Run run, PlanningContext context)
     {
-        if (job.IsRevoking)
+        if (AttemptResultRules.IsRevokingForChange(job))
             return "a change of the job is still being made known to its nodes; try again in a moment";
         if (InputRules.WhyInvalid(job.Definition.Inputs, run.Overrides.Environment) is { } inputs)
             return inputs;

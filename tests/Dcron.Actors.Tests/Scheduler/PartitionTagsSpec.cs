@@ -35,6 +35,20 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
     }
 
     [Fact]
+    public async Task Gives_a_new_matching_node_its_share_of_the_armed_attempts()
+    {
+        var (partition, armed) = await ArmAsync(EuropeJob);
+        await AdvanceToAsync(partition, Due.AddSeconds(-10));
+
+        ConnectWithTag(partition, N2, "eu");
+        var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
+        await AssertNoMessageAsync(Link2);
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
+
+        Assert.Equal(AttemptIdFor("a", "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
+    }
+
+    [Fact]
     public async Task Keeps_an_armed_attempt_whose_node_still_matches()
     {
         var (partition, armed) = await ArmAsync(Job("a"));

@@ -306,6 +306,12 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
             "what had started is lost"
         );
 
+        if (!reportsStop)
+            await AdvanceUntilAsync(
+                scheduler,
+                async () => (await FindAsync(scheduler, "armed"))!.OpenExecutions.IsEmpty,
+                "the wait for the attempt in doubt is over"
+            );
         var armed = (await FindAsync(scheduler, "armed"))!;
         Assert.Equal(reportsStop ? [] : [Outcome.Lost], armed.LastOutcomes.Select(last => last.Outcome));
         Assert.Equal(reportsStop ? 1 : 0, armed.OpenExecutions.Length);

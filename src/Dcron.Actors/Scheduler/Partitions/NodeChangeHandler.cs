@@ -23,11 +23,28 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
             foreach (var job in partition.Jobs.OpenJobsOnAllNodes.ToList())
                 if (partition.Quarantine.GetQuarantineReason(job.Name) is null)
                     round.DecideAndCommit(job.Name, before => IncludeArrivedNodes(new(before, round.Context)));
+        if (arrivedNodes.Count > 0)
+            RebalanceArmedAttempts();
         if (!hasNewNodes)
             return;
         var areManyMissing = partition.Nodes.MissingLedgerCount > MaxMissingLedgersForEagerPlanning;
         if (!areManyMissing)
             round.PlanDueJobs([.. partition.JobsWaitingForNode]);
+    }
+
+    private void RebalanceArmedAttempts()
+    {
+        if (
+            round.Context.Nodes.Count is < 2 or > Rebalancing.MaxNodes
+            || partition.Jobs.CountOpenExecutions() > Rebalancing.MaxOpenExecutions
+        )
+            return;
+        foreach (var job in partition.Jobs.GetJobsWithOpenExecutions(round.Context.PlanningHorizon).ToList())
+            if (
+                partition.Quarantine.GetQuarantineReason(job.Name) is null
+                && Rebalancing.FindAttemptsToMove(job, round.Context) is { IsEmpty: false } moving
+            )
+                round.ApplyRuleToJob(job.Name, decision => Rebalancing.Revoke(decision, moving));
     }
 
     private Decision IncludeArrivedNodes(Decision decision)
