@@ -29,6 +29,7 @@ internal static class NodeProcess
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, MinWorkerThreads), forInput);
         using var memoryTrimmer = new IdleMemoryTrimmer(TimeProvider.System);
+        using var collectionPacer = new CollectionPacer(TimeProvider.System);
         var ring = new LogRing();
         var levels = new LogLevels(config);
         await using var export = config.Telemetry is { } telemetry ? new OtlpExport(config, telemetry) : null;

@@ -10,6 +10,8 @@ internal sealed class ProjectionActor : UntypedActor
 {
     public const string Name = "projection";
 
+    private const int MaxPromptChanges = 1000;
+
     private static readonly TimeSpan MinPublishInterval = TimeSpan.FromMilliseconds(250),
         MaxPublishInterval = TimeSpan.FromSeconds(2);
 
@@ -137,8 +139,7 @@ internal sealed class ProjectionActor : UntypedActor
         if (now.HasReachedDeadline(renewSubscriptionAt, SubscriptionRenewalInterval))
             RenewSubscription(now, soon: stale is not null || !IsFullyLoaded);
         if (stale is null || Array.Exists(partitionFeeds, IsLive))
-            foreach (var job in dueTimeTracker.AdvanceElapsedDueTimes(now, FindLiveJob))
-                unpublishedChanges[job.Definition.Name] = job;
+            AdvanceDueTimes(now, FindLiveJob);
         var mark = partitionFeeds.Length == 0 ? 0 : partitionFeeds.Min(f => f.ConfirmedChangeNumber);
         var hasChanges =
             unpublishedChanges.Count > 0
@@ -155,6 +156,15 @@ internal sealed class ProjectionActor : UntypedActor
         bool IsLive(PartitionFeed feed) => now - feed.LastCompleteUpdateAt <= StaleAfter;
         JobView? FindLiveJob(JobId job) =>
             stale is null || IsLive(partitionFeeds[job.GetPartition(partitionFeeds.Length)]) ? FindJob(job) : null;
+    }
+
+    // Copying thousands of views would delay their jobs' starts, and their results are about to replace them anyway.
+    private void AdvanceDueTimes(DateTimeOffset now, Func<JobId, JobView?> find)
+    {
+        var overdue = dueTimeTracker.AdvanceElapsedDueTimes(now - StaleAfter, find);
+        var recent = dueTimeTracker.AdvanceElapsedDueTimes(now, find).Take(MaxPromptChanges - unpublishedChanges.Count);
+        foreach (var job in overdue.Concat(recent))
+            unpublishedChanges[job.Definition.Name] = job;
     }
 
     private bool IsFullyLoaded => partitionFeeds.Length > 0 && partitionFeeds.All(f => f.HasEverLoadedAllJobs);

@@ -5,6 +5,13 @@ public static class Clock
     /// <summary>The interval of housekeeping that runs even while a node is idle.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
 
+    // Jobs start on whole seconds, so ticks fall in between. Each process picks its own point, or all executors would
+    // renew their leases together.
+    private static readonly long TickOffsetMilliseconds =
+        TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()
+        - Environment.TickCount64
+        - Random.Shared.Next(200, 700);
+
     /// <summary>The current time in whole milliseconds, the journal's precision, so that decisions stay the same after
     /// a replay.</summary>
     public static DateTimeOffset Now(this TimeProvider clock)
@@ -13,13 +20,13 @@ public static class Clock
         return now.AddTicks(-(now.Ticks % TimeSpan.TicksPerMillisecond));
     }
 
-    /// <summary>The wait until the monotonic clock's next whole second. All timers that use it fire together, so an idle node wakes
+    /// <summary>The wait until the next housekeeping tick. All timers that use it fire together, so an idle node wakes
     /// once a second instead of once for each timer.</summary>
     public static TimeSpan GetTimeUntilNextTick(this TimeProvider clock)
     {
         // The runtime's timers count on this coarse clock. Any finer one would spread them over several wake-ups.
         if (clock == TimeProvider.System)
-            return TimeSpan.FromMilliseconds(1000 - (Environment.TickCount64 % 1000));
+            return TimeSpan.FromMilliseconds(1000 - ((Environment.TickCount64 + TickOffsetMilliseconds) % 1000));
         var oneSecond = clock.TimestampFrequency;
         return clock.GetElapsedTime(clock.GetTimestamp() % oneSecond, oneSecond);
     }
