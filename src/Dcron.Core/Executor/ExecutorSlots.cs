@@ -19,6 +19,7 @@ internal sealed class ExecutorSlots
     );
     private readonly Queue<JobShare> rateLimitedJobs = new();
     private readonly List<SkippedAttempt> skippedAttempts = [];
+    private (string Prefix, string Name)? lastHost;
     private int jobsHoldingSlots;
     private long lastSequenceNumber;
 
@@ -247,8 +248,7 @@ internal sealed class ExecutorSlots
     {
         var name = attempt.Work switch
         {
-            // The URL's authority (host and port) has no credentials, so it is safe to show.
-            HttpWork http when Uri.TryCreate(http.Url, UriKind.Absolute, out var url) => $"requests to {url.Authority}",
+            HttpWork http => GetHostName(http.Url),
             // Any user can add crontab lines, so each account's slots are limited like a host's.
             ShellWork line when attempt.LineDigest is not null => $"crontab lines of {line.User}",
             _ => null,
@@ -256,6 +256,18 @@ internal sealed class ExecutorSlots
         if (name is null)
             return shareForWorkWithoutHost;
         return hostShares.TryGetValue(name, out var host) ? host : hostShares[name] = new HostShare(this, name);
+    }
+
+    // The requests of a burst tend to share a host, and parsing each URL would delay them all.
+    private string? GetHostName(string text)
+    {
+        if (lastHost is { } last && text.StartsWith(last.Prefix, StringComparison.Ordinal))
+            return last.Name;
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url))
+            return null;
+        // The URL's authority (host and port) has no credentials, so it is safe to show.
+        lastHost = ($"{url.Scheme}://{url.Authority}/", $"requests to {url.Authority}");
+        return lastHost.Value.Name;
     }
 
     // A sorted set locates elements by priority, so remove an element before changing it.

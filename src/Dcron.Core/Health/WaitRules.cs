@@ -56,8 +56,11 @@ public static class WaitRules
             && OverlapStreak.Describe(job.Last) is not null
         )
             return new(MissReason.LimitFull, $"its runs do not start: {context.GetWaitReason(job, run, only)}");
-        if (job.Open.Length < 2 && job.Open is not [{ Attempts.Length: > 1 }])
-            return null;
+        return job.Open is [_, _, ..] or [{ Attempts.Length: > 1 }] ? CheckPendingAttempts(job, context, cutoff) : null;
+    }
+
+    private static JobProblem? CheckPendingAttempts(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
+    {
         var pending = job
             .Open.SelectMany(open => open.Attempts.Where(one => !OutcomeCheck.WaitsForOwnNode(job, open, one, context)))
             .Where(one => !one.IsFinished && context.FindStartTime(one.Id) is null)

@@ -9,7 +9,7 @@ public static partial class Instants
 
     /// <summary>Formats the instant in whole seconds, such as <c>2026-11-24T07:00:00Z</c>.</summary>
     public static string Format(DateTimeOffset at) =>
-        at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+        string.Create(CultureInfo.InvariantCulture, $"{at.UtcDateTime:s}Z");
 
     public static string FormatWithMilliseconds(DateTimeOffset at) =>
         at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);

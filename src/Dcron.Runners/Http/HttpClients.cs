@@ -15,7 +15,7 @@ internal sealed class HttpClients
     private readonly Dictionary<Key, HttpConnections> clients = [];
     private readonly Queue<Key> evictionQueue = new();
 
-    private sealed record Key(HttpTls Tls, string ContentHash);
+    private readonly record struct Key(HttpTls Tls, string ContentHash);
 
     /// <summary>The contents of the files that the TLS options name.</summary>
     private sealed record PemContents(string? Ca, string? Certificate, string? Key)

@@ -24,6 +24,7 @@ public sealed record JobFile(string Description, string Path, bool IsCredential)
     public static IEnumerable<JobFile> GetReferencedFiles(WorkSpec work) =>
         work switch
         {
+            HttpWork { Tls: { CaFile: null, CertificateFile: null, KeyFile: null } } => [],
             HttpWork http when FromTls(http.Tls) is var (ca, cert, key) => new[] { ca, cert, key }.OfType<JobFile>(),
             ConnectorWork connector => connector.FileFields().Select(field => FromField(connector, field)),
             _ => [],
