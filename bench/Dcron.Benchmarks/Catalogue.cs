@@ -138,10 +138,35 @@ internal static class Catalogue
             IsExcludedFromAll: true
         ),
         new(
+            "peers-spread",
+            "only spread, on Quartz.NET and Dcron",
+            $"{TimedScenarioOptions} --store",
+            s =>
+                CreateSpreadWorkloads(s)
+                    .Select(work => new PeerCalls(work, s.Stores, GetHttpScenarioTiming(s), onlyQuartz: true)),
+            IsExcludedFromAll: true
+        ),
+        new(
+            "peers-burst",
+            "only burst, on Quartz.NET and Dcron",
+            $"{TimedScenarioOptions} --store",
+            s =>
+                CreateBurstWorkloads(s)
+                    .Select(work => new PeerCalls(work, s.Stores, GetHttpScenarioTiming(s), onlyQuartz: true)),
+            IsExcludedFromAll: true
+        ),
+        new(
             "peers-noop",
             "Quartz.NET, Hangfire and Dcron in turn: CPU a fire, the highest rate on PostgreSQL (--jobs: Dcron's steps)",
             TimedScenarioOptions,
             s => [new Peers(s.GetJobCounts(20, HighestRate.DefaultJobCountSteps), s.GetTiming(20, 15), s.IsShortRun)],
+            IsExcludedFromAll: true
+        ),
+        new(
+            "faults",
+            "five nodes with adoption, and a kill, stop or freeze every 7 s: the runs that are more than 10 s late",
+            TimedScenarioOptions,
+            s => s.GetJobCounts(2, 20).Select(jobs => new FaultDelays(jobs, s.GetTiming(25, 105))),
             IsExcludedFromAll: true
         ),
         new(

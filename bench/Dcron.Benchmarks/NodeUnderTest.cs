@@ -130,11 +130,20 @@ internal sealed class NodeUnderTest : IAsyncDisposable
     public async Task<TimeSpan> StopAsync()
     {
         var since = TimeProvider.System.GetTimestamp();
-        using (var kill = Process.Start("kill", ["-TERM", $"{RunningProcessId}"]))
-            await kill.WaitForExitAsync();
+        _ = RunningProcessId;
+        await SignalAsync("TERM");
         using var deadline = new CancellationTokenSource(StopTimeout, TimeProvider.System);
         await process!.WaitForExitAsync(deadline.Token);
         return TimeProvider.System.GetElapsedTime(since);
+    }
+
+    /// <summary>Does nothing if the node is not running.</summary>
+    public async Task SignalAsync(string signal)
+    {
+        if (ProcessId is not { } running)
+            return;
+        using var kill = Process.Start("kill", [$"-{signal}", $"{running}"]);
+        await kill.WaitForExitAsync();
     }
 
     /// <summary>Kills the node with SIGKILL, without a graceful shutdown.</summary>

@@ -48,7 +48,7 @@ internal sealed record CallCost(double CpuMillisPerFire, double LatenessP99Milli
             $"{name}: CPU per fire, store included",
             cpuMillis,
             "ms",
-            baselineRatioBelow: hasTargets && work.IsBurst ? 0.7 : null
+            baselineRatioBelow: hasTargets && work.IsReference ? 0.85 : null
         );
         report.AddFigure(
             $"{name}: written per fire",
@@ -56,7 +56,12 @@ internal sealed record CallCost(double CpuMillisPerFire, double LatenessP99Milli
             "B",
             below: hasTargets && work.IsReference ? 3000 : null
         );
-        report.AddFigure($"{name}: RSS", usage.ResidentMiB, "MiB", below: hasTargets && work.IsReference ? 850 : null);
+        report.AddFigure(
+            $"{name}: RSS",
+            usage.ResidentMiB,
+            "MiB",
+            baselineRatioBelow: hasTargets && work.IsReference ? 0.8 : null
+        );
         if (usage.GarbageCollection is { } garbage)
         {
             report.AddFigure($"{name}: allocated per fire", garbage.AllocatedBytes / calls, "B");

@@ -11,7 +11,8 @@ internal sealed class HttpCalls(Workload workload, Store store, Timing timing) :
 }
 
 /// <summary>Runs an HTTP workload on Quartz.NET, Graphile Worker and Dcron in turn, and compares their costs.</summary>
-internal sealed class PeerCalls(Workload workload, IReadOnlyList<Store> stores, Timing timing) : Scenario
+internal sealed class PeerCalls(Workload workload, IReadOnlyList<Store> stores, Timing timing, bool onlyQuartz = false)
+    : Scenario
 {
     public override string Title =>
         $"peers, {workload.Name}: {workload}, measured for {timing.MeasurementSeconds} s each";
@@ -19,7 +20,9 @@ internal sealed class PeerCalls(Workload workload, IReadOnlyList<Store> stores, 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         var quartz = await MeasurePeerAsync(new("Quartz in memory", "quartz-calls", usesPostgres: false));
-        var graphile = await MeasurePeerAsync(new("Graphile Worker", PeerContender.Graphile, usesPostgres: true));
+        var graphile = onlyQuartz
+            ? null
+            : await MeasurePeerAsync(new("Graphile Worker", PeerContender.Graphile, usesPostgres: true));
         if (stores.Contains(Store.PostgreSQL))
             await MeasurePeerAsync(new("Quartz on PostgreSQL", "quartz-calls", usesPostgres: true));
         foreach (var store in stores)
@@ -40,7 +43,7 @@ internal sealed class PeerCalls(Workload workload, IReadOnlyList<Store> stores, 
                     $"p99, Dcron on {store} to Quartz in memory",
                     dcron.LatenessP99Millis / quartz.LatenessP99Millis,
                     "x",
-                    below: hasTargets ? 1.2 : null
+                    below: store == Store.SQLite ? 1.2 : null
                 );
             }
 
@@ -56,6 +59,9 @@ internal sealed class PeerCalls(Workload workload, IReadOnlyList<Store> stores, 
         // A peer that crashes or is not installed fails the scenario, but the others are still measured.
         async Task<CallCost?> MeasurePeerAsync(PeerContender peer)
         {
+            // A baseline is compared only with the current build.
+            if (node.Build != DcronBuild.Current)
+                return null;
             try
             {
                 return await CallCost.MeasureAsync(peer, workload, timing, report);

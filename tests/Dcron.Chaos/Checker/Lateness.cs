@@ -92,6 +92,12 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
         );
     }
 
+    public static string FormatLongDelays(IReadOnlyList<Launch> launches)
+    {
+        var count = launches.Count(launch => launch.MillisecondsLate > 10_000);
+        return $"more than 10 s late: {count} of {launches.Count} ({100.0 * count / Math.Max(1, launches.Count):0.0} %)";
+    }
+
     public override string ToString() =>
         Count == 0 ? "none" : $"{Count} launches, p50 {Median:0} ms, p99 {P99:0} ms, most {Max:0} ms";
 
