@@ -1,5 +1,5 @@
 # Sourced by build.sh: installs missing dependencies of the system tests. Prints nothing if all are present.
-# Arguments: parts of test project names, or chaos, bench, vm, platforms or cron-suite. Without any: all test projects, chaos and bench.
+# Arguments: parts of test project names, or chaos, bench, lint, vm, platforms or cron-suite. Without any: all but the last three.
 # Installs only on Debian and its derivatives. On other systems, it prints what to install.
 
 chosen=("$@")
@@ -41,6 +41,9 @@ missing_packages() {
   fi
   if wanted Dcron.System.Tests bench; then
     [[ -x /usr/sbin/nginx ]] || command -v nginx >/dev/null || echo nginx-light
+  fi
+  if wanted lint; then
+    command -v npx >/dev/null || echo npm
   fi
   if wanted bench; then
     [[ -e /usr/share/nginx/modules/ngx_http_echo_module.so ]] || echo libnginx-mod-http-echo

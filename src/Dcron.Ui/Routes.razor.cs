@@ -63,7 +63,7 @@ public sealed partial class Routes : IDisposable
         await notifying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // Fails if the browser is disconnected.
-        async Task NotifyBrowserAsync() => await Script.InvokeVoidAsync("dcron.ended", CancellationToken.None);
+        async Task NotifyBrowserAsync() => await Script.InvokeVoidAsync("dcron.onSessionEnded", CancellationToken.None);
     }
 
     public void Dispose() => sessionEndRegistration.Dispose();

@@ -64,6 +64,7 @@ internal sealed class Tiers(Report report)
 
     public async Task RunReleaseAsync()
     {
+        Environment.SetEnvironmentVariable("TEST_REQUIRES_RELEASES", "1");
         Environment.SetEnvironmentVariable("TEST_DEPTH", "full");
         if (
             !await report.RunStageAsync(
@@ -85,7 +86,13 @@ internal sealed class Tiers(Report report)
     {
         Environment.SetEnvironmentVariable("TEST_DEPTH", "explore");
         List<TestProject> projects = [.. QuickProjects, TestProject.System];
-        if (!await report.RunStageAsync("Build", () => BuildAsync(projects)))
+        if (
+            !await report.RunStageAsync(
+                "Build",
+                () => BuildAsync(projects),
+                () => InstallDependenciesAsync("System", "bench")
+            )
+        )
             return;
         if (
             !await report.RunStageAsync("Quick tests with new seeds", () =>
@@ -131,6 +138,7 @@ internal sealed class Tiers(Report report)
                 () => PublishAsync("src/Dcron.Cli", "dcron")
             );
         await installing;
+        await RunSetupStepAsync(new Step("lint-web", "bash", ["tests/lint-web.sh"]));
         if (!isPublished)
             return;
 

@@ -85,7 +85,7 @@ public sealed partial class CalendarPage
         if (hasCheckedSavedDraft || displayedCalendar is null || !MayEdit)
             return;
         hasCheckedSavedDraft = true;
-        var saved = await Script.InvokeAsync<JsonElement?>("dcron.kept", DraftStorageKey);
+        var saved = await Script.InvokeAsync<JsonElement?>("dcron.takeSavedDraft", DraftStorageKey);
         if (saved is not { ValueKind: JsonValueKind.Object } kept)
             return;
         draft = JsonSerializer.Deserialize<CalendarDraft>(kept.GetProperty("text").GetString()!)!;

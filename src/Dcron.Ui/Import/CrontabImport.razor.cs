@@ -46,7 +46,7 @@ public sealed partial class CrontabImport
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        var saved = firstRender ? await Script.InvokeAsync<SavedText?>("dcron.kept", "dcron-crontab") : null;
+        var saved = firstRender ? await Script.InvokeAsync<SavedText?>("dcron.takeSavedDraft", "dcron-crontab") : null;
         if (saved is not { Text.Length: > 0 } kept)
             return;
         crontabText = kept.Text;

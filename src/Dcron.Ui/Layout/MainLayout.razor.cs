@@ -48,8 +48,8 @@ public sealed partial class MainLayout : IDisposable
         jsReference = DotNetObjectReference.Create(this);
         // Both calls begin at once, because leaving the page disposes the reference.
         await Task.WhenAll(
-            Script.InvokeVoidAsync("dcron.watch", jsReference).AsTask(),
-            Script.InvokeVoidAsync("dcron.keys", jsReference).AsTask()
+            Script.InvokeVoidAsync("dcron.watchSystemTheme", jsReference).AsTask(),
+            Script.InvokeVoidAsync("dcron.enableShortcuts", jsReference).AsTask()
         );
     }
 
@@ -68,18 +68,18 @@ public sealed partial class MainLayout : IDisposable
     private async Task SelectThemeAsync(string choice)
     {
         theme = choice;
-        await ApplyThemeAsync(await Script.InvokeAsync<bool>("dcron.theme", choice));
+        await ApplyThemeAsync(await Script.InvokeAsync<bool>("dcron.chooseTheme", choice));
     }
 
     private async Task ApplyThemeAsync(bool isDark)
     {
         isDarkMode = isDark;
-        await Script.InvokeVoidAsync("dcron.paint", isDark);
+        await Script.InvokeVoidAsync("dcron.applyTheme", isDark);
         StateHasChanged();
     }
 
     private async Task ToggleTimeZoneAsync() =>
-        await Script.InvokeVoidAsync("dcron.zone", Viewer.TimeZoneId == "UTC" ? "" : "UTC");
+        await Script.InvokeVoidAsync("dcron.chooseTimeZone", Viewer.TimeZoneId == "UTC" ? "" : "UTC");
 
     private async Task ShowHelpAsync()
     {

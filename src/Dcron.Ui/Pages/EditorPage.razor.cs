@@ -114,7 +114,7 @@ public sealed partial class EditorPage
         if (hasCheckedSavedDraft || draft is null)
             return;
         hasCheckedSavedDraft = true;
-        var kept = await Script.InvokeAsync<SavedDraft?>("dcron.kept", "dcron-draft");
+        var kept = await Script.InvokeAsync<SavedDraft?>("dcron.takeSavedDraft", "dcron-draft");
         if (kept is null || kept.Text == draft.Yaml)
             return;
         if (baseJobVersion is { } now && kept.Revision < now.Revision)

@@ -1,20 +1,29 @@
 // Starts Blazor, and reconnects or reloads after a lost connection. The view state is in the URL, so nothing is lost.
-(function () {
-  const again = () => fetch(location.href, { cache: 'no-store' }).then(r => { if (r.status < 500) dcron.reload(); else setTimeout(again, 1000); }, () => setTimeout(again, 1000));
-  const note = document.getElementById('away');
-  let away = false;
+(() => {
+  const reloadWhenAvailable = () =>
+    fetch(location.href, { cache: 'no-store' }).then(
+      (response) => {
+        if (response.status < 500) dcron.reload();
+        else setTimeout(reloadWhenAvailable, 1000);
+      },
+      () => setTimeout(reloadWhenAvailable, 1000),
+    );
+  const banner = document.getElementById('away');
+  let isDisconnected = false;
   Blazor.start({
     circuit: {
       reconnectionHandler: {
         onConnectionDown: async () => {
-          away = true;
-          note.querySelector('time').textContent = new Date().toLocaleTimeString('en-GB', { timeZone: document.documentElement.dataset.zone });
-          note.classList.add('shown');
-          for (let tries = 0; away; tries++) {
-            await new Promise(next => setTimeout(next, Math.min(250 * 2 ** tries, 2000)));
+          isDisconnected = true;
+          banner.querySelector('time').textContent = new Date().toLocaleTimeString('en-GB', {
+            timeZone: document.documentElement.dataset.zone,
+          });
+          banner.classList.add('shown');
+          for (let attempt = 0; isDisconnected; attempt++) {
+            await new Promise((resolve) => setTimeout(resolve, Math.min(250 * 2 ** attempt, 2000)));
             try {
               // False means that the node responds but no longer has this page's circuit, because it restarted.
-              if (await Blazor.reconnect() === false) return again();
+              if ((await Blazor.reconnect()) === false) return reloadWhenAvailable();
               return;
             } catch {
               // Either the node is still down, or the session has expired and it redirects to the sign-in page.
@@ -23,7 +32,10 @@
             }
           }
         },
-        onConnectionUp: () => { away = false; note.classList.remove('shown'); },
+        onConnectionUp: () => {
+          isDisconnected = false;
+          banner.classList.remove('shown');
+        },
       },
     },
   });

@@ -1,129 +1,190 @@
 // Runs before the first paint. Sends the theme and time zone to the server in cookies. The first visit, or a changed
 // system setting, causes one reload before the page is shown.
-(function () {
-  const cookies = () => Object.fromEntries(document.cookie.split('; ').map(c => c.split('=')));
+(() => {
+  const readCookies = () => Object.fromEntries(document.cookie.split('; ').map((c) => c.split('=')));
   const path = document.baseURI ? new URL(document.baseURI).pathname : '/';
-  const set = (name, value) => { document.cookie = `${name}=${encodeURIComponent(value)}; path=${path}; max-age=31536000; samesite=lax`; };
-  const system = matchMedia('(prefers-color-scheme: dark)');
+  const setCookie = (name, value) => {
+    document.cookie = `${name}=${encodeURIComponent(value)}; path=${path}; max-age=31536000; samesite=lax`;
+  };
+  const darkSchemeQuery = matchMedia('(prefers-color-scheme: dark)');
   const html = document.documentElement;
 
-  function tell() {
-    const theme = cookies()['dcron-theme'] || 'system';
-    const dark = theme === 'dark' || (theme !== 'light' && system.matches) ? '1' : '0';
-    const zone = decodeURIComponent(cookies()['dcron-zone-chosen'] || '') || Intl.DateTimeFormat().resolvedOptions().timeZone || 'UTC';
-    set('dcron-dark', dark);
-    set('dcron-zone', zone);
-    return { dark, zone, kept: cookies()['dcron-dark'] === dark };
+  function savePreferences() {
+    const theme = readCookies()['dcron-theme'] || 'system';
+    const dark = theme === 'dark' || (theme !== 'light' && darkSchemeQuery.matches) ? '1' : '0';
+    const zone =
+      decodeURIComponent(readCookies()['dcron-zone-chosen'] || '') ||
+      Intl.DateTimeFormat().resolvedOptions().timeZone ||
+      'UTC';
+    setCookie('dcron-dark', dark);
+    setCookie('dcron-zone', zone);
+    return { dark, zone, areCookiesEnabled: readCookies()['dcron-dark'] === dark };
   }
 
-  const told = tell();
-  const loop = sessionStorage.getItem('dcron-told');
-  const wanted = told.dark + told.zone;
-  if (told.kept && !('once' in html.dataset) && loop !== wanted && (html.dataset.dark !== told.dark || html.dataset.zone !== told.zone)) {
+  const preferences = savePreferences();
+  const lastReloadedFor = sessionStorage.getItem('dcron-told');
+  const wanted = preferences.dark + preferences.zone;
+  if (
+    preferences.areCookiesEnabled &&
+    !('once' in html.dataset) &&
+    lastReloadedFor !== wanted &&
+    (html.dataset.dark !== preferences.dark || html.dataset.zone !== preferences.zone)
+  ) {
     sessionStorage.setItem('dcron-told', wanted);
     location.reload();
   }
 
   // Redirect bookmarks of Dkron's UI.
-  const old = /^#\/jobs(\/[^/?]+)?/.exec(location.hash);
-  if (old) location.replace(path + 'jobs' + (old[1] || ''));
+  const dkronRoute = /^#\/jobs(\/[^/?]+)?/.exec(location.hash);
+  if (dkronRoute) location.replace(`${path}jobs${dkronRoute[1] || ''}`);
 
   // Drafts are not in the URL, so save them in session storage. The page restores them after any kind of reload.
-  const keptAs = what => what + location.pathname + location.search;
-  function keep() {
-    for (const written of document.querySelectorAll('[data-kept]'))
-      if (written.value !== (written.dataset.begun || '')) sessionStorage.setItem(keptAs(written.dataset.kept), JSON.stringify({ revision: Number(written.dataset.revision) || null, text: written.value }));
-    sessionStorage.setItem('dcron-places', JSON.stringify(places));
+  const getDraftKey = (kind) => kind + location.pathname + location.search;
+  function savePageState() {
+    for (const field of document.querySelectorAll('[data-kept]'))
+      if (field.value !== (field.dataset.begun || ''))
+        sessionStorage.setItem(
+          getDraftKey(field.dataset.kept),
+          JSON.stringify({ revision: Number(field.dataset.revision) || null, text: field.value }),
+        );
+    sessionStorage.setItem('dcron-places', JSON.stringify(scrollPositions));
   }
-  addEventListener('pagehide', keep);
+  addEventListener('pagehide', savePageState);
 
-  // Signing out deletes drafts, so that the next user cannot see them. It also suppresses the reload in ended(),
+  // Signing out deletes drafts, so that the next user cannot see them. It also suppresses the reload in onSessionEnded(),
   // because the browser is already navigating to the sign-in page.
-  let leaving = false;
-  document.addEventListener('submit', e => {
-    leaving = e.target.matches('[action=sign-out]');
-    if (leaving) for (const key of Object.keys(sessionStorage)) if (key.startsWith('dcron-')) sessionStorage.removeItem(key);
+  let isSigningOut = false;
+  document.addEventListener('submit', (e) => {
+    isSigningOut = e.target.matches('[action=sign-out]');
+    if (isSigningOut)
+      for (const key of Object.keys(sessionStorage)) if (key.startsWith('dcron-')) sessionStorage.removeItem(key);
   });
 
   function reload() {
-    addEventListener('beforeunload', e => e.stopImmediatePropagation(), true);
+    addEventListener('beforeunload', (e) => e.stopImmediatePropagation(), true);
     location.reload();
   }
 
   // The scroll position of each history entry. After back navigation, the page needs some time to grow to its former
   // height, so restoring the position is retried.
-  const places = JSON.parse(sessionStorage.getItem('dcron-places') || '{}');
-  const entry = () => history.state?._index ?? 0;
-  let goal = null;
-  const stay = () => { goal = null; };
-  addEventListener('scroll', () => { if (goal === null) places[entry()] = Math.round(scrollY); }, { passive: true });
-  addEventListener('popstate', () => { goal = places[entry()] || null; });
-  for (const moved of ['wheel', 'touchmove', 'keydown', 'pointerdown']) addEventListener(moved, stay, { passive: true });
+  const scrollPositions = JSON.parse(sessionStorage.getItem('dcron-places') || '{}');
+  const getHistoryIndex = () => history.state?._index ?? 0;
+  let scrollTarget = null;
+  const stopRestoringScroll = () => {
+    scrollTarget = null;
+  };
+  addEventListener(
+    'scroll',
+    () => {
+      if (scrollTarget === null) scrollPositions[getHistoryIndex()] = Math.round(scrollY);
+    },
+    { passive: true },
+  );
+  addEventListener('popstate', () => {
+    scrollTarget = scrollPositions[getHistoryIndex()] || null;
+  });
+  for (const type of ['wheel', 'touchmove', 'keydown', 'pointerdown'])
+    addEventListener(type, stopRestoringScroll, { passive: true });
   // The heading gets the focus as soon as the new page is rendered.
-  document.addEventListener('focusin', e => {
-    if (goal === null || e.target.tagName !== 'H1') return;
+  document.addEventListener('focusin', (e) => {
+    if (scrollTarget === null || e.target.tagName !== 'H1') return;
     const until = Date.now() + 3000;
-    requestAnimationFrame(function find() {
-      if (goal === null) return;
-      scrollTo(0, goal);
-      if (Math.abs(scrollY - goal) < 2 || Date.now() > until) stay();
-      else requestAnimationFrame(find);
+    requestAnimationFrame(function restoreScroll() {
+      if (scrollTarget === null) return;
+      scrollTo(0, scrollTarget);
+      if (Math.abs(scrollY - scrollTarget) < 2 || Date.now() > until) stopRestoringScroll();
+      else requestAnimationFrame(restoreScroll);
     });
   });
 
+  let shortcutHandler = null;
   window.dcron = {
     reload,
     // Called when the session has ended, before the page is cleared.
-    ended() { if (!leaving) { keep(); reload(); } },
+    onSessionEnded() {
+      if (!isSigningOut) {
+        savePageState();
+        reload();
+      }
+    },
     // Saves the choice, and returns whether the effective theme is dark.
-    theme(choice) { set('dcron-theme', choice); return tell().dark === '1'; },
-    zone(choice) { set('dcron-zone-chosen', choice); sessionStorage.removeItem('dcron-told'); tell(); reload(); },
-    name(text) { set('dcron-name', text); reload(); },
-    paint(dark) { document.body.className = dark ? 'dark' : 'light'; },
-    watch(page) { system.addEventListener('change', () => page.invokeMethodAsync('SystemThemeChanged', tell().dark === '1')); },
+    chooseTheme(choice) {
+      setCookie('dcron-theme', choice);
+      return savePreferences().dark === '1';
+    },
+    chooseTimeZone(choice) {
+      setCookie('dcron-zone-chosen', choice);
+      sessionStorage.removeItem('dcron-told');
+      savePreferences();
+      reload();
+    },
+    setUserName(text) {
+      setCookie('dcron-name', text);
+      reload();
+    },
+    applyTheme(dark) {
+      document.body.className = dark ? 'dark' : 'light';
+    },
+    watchSystemTheme(page) {
+      darkSchemeQuery.addEventListener('change', () =>
+        page.invokeMethodAsync('SystemThemeChanged', savePreferences().dark === '1'),
+      );
+    },
     // Called once the page is interactive.
-    keys(page) { pages.keys = page; html.dataset.live = ''; },
+    enableShortcuts(page) {
+      shortcutHandler = page;
+      html.dataset.live = '';
+    },
     // Returns the draft that was saved before a reload, and deletes it.
-    kept(what) {
-      const text = sessionStorage.getItem(keptAs(what));
-      sessionStorage.removeItem(keptAs(what));
+    takeSavedDraft(kind) {
+      const text = sessionStorage.getItem(getDraftKey(kind));
+      sessionStorage.removeItem(getDraftKey(kind));
       return text && JSON.parse(text);
     },
-    copy(text) { return navigator.clipboard ? navigator.clipboard.writeText(text) : Promise.reject(); },
+    copyToClipboard(text) {
+      return navigator.clipboard ? navigator.clipboard.writeText(text) : Promise.reject();
+    },
     // Does not scroll if the user has scrolled up, unless 'always' is set.
     scrollToEnd(element, always) {
-      if (element.isAway === undefined) {
-        const look = () => setTimeout(() => { element.isAway = !dcron.atEnd(element); }, 80);
-        element.isAway = false;
-        for (const moved of ['wheel', 'touchmove', 'keydown', 'pointerup']) element.addEventListener(moved, look, { passive: true });
+      if (element.isScrolledUp === undefined) {
+        const checkPosition = () =>
+          setTimeout(() => {
+            element.isScrolledUp = !dcron.isScrolledToEnd(element);
+          }, 80);
+        element.isScrolledUp = false;
+        for (const type of ['wheel', 'touchmove', 'keydown', 'pointerup'])
+          element.addEventListener(type, checkPosition, { passive: true });
       }
-      if (always) element.isAway = false;
-      if (!element.isAway) element.scrollTop = element.scrollHeight;
+      if (always) element.isScrolledUp = false;
+      if (!element.isScrolledUp) element.scrollTop = element.scrollHeight;
     },
-    atEnd(element) { return element.scrollHeight - element.scrollTop - element.clientHeight < 40; },
-    save(name, text) {
-      const link = document.createElement('a');
-      link.href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
-      link.download = name;
-      link.click();
-      URL.revokeObjectURL(link.href);
+    isScrolledToEnd(element) {
+      return element.scrollHeight - element.scrollTop - element.clientHeight < 40;
     },
   };
 
-  document.addEventListener('click', e => { if (e.target.closest('a.skip:not(.badge)')) setTimeout(() => document.getElementById('main').focus()); });
+  document.addEventListener('click', (e) => {
+    if (e.target.closest('a.skip:not(.badge)')) setTimeout(() => document.getElementById('main').focus());
+  });
 
   // The label filter in the URL applies to every page, so links inherit it. A link's own label replaces the filter, and
   // an empty label clears it. The middle button and the context menu open a link in a new tab.
-  for (const type of ['click', 'auxclick', 'contextmenu']) document.addEventListener(type, e => {
-    const link = e.target.closest('a[href]:not([download], [target])');
-    if (link?.origin !== location.origin) return;
-    const [written, url] = [link.getAttribute('href'), new URL(link.href)];
-    const label = url.searchParams.get('label') ?? new URLSearchParams(location.search).get('label');
-    if (label === null || url.searchParams.get('label')) return;
-    if (label) url.searchParams.set('label', label); else url.searchParams.delete('label');
-    link.href = url;
-    setTimeout(() => link.setAttribute('href', written));
-  }, true);
+  for (const type of ['click', 'auxclick', 'contextmenu'])
+    document.addEventListener(
+      type,
+      (e) => {
+        const link = e.target.closest('a[href]:not([download], [target])');
+        if (link?.origin !== location.origin) return;
+        const [originalHref, url] = [link.getAttribute('href'), new URL(link.href)];
+        const label = url.searchParams.get('label') ?? new URLSearchParams(location.search).get('label');
+        if (label === null || url.searchParams.get('label')) return;
+        if (label) url.searchParams.set('label', label);
+        else url.searchParams.delete('label');
+        link.href = url;
+        setTimeout(() => link.setAttribute('href', originalHref));
+      },
+      true,
+    );
 
   // Focus a dialog, or its [autofocus] element, when it opens, and return the focus to the opener when it closes. The
   // server could do this only after round trips, and would steal the focus from a control that the user has chosen
@@ -147,7 +208,7 @@
   }).observe(html, { childList: true, subtree: true });
 
   const daysOfKey = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7, PageUp: -28, PageDown: 28 };
-  document.addEventListener('keydown', e => {
+  document.addEventListener('keydown', (e) => {
     if (!daysOfKey[e.key] || e.altKey || e.ctrlKey || e.metaKey || !e.target.matches('.year button')) return;
     e.preventDefault();
     const days = [...document.querySelectorAll('.year button')];
@@ -155,14 +216,24 @@
   });
 
   // Global shortcuts: `/`, `?`, and `g` followed by a letter. Disabled while the user types in a field.
-  const pages = {};
-  let after = 0;
-  document.addEventListener('keydown', e => {
-    if (!pages.keys || e.ctrlKey || e.metaKey || e.altKey || e.target.closest('input, textarea, select, [contenteditable]')) return;
+  let prefixPressedAt = 0;
+  document.addEventListener('keydown', (e) => {
+    if (
+      !shortcutHandler ||
+      e.ctrlKey ||
+      e.metaKey ||
+      e.altKey ||
+      e.target.closest('input, textarea, select, [contenteditable]')
+    )
+      return;
     // A round trip to the node would lose the first letters.
-    if (e.key === '/') { e.preventDefault(); return document.getElementById('find').focus(); }
-    const chord = Date.now() - after < 1200 ? 'g' + e.key : e.key;
-    after = e.key === 'g' ? Date.now() : 0;
-    if (chord === '?' || chord.length === 2 && chord[0] === 'g' && chord !== 'gg') pages.keys.invokeMethodAsync('KeyPressed', chord);
+    if (e.key === '/') {
+      e.preventDefault();
+      return document.getElementById('find').focus();
+    }
+    const chord = Date.now() - prefixPressedAt < 1200 ? `g${e.key}` : e.key;
+    prefixPressedAt = e.key === 'g' ? Date.now() : 0;
+    if (chord === '?' || (chord.length === 2 && chord[0] === 'g' && chord !== 'gg'))
+      shortcutHandler.invokeMethodAsync('KeyPressed', chord);
   });
 })();
