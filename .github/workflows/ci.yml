@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -61,23 +62,13 @@ jobs:
           curl --fail --silent --show-error --request POST http://127.0.0.1:8080/v1/leave
           wait
 
-  # The tests need Debian 12's packages, and root's rights to create namespaces.
   all:
-    strategy:
-      fail-fast: false
-      matrix:
-        command: [.ci/run, ./build.sh test release]
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      image: debian:12
-      options: --privileged --init
-    steps:
-      - run: apt-get update && apt-get install --yes ca-certificates curl git libicu72
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # The upgrade tests build earlier releases.
-      - uses: actions/setup-dotnet@v4
-        with:
-          global-json-file: global.json
-      - run: git config --global --add safe.directory "$PWD" && ${{ matrix.command }}
+    uses: ./.github/workflows/debian.yml
+    with:
+      command: .ci/run
+      timeout-minutes: 90
+
+  release-tier:
+    uses: ./.github/workflows/debian.yml
+    with:
+      command: ./build.sh test release

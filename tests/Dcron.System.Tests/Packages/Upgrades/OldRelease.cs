@@ -35,15 +35,15 @@ internal sealed class OldRelease
 
     private string Commit { get; }
 
-    /// <summary>Returns the directory with a framework-dependent dcrond. Skips the test if the clone lacks the
-    /// commit.</summary>
+    /// <summary>Returns the directory with a framework-dependent dcrond. If the clone lacks the commit, the test is
+    /// skipped, or fails in the release tier.</summary>
     public async Task<string> GetDirectoryAsync()
     {
         var folder = await built.Value;
-        Assert.SkipWhen(
-            folder is null,
-            $"This clone lacks commit {Commit}, from which release {Version} is built. 'git fetch --unshallow' gets it."
-        );
+        var missing =
+            $"The upgrade from {Version} is untested, because this clone lacks commit {Commit}. 'git fetch --unshallow' gets it.";
+        Assert.False(folder is null && Environment.GetEnvironmentVariable("TEST_REQUIRES_RELEASES") == "1", missing);
+        Assert.SkipWhen(folder is null, missing);
         return folder!;
     }
 

@@ -1,0 +1,44 @@
+# The tests and the container image need Debian 12's packages, and root's rights to create namespaces.
+name: Run on Debian
+
+on:
+  workflow_call:
+    inputs:
+      command: { type: string, required: true }
+      timeout-minutes: { type: number, default: 240 }
+      upload-packages: { type: boolean, default: false }
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ inputs.timeout-minutes }}
+    container:
+      image: debian:12
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install --yes bzip2 ca-certificates curl git iproute2 jq libicu72
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The upgrade tests build earlier releases.
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - if: contains(inputs.command, 'kubernetes')
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-root-path: /opt/mamba
+          environment-name: kubernetes
+          create-args: --channel conda-forge etcd kubernetes-server kubernetes-client
+      - run: |
+          git config --global --add safe.directory "$PWD"
+          export PATH="$PATH:/opt/mamba/envs/kubernetes/bin"
+          ${{ inputs.command }}
+      - if: inputs.upload-packages
+        uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: artifacts/packages
+          if-no-files-found: error
