@@ -59,6 +59,7 @@ internal sealed class CapacityMonitor(
             settings.IsMaxRunningConfigured,
             settings.ReservedSlots,
             files,
-            settings.RequestRate
+            settings.RequestRate,
+            settings.RequestSlots
         );
 }

@@ -58,6 +58,8 @@ public sealed record DcronSettings
 
     public int RequestRate { get; init; } = ExecutorCapacity.DefaultRequestRate;
 
+    public int RequestSlots { get; init; } = ExecutorCapacity.DefaultRequestSlotLimit;
+
     /// <summary>The file in which the executor records started attempts. Null without a data directory.</summary>
     public string? StartLedgerPath { get; init; }
     public SlotLimits ConcurrencyLimits { get; init; } = SlotLimits.None;
@@ -112,6 +114,7 @@ public sealed record DcronSettings
             IsMaxRunningConfigured = ReadIntOrNullIfAuto(config, "dcron.executor.max-running") is not null,
             ReservedSlots = ReadIntOrNullIfAuto(config, "dcron.executor.reserved-slots"),
             RequestRate = config.GetInt("dcron.executor.request-rate"),
+            RequestSlots = config.GetInt("dcron.executor.request-slots"),
             OutputLimitBytes = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
             HistoryMaxAge =
                 config.GetString("dcron.history.max-age") == "auto"

@@ -12,6 +12,9 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
 
     public const int DefaultRequestSlotLimit = 2000;
 
+    /// <summary>A burst to one host cannot use the reserve, so this lets it have 2,000 requests open.</summary>
+    public const int RequestSlotLimitOfNewNodes = 2500;
+
     public const int DefaultRequestRate = 2000;
 
     /// <summary>The <see cref="RequestRate"/> of a new node. The CPU, not this limit, then sets the pace of a
@@ -60,7 +63,8 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
         bool isConfigured,
         int? reserved,
         OpenFiles? files = null,
-        int requestRate = DefaultRequestRate
+        int requestRate = DefaultRequestRate,
+        int requestSlots = DefaultRequestSlotLimit
     )
     {
         var spare = files is { } f ? f.Limit - f.OpenCount - ReservedFileDescriptors : long.MaxValue;
@@ -70,7 +74,7 @@ public sealed record ExecutorCapacity(int SlotLimit, int MaxReservedSlots, bool 
         // If file descriptors are scarce, a third of them is kept for requests.
         var commands = CreatePool(maxRunning, (spare - (spare / 3)) / FileDescriptorsPerCommand);
         var spareForRequests = spare - commands.RequiredFileDescriptors;
-        var requests = CreatePool(DefaultRequestSlotLimit, spareForRequests / FileDescriptorsPerRequest);
+        var requests = CreatePool(requestSlots, spareForRequests / FileDescriptorsPerRequest);
         return commands with
         {
             RequestPoolCapacity = requests with { MaxRecentStarts = DefaultSlotLimit, RequestRate = requestRate },

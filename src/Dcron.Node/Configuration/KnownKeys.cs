@@ -40,6 +40,7 @@ internal sealed class KnownKeys
         ["dcron.executor.max-running"] = AlsoAcceptAuto(ValueConstraint.Between(1, 1_000_000)),
         ["dcron.executor.reserved-slots"] = AlsoAcceptAuto(ValueConstraint.Between(0, 1_000_000)),
         ["dcron.executor.request-rate"] = ValueConstraint.Between(200, 200_000),
+        ["dcron.executor.request-slots"] = ValueConstraint.Between(200, 20_000),
         ["dcron.scheduler.runaway.factor"] = ValueConstraint.Between(1, 1000),
         ["dcron.scheduler.runaway.floor"] = ValueConstraint.Between(0, 1_000_000),
         ["dcron.telemetry.endpoint"] = TelemetrySettings.EndpointConstraint,

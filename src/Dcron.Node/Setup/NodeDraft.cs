@@ -34,6 +34,7 @@ internal sealed class NodeDraft
     private const string AllowInsecureKey = "dcron.security.allow-insecure";
     private const string OrphanPolicyKey = "dcron.executor.orphans";
     private const string RequestRateKey = "dcron.executor.request-rate";
+    private const string RequestSlotsKey = "dcron.executor.request-slots";
 
     // Setup gives a new node non-default values for these keys unless they are set. So a value from a file is kept even
     // if it equals the default.
@@ -41,6 +42,7 @@ internal sealed class NodeDraft
     [
         OrphanPolicyKey,
         RequestRateKey,
+        RequestSlotsKey,
         InheritedVariables.SettingKey,
     ];
 
@@ -211,6 +213,8 @@ internal sealed class NodeDraft
             Set(InheritedVariables.SettingKey, InheritedVariables.MinimalPatterns);
         if (!HasSetting(RequestRateKey) && config.HasRole(NodeRoles.Executor) && !HasNodeRunBefore())
             Set(RequestRateKey, $"{Core.Executor.ExecutorCapacity.RequestRateOfNewNodes}");
+        if (!HasSetting(RequestSlotsKey) && config.HasRole(NodeRoles.Executor) && !HasNodeRunBefore())
+            Set(RequestSlotsKey, $"{Core.Executor.ExecutorCapacity.RequestSlotLimitOfNewNodes}");
         var needsFlavor = !HasSetting(CrontabKeys.FlavorKey) && !HasNodeRunBefore();
         if (needsFlavor && SystemCron.Detect().Flavor is var cron && cron != CronFlavor.Debian)
             Set(CrontabKeys.FlavorKey, cron.Name);

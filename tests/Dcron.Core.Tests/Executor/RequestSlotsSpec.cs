@@ -16,6 +16,21 @@ public sealed class RequestSlotsSpec
     private readonly SlotsStory story = new(Default);
 
     [Theory]
+    [InlineData(ExecutorCapacity.DefaultRequestSlotLimit, 1600)]
+    [InlineData(ExecutorCapacity.RequestSlotLimitOfNewNodes, 2000)]
+    public void A_burst_to_one_host_leaves_the_reserve_to_a_host_with_a_similar_name(int slots, int open)
+    {
+        story.Ledger.Capacity = ExecutorCapacity.Create(200, isConfigured: false, reserved: null, requestSlots: slots);
+        StartBurst(story, "call", 3000, "http://api/a");
+        story.Advance();
+        story.Advance();
+        Assert.Equal(open, story.Ledger.RequestSlotsInUse);
+
+        StartBurst(story, "other", 1, "http://api2/a");
+        Assert.Equal(open + 1, story.Ledger.RequestSlotsInUse);
+    }
+
+    [Theory]
     [InlineData(ExecutorCapacity.DefaultRequestRate, 100)]
     [InlineData(ExecutorCapacity.RequestRateOfNewNodes, 10)]
     public void Ramps_up_a_burst_of_slow_requests_while_command_slots_are_full(int rate, int millisPerStep)

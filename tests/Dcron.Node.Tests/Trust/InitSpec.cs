@@ -128,17 +128,19 @@ public sealed class InitSpec : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(false, "", 20_000)]
-    [InlineData(false, "dcron.executor.request-rate = 2000", 2000)]
-    [InlineData(true, "", 2000)]
-    public async Task Raises_the_request_rate_only_on_a_new_node(bool hasRun, string inFile, int rate)
+    [InlineData(false, "", 20_000, 2500)]
+    [InlineData(false, "dcron.executor.request-rate = 2000", 2000, 2500)]
+    [InlineData(false, "dcron.executor.request-slots = 2000", 20_000, 2000)]
+    [InlineData(true, "", 2000, 2000)]
+    public async Task Raises_the_request_limits_only_on_a_new_node(bool hasRun, string inFile, int rate, int slots)
     {
         if (hasRun)
             File.Create(Path.Combine(Directory.CreateDirectory(machine.Data).FullName, "a.starts")).Dispose();
 
         AssertSucceeded(await machine.InitAsync(["--config", await WriteConfigAsync(inFile)]));
 
-        Assert.Equal(rate, Actors.Settings.DcronSettings.FromConfig((await machine.LoadAsync()).Hocon).RequestRate);
+        var settings = Actors.Settings.DcronSettings.FromConfig((await machine.LoadAsync()).Hocon);
+        Assert.Equal((rate, slots), (settings.RequestRate, settings.RequestSlots));
     }
 
     [Theory]
