@@ -165,9 +165,9 @@ internal sealed class ExecutorLinks(
     /// <summary>When the last lease of a silent executor ended, by its own clock. Null if that is unknown.</summary>
     private DateTimeOffset? GetLeaseEnd(LinkedNode node, Absence removal)
     {
-        if (node.MayHaveLeaseFromOldCluster(MembershipTable))
+        if (removal.ExecutorClock is not { } measured || node.MayHaveLeaseFromOldCluster(MembershipTable))
             return null;
-        var latestClock = clock.Now() + Instants.MaxClockSkew + ClockLeads.For(context.System).Get(node.Process);
+        var latestClock = Instants.Later(clock.Now(), measured) + Instants.MaxClockSkew;
         return latestClock - removal.LeaseAge + node.Lease;
     }
 

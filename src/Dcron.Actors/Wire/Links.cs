@@ -54,6 +54,7 @@ internal static partial class WireMapper
         new(ToIncarnation(absence.Process), ToInstant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft)
         {
             LeaseAge = ToDuration(absence.LeaseAge),
+            ExecutorClock = ToInstant(absence.HasExecutorClock, absence.ExecutorClock),
         };
 
     private static int Convert(LinkOffer word) => (int)word;

@@ -26,7 +26,7 @@ public sealed class ExecutorRegistration(
     private readonly Dictionary<Incarnation, TimeSpan> renewalsStoppedAt = [];
     private long elapsedSeconds;
 
-    // A former gateway cannot report, so it may have renewed leases until it left. Zero covers earlier terms.
+    // A former gateway cannot report, so it may have renewed leases until it left.
     private TimeSpan lastGatewayLeftAt;
 
     public ExecutorRegistry Registry { get; private set; } = ExecutorRegistry.Empty;
@@ -49,6 +49,9 @@ public sealed class ExecutorRegistration(
     /// <summary>Sets the scheduler nodes to expect reports from: all that could renew an execution lease.</summary>
     public void SetGateways(IEnumerable<Incarnation> schedulerNodes, TimeSpan now)
     {
+        // Any gateway may have left before the first call.
+        if (gateways.Count == 0)
+            lastGatewayLeftAt = now;
         HashSet<Incarnation> all = [localGateway, .. schedulerNodes];
         foreach (var gone in gateways.Keys.Except(all).ToList())
         {
@@ -100,7 +103,7 @@ public sealed class ExecutorRegistration(
     }
 
     /// <summary>The next registry change to write, or null if there is none.</summary>
-    /// <param name="now">The time since this object was created, on a monotonic clock.</param>
+    /// <param name="now">The time on a monotonic clock.</param>
     /// <param name="listNumber">The version of the membership table, or 0 if there is none.</param>
     public RegistryStep? DecideNextChange(TimeSpan now, long listNumber)
     {
@@ -114,7 +117,13 @@ public sealed class ExecutorRegistration(
             if (Registry.BarReasonsByProcess.ContainsKey(node.Process))
             {
                 if (HasLeaseExpired(node, now))
-                    gone.Add(new Absence(node.Process) { LeaseAge = now - renewalsStoppedAt[node.Process] });
+                    gone.Add(
+                        new Absence(node.Process)
+                        {
+                            LeaseAge = now - renewalsStoppedAt[node.Process],
+                            ExecutorClock = gateways.Values.Max(gateway => gateway.EstimateClock(node.Process, now)),
+                        }
+                    );
             }
             else if (!isHeard && FindConfirmedStop(node) is { } end)
                 gone.Add(end);
@@ -245,6 +254,9 @@ public sealed class ExecutorRegistration(
         TimeSpan ReceivedAt
     )
     {
+        public DateTimeOffset? EstimateClock(Incarnation executor, TimeSpan now) =>
+            AbsentExecutors.GetValueOrDefault(executor)?.ExecutorClock + (now - ReceivedAt);
+
         public TimeSpan GetLatestRenewal(Incarnation executor) =>
             ReceivedAt - (AbsentExecutors.GetValueOrDefault(executor)?.LeaseAge ?? TimeSpan.Zero);
     }

@@ -29,4 +29,7 @@ public sealed record Absence(Incarnation Process, DateTimeOffset? StoppedBy = nu
     /// <summary>The executor's last lease from the reporting gateway, or in a removal from any gateway, began at least
     /// this long ago. Gateways of earlier releases report zero.</summary>
     public TimeSpan LeaseAge { get; init; }
+
+    /// <summary>What the executor's wall clock shows now, estimated from its last lease request. Null if unknown.</summary>
+    public DateTimeOffset? ExecutorClock { get; init; }
 }

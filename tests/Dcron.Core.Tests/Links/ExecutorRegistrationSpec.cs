@@ -27,9 +27,8 @@ public sealed class ExecutorRegistrationSpec
     private Incarnation? route;
     private readonly int[] renewedAt = new int[3];
     private int second;
-    private int termBeganAt;
 
-    private TimeSpan Uptime => TimeSpan.FromSeconds(second - termBeganAt);
+    private TimeSpan Uptime => TimeSpan.FromSeconds(second);
 
     [Theory]
     [InlineData("HHH 60", "by 0")]
@@ -89,6 +88,14 @@ public sealed class ExecutorRegistrationSpec
         Advance(first, seconds);
         Advance(then, 30);
         Assert.Equal(TimeSpan.FromSeconds(age), Assert.Single(removals).LeaseAge);
+    }
+
+    [Fact]
+    public void Takes_the_executors_clock_from_any_gateway_that_has_measured_it()
+    {
+        Admit(Web);
+        Advance("AAA", 8);
+        Assert.Equal(DateTimeOffset.UnixEpoch.AddSeconds(9), Assert.Single(removals).ExecutorClock);
     }
 
     [Fact]
@@ -180,7 +187,6 @@ public sealed class ExecutorRegistrationSpec
         var whole = registration.Registry.ToSnapshotChange();
         registration = CreateRegistration();
         registration.Apply(whole);
-        termBeganAt = second;
     }
 
     private void Advance(string gateways, int seconds, params ImmutableArray<LinkCall> calls)
@@ -201,6 +207,7 @@ public sealed class ExecutorRegistrationSpec
                         new(Web.Process, how is 'C' or 'F' ? DateTimeOffset.UnixEpoch : null, how == 'F')
                         {
                             LeaseAge = TimeSpan.FromSeconds(how == 'A' ? second - renewedAt[index] : 0),
+                            ExecutorClock = index == 1 ? DateTimeOffset.UnixEpoch + Uptime : null,
                         },
                     ];
                 if (how is 'H' or 'D')

@@ -264,7 +264,11 @@ internal sealed class ExecutorConnections(
         sessions.GetValueOrDefault(process)?.TerminationProof is var (proof, at)
         && (proof.HasLeft || bootClock.ElapsedMilliseconds - at < CrashVotes.VoteLifetime.TotalMilliseconds)
             ? proof
-            : new Absence(process) { LeaseAge = GetLeaseAge(process) };
+            : new Absence(process)
+            {
+                LeaseAge = GetLeaseAge(process),
+                ExecutorClock = FindSession(process)?.ClockAtBoot?.AddMilliseconds(bootClock.ElapsedMilliseconds),
+            };
 
     // Without a session, only an earlier instance of this gateway can have confirmed a lease.
     private TimeSpan GetLeaseAge(Incarnation process) =>

@@ -41,6 +41,9 @@ internal sealed class ExecutorSession
     /// request.</summary>
     public long LastRequestAt { get; set; }
 
+    /// <summary>The executor's wall clock at the zero of this node's boot clock.</summary>
+    public DateTimeOffset? ClockAtBoot { get; set; }
+
     public TimeSpan? ClockOffset { get; set; }
 
     /// <summary>The executor's <see cref="LivenessPort"/>. Null if this node cannot reach it.</summary>

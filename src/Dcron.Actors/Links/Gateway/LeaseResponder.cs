@@ -38,6 +38,7 @@ internal sealed class LeaseResponder(
             log.Warning("Node {0}: {1}.", request.Node, NodeView.FormatClockWarning(offset));
         caller.LastLeaseRequest = request;
         caller.LastRequestAt = bootClock.ElapsedMilliseconds;
+        caller.ClockAtBoot = Instants.Later(request.Clock, clock.Now() + offset).AddMilliseconds(-caller.LastRequestAt);
         caller.ClockOffset = offset;
         clockLeads.Record(request.From, offset);
         var verdictAgeMs = bootClock.ElapsedMilliseconds - lastMembershipCheck?.RequestBootClockMs;
