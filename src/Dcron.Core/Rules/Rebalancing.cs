@@ -29,6 +29,10 @@ public static class Rebalancing
             where
                 attempt.Phase == AttemptPhase.Armed
                 && attempt.StartAt > context.Now + MinNotice
+                // An unanswered revocation of an older revision counts as part of an edit, and blocks the job.
+                && open.Revision == job.Revision
+                // After a store rollback, an attempt that leaves its executor counts as lost.
+                && !(attempt.PlannedAt <= context.LatestStoreRollback?.At)
                 && !context.HasAttemptStarted(attempt.Id)
                 && Targeting.FindNode(context.Nodes, attempt.On) is not null
                 && FindNewNode(job, context, open, attempt) is not null

@@ -34,6 +34,20 @@ public sealed class RebalancingSpec
     }
 
     [Fact]
+    public void Attempts_from_before_a_store_rollback_stay()
+    {
+        story.Rollback = new(Story.Noon, Story.Noon.AddSeconds(17));
+        Assert.Empty(AddNode(story));
+    }
+
+    [Fact]
+    public void Attempts_of_an_earlier_revision_stay()
+    {
+        story.Put(story.Job.Definition with { Description = "edited" });
+        Assert.Empty(AddNode(story));
+    }
+
+    [Fact]
     public void A_pause_during_the_move_wins()
     {
         AddNode(story);
