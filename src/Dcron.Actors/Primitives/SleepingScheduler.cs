@@ -28,7 +28,7 @@ internal sealed class SleepingScheduler : SchedulerBase, IDisposable
         timer = HighPrecisionTimer.Create(clock, "akka-scheduler", RunDueTasks);
     }
 
-    public override TimeSpan MonotonicClock => clock.GetElapsedTime(0);
+    public override TimeSpan MonotonicClock => clock.GetTickTime();
 
     public override TimeSpan HighResMonotonicClock => MonotonicClock;
 

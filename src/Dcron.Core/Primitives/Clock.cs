@@ -20,6 +20,11 @@ public static class Clock
         return now.AddTicks(-(now.Ticks % TimeSpan.TicksPerMillisecond));
     }
 
+    /// <summary>A monotonic time whose whole seconds are the housekeeping ticks.</summary>
+    public static TimeSpan GetTickTime(this TimeProvider clock) =>
+        clock.GetElapsedTime(0)
+        + TimeSpan.FromMilliseconds(clock == TimeProvider.System ? TickOffsetMilliseconds % 1000 : 0);
+
     /// <summary>The wait until the next housekeeping tick. All timers that use it fire together, so an idle node wakes
     /// once a second instead of once for each timer.</summary>
     public static TimeSpan GetTimeUntilNextTick(this TimeProvider clock)
