@@ -19,7 +19,7 @@ jobs:
       image: debian:12
       options: --privileged --init
     steps:
-      - run: apt-get update && apt-get install --yes bzip2 ca-certificates curl git iproute2 jq libicu72
+      - run: apt-get update && apt-get install --yes bzip2 ca-certificates curl git iproute2 jq libicu72 procps
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # The upgrade tests build earlier releases.
