@@ -55,7 +55,7 @@
   let layout, dcron;
   Object.defineProperty(window, 'dcron', {
     get: () => dcron,
-    set: value => { dcron = { ...value, keys(page) { value.keys(layout = page); } }; },
+    set: value => { dcron = { ...value, enableShortcuts(page) { value.enableShortcuts(layout = page); } }; },
   });
   const roundTrip = () => new Promise(done => {
     const watch = setInterval(() => all('#blazor-error-ui').length && end(), 100);
