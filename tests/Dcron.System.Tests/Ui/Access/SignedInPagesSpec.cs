@@ -66,7 +66,8 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     public async Task An_expired_session_clears_the_page_even_without_a_redirect()
     {
         await using var page = await cluster.OpenAsync("jobs", await cluster.CreateTokenAsync("brief", "viewer"));
-        await page.Page.EvaluateAsync("() => { dcron.ended = () => {}; }");
+        // Strict mode and the seal make this fail if the function is renamed. The test would otherwise race the redirect.
+        await page.Page.EvaluateAsync("() => { 'use strict'; Object.seal(dcron).onSessionEnded = () => {}; }");
         await page.WaitForTextAsync("web-shop");
 
         cluster.ExpireSessions("brief");
