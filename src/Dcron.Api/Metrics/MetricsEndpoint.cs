@@ -77,9 +77,24 @@ public static class MetricsEndpoint
         var route = app.MapPrometheusScrapingEndpoint("/metrics").Needs(Right.SeeAll);
         if (app.Services.GetService<AccessSettings>() is { AllowsAnonymousMetrics: true })
             route.WithoutAuthentication();
-        if (app.Services.GetService<JobMeters>() is { } meters)
-            route.Add(endpoint => endpoint.RequestDelegate = AddJobSeries(meters, endpoint.RequestDelegate!));
+        route.Add(endpoint =>
+            endpoint.RequestDelegate = AddJobSeries(app.Services.GetService<JobMeters>, endpoint.RequestDelegate!)
+        );
         return app;
+    }
+
+    /// <summary>Serves the same metrics on a server that has no routing, and outlives the node's host.</summary>
+    /// <param name="getJobMeters">Returns null while no host with a read model is running.</param>
+    public static void UseDcronMetrics(this WebApplication app, Func<JobMeters?> getJobMeters)
+    {
+        app.Services.GetRequiredService<MeterProvider>().ReclaimUnobservedSeries();
+        app.UseOpenTelemetryPrometheusScrapingEndpoint(
+            meterProvider: null,
+            predicate: null,
+            path: "/metrics",
+            branch => branch.Use(scrape => AddJobSeries(getJobMeters, scrape)),
+            optionsName: null
+        );
     }
 
     internal static bool HasHighCardinality(string metric) =>
@@ -92,6 +107,6 @@ public static class MetricsEndpoint
         return HasHighCardinality(instrument.Name) ? null : DefaultSeriesLimit;
     }
 
-    private static RequestDelegate AddJobSeries(JobMeters meters, RequestDelegate scrape) =>
-        http => JobSeriesWriter.ScrapeAsync(http, meters, scrape);
+    private static RequestDelegate AddJobSeries(Func<JobMeters?> getMeters, RequestDelegate scrape) =>
+        http => getMeters() is { } meters ? JobSeriesWriter.ScrapeAsync(http, meters, scrape) : scrape(http);
 }

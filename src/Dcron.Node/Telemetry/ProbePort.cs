@@ -18,6 +18,7 @@ internal sealed class ProbePort : IAsyncDisposable
 {
     private readonly WebApplication app;
     private volatile Func<bool> isReady = () => false;
+    private volatile JobMeters? jobMeters;
 
     private ProbePort(NodeConfig config, IPEndPoint endpoint, ILogger log)
     {
@@ -35,7 +36,7 @@ internal sealed class ProbePort : IAsyncDisposable
             builder.Services.AddDcronMetrics(config.Name);
         app = builder.Build();
         if (hasMetrics)
-            app.UseOpenTelemetryPrometheusScrapingEndpoint();
+            app.UseDcronMetrics(() => jobMeters);
         app.Run(HandleRequestAsync);
     }
 
@@ -50,12 +51,14 @@ internal sealed class ProbePort : IAsyncDisposable
         return port;
     }
 
-    /// <summary>Makes the readiness probe report on this host from now on.</summary>
+    /// <summary>Makes the readiness probe and the job metrics report on this host from now on.</summary>
     public void TrackHost(IHost host)
     {
         var readiness = host.Services.GetRequiredService<Readiness>();
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var crontabs = host.Services.GetService<NodeCrontabs>();
+        lifetime.ApplicationStarted.Register(() => jobMeters = host.Services.GetService<JobMeters>());
+        lifetime.ApplicationStopped.Register(() => jobMeters = null);
         isReady = () =>
             readiness.IsReady
             && crontabs?.InvalidCrontabError is null

@@ -162,6 +162,7 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
             collector.Metrics.Contains((FirstScheduler, "dcron.alerts.tries"))
         );
         var queries = ShippedQueries.All();
+        queries.Add(("min by (job_name) (dcron_job_healthy)", ""));
         var lacking = "";
         await Until.TrueAsync(
             "nodes have all that the queries name",
