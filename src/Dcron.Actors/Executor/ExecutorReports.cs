@@ -40,6 +40,10 @@ internal sealed class ExecutorReports(
     /// must not be delayed.</summary>
     private bool hasPendingOrderReply;
 
+    /// <summary>Whether the result of other work than a request is pending. It is no part of a burst, so it does not
+    /// wait for one.</summary>
+    private bool hasPendingCommandResult;
+
     private DateTimeOffset countedSince;
     private int recentReportCount;
     private DateTimeOffset nextBatchAt;
@@ -82,6 +86,7 @@ internal sealed class ExecutorReports(
                 MarkFullyAcknowledged(id);
         }
 
+        hasPendingCommandResult |= attempt.Work is not HttpWork;
         Add(new Report.Finished(attempt.Id, result));
     }
 
@@ -89,7 +94,7 @@ internal sealed class ExecutorReports(
     public void SendOrDelayReports()
     {
         var now = clock.Now();
-        if (IsBurstStarting(now) && (BatchDeadline is null || BatchDeadline <= now))
+        if (IsBurstStarting(now) && !hasPendingCommandResult && (BatchDeadline is null || BatchDeadline <= now))
             (lastHeldAt, nextBatchAt, BatchDeadline) = (now, now + BusyBatchInterval, null);
         if (!hasPendingOrderReply && !now.HasReachedDeadline(nextBatchAt, BusyBatchInterval))
         {
@@ -138,6 +143,7 @@ internal sealed class ExecutorReports(
             scheduler.Tell(new ReportBatch(ledger.Term, ownIncarnation, part));
         pendingReports.Clear();
         hasPendingOrderReply = false;
+        hasPendingCommandResult = false;
         SendHistoryRecords();
     }
 

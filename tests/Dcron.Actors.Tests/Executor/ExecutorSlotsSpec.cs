@@ -112,6 +112,31 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
+    public async Task The_result_of_a_command_does_not_wait_behind_a_burst_of_requests()
+    {
+        Settings = Settings with { MaxRunningAttempts = 1 };
+        (Noop, MeasureOpenFiles) = (new ScriptedRunner(HttpWork.KindName), _ => null);
+        var executor = await StartConnectedAsync();
+        var command = await StartAttemptAsync(executor, Attempt("payroll", Noon));
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("next", Noon)));
+        var work = new HttpWork { Url = "http://localhost/" };
+        await SendOrdersAsync(
+            executor,
+            [.. Enumerable.Range(0, 2000).Select(i => new Order.Arm(Attempt($"job-{i}", Noon, work)))]
+        );
+        await WaitUntilIdleAsync(executor);
+
+        command.Complete(RunEnd.Succeeded(0));
+        await Runner.WaitForStartAsync();
+        await AdvanceAsync(executor, ExecutorReports.BusyBatchInterval);
+
+        Assert.Equal(
+            command.Run.Attempt.Id,
+            Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records).Id
+        );
+    }
+
+    [Fact]
     public async Task Reuses_each_free_slot_while_hundreds_of_attempts_run()
     {
         const int slots = 250;
