@@ -55,6 +55,23 @@ public sealed class JobSecretsSpec : IDisposable
     }
 
     [Fact]
+    public async Task Each_request_reads_the_secret_again()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("ok"));
+        var work = new HttpWork { Url = server.Url, Body = SecretReference };
+        var rules = node.CreateRules("");
+        string[] values = ["first value", "other value"];
+
+        foreach (var value in values)
+        {
+            node.Write("secrets/db-password", value);
+            await node.RunAsync(rules, Runs.Create(work));
+        }
+
+        Assert.Equal(values, server.Requests.Select(request => request.Body));
+    }
+
+    [Fact]
     public async Task Masks_the_secret_in_a_failure_reason()
     {
         node.Write("secrets/db-password", SecretValue);
