@@ -7,6 +7,8 @@ namespace Dcron.Node.Tests.Manual.Generated;
 /// <summary>Renders docs/reference/commands.md from the commands that also produce <c>--help</c>.</summary>
 internal static class CommandsPage
 {
+    private const int MinUsesOfSharedOption = 5;
+
     private const string Introduction = """
         # Command reference
 
@@ -27,22 +29,41 @@ internal static class CommandsPage
             _ => null,
             TimeProvider.System
         );
+        var dcron = global::Dcron.Cli.CommandLine.BuildRootCommand(terminal);
         var dcrond = new NodeSyntax(new Dictionary<string, string>(), TimeProvider.System).Root;
         return string.Join(
             '\n',
             [
                 Introduction,
-                .. RenderSections(global::Dcron.Cli.CommandLine.BuildRootCommand(terminal), "dcron", []),
-                .. RenderSections(dcrond, "dcrond", []),
+                .. RenderSections(dcron, "dcron", FindSharedRows(dcron)),
+                .. RenderSections(dcrond, "dcrond", FindSharedRows(dcrond)),
             ]
         );
     }
 
-    /// <param name="programRows">The option rows of the root command, which a subcommand only refers to.</param>
-    private static List<string> RenderSections(Command command, string path, HashSet<string> programRows)
+    // Commands refer to these rows by the option's name, so a name has at most one.
+    private static List<string> FindSharedRows(Command program) =>
+        [
+            .. program
+                .Options.Concat(
+                    GetAllOptions(program)
+                        .GroupBy(RenderRow)
+                        .Where(uses => uses.Count() >= MinUsesOfSharedOption)
+                        .Select(uses => uses.First())
+                )
+                .Where(option => !option.Hidden)
+                .DistinctBy(option => option.Name)
+                .Select(RenderRow),
+        ];
+
+    private static IEnumerable<Option> GetAllOptions(Command command) =>
+        command.Options.Concat(command.Subcommands.Where(inner => !inner.Hidden).SelectMany(GetAllOptions));
+
+    /// <param name="sharedRows">The option rows in the program's own section, which a subcommand only refers to.</param>
+    private static List<string> RenderSections(Command command, string path, List<string> sharedRows)
     {
         var options = command.Options.Where(option => !option.Hidden).ToList();
-        var repeated = options.FindAll(option => programRows.Contains(RenderRow(option)));
+        var repeated = options.FindAll(option => command is not RootCommand && sharedRows.Contains(RenderRow(option)));
         List<string> lines = [$"{(command is RootCommand ? "##" : "###")} {path}", ""];
         // Indented lines are aligned columns, which only a fenced code block preserves.
         var isFormatted = command.Description?.Contains("\n  ", StringComparison.Ordinal) == true;
@@ -69,15 +90,19 @@ internal static class CommandsPage
         {
             var names = string.Join(", ", repeated.Select(option => Markdown.Code(option.Name)));
             var program = path.Split(' ')[0];
-            lines.AddRange([$"Options of [{program}](#{program}): {names}", ""]);
+            lines.AddRange([$"[Shared options](#{program}): {names}", ""]);
         }
 
-        if (command is RootCommand)
-            programRows = [.. options.Select(RenderRow)];
+        if (command is RootCommand && sharedRows.Except(options.Select(RenderRow)).ToList() is [_, ..] others)
+            lines.AddRange([
+                "These options apply only to the commands that list them:",
+                "",
+                .. Markdown.Table(["Option", "Description"], [.. others]),
+            ]);
         lines.AddRange(
             command
                 .Subcommands.Where(inner => !inner.Hidden)
-                .SelectMany(inner => RenderSections(inner, $"{path} {inner.Name}", programRows))
+                .SelectMany(inner => RenderSections(inner, $"{path} {inner.Name}", sharedRows))
         );
         return lines;
     }
