@@ -25,7 +25,6 @@ internal static partial class WireMapper
             Timeout = job.HasTimeout ? read.Timeout : null,
             StartsAt = job.HasStartsAt ? read.StartsAt : null,
             ExpiresAt = job.HasExpiresAt ? read.ExpiresAt : null,
-            History = ReuseDefaultIfEqual(read.History, HistoryPolicy.Default),
         };
     }
 

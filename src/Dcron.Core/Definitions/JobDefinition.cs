@@ -13,9 +13,15 @@ public sealed record JobDefinition
 {
     public static readonly TimeSpan DefaultKillGrace = TimeSpan.FromSeconds(10);
 
+    private readonly RareFields rare = RareFields.None;
+
     /// <summary>The distinct calendars whose days and windows the job must not run in.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
-    public ImmutableArray<CalendarId> Calendars { get; init; } = [];
+    public ImmutableArray<CalendarId> Calendars
+    {
+        get => rare.Calendars;
+        init => rare = value == Calendars ? rare : rare with { Calendars = value };
+    }
 
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
     public OnExcluded OnExcluded { get; init; } = OnExcluded.Skip;
@@ -27,7 +33,11 @@ public sealed record JobDefinition
     /// <summary>The maximum start delay after a due time, in whole seconds. The actual delay is derived from the
     /// execution ID. Zero disables it.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
-    public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
+    public TimeSpan Jitter
+    {
+        get => rare.Jitter;
+        init => rare = value == Jitter ? rare : rare with { Jitter = value };
+    }
 
     /// <summary>Whether each node has its own offset within <see cref="Jitter"/>. It has no effect on a job that runs
     /// on one node, so such a job can still use the scheduler's fast path.</summary>
@@ -47,11 +57,19 @@ public sealed record JobDefinition
         init => field = LabelCache.Share(value);
     } = ImmutableSortedDictionary<string, string>.Empty;
 
-    public Owner Owner { get; init; } = Owner.None;
+    public Owner Owner
+    {
+        get => rare.Owner;
+        init => rare = value == Owner ? rare : rare with { Owner = value };
+    }
 
     /// <summary>The HTTP or HTTPS URL of the instructions for responding to an alert. Empty if there is none.</summary>
     [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true, AffectsWhatRuns = false, MinStorageFormat = 3)]
-    public string Runbook { get; init; } = "";
+    public string Runbook
+    {
+        get => rare.Runbook;
+        init => rare = value == Runbook ? rare : rare with { Runbook = value };
+    }
 
     /// <summary>When the job is due, including its time zone.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
@@ -60,7 +78,11 @@ public sealed record JobDefinition
     public required WorkSpec Work { get; init; }
 
     /// <summary>The values that a manual run prompts for.</summary>
-    public ImmutableArray<JobInput> Inputs { get; init; } = [];
+    public ImmutableArray<JobInput> Inputs
+    {
+        get => rare.Inputs;
+        init => rare = value == Inputs ? rare : rare with { Inputs = value };
+    }
 
     /// <summary>The work as sent to executors, with the input defaults applied.</summary>
     public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
@@ -93,7 +115,11 @@ public sealed record JobDefinition
     /// <summary>Due times within this period after the previous run ends are skipped. Zero disables it. It requires the
     /// overlap policy <c>skip</c>.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, MinStorageFormat = 3)]
-    public TimeSpan Cooldown { get; init; }
+    public TimeSpan Cooldown
+    {
+        get => rare.Cooldown;
+        init => rare = value == Cooldown ? rare : rare with { Cooldown = value };
+    }
 
     public MisfirePolicy Misfire { get; init; } = MisfirePolicy.Default;
     public RetryPolicy Retry { get; init; } = RetryPolicy.None;
@@ -115,35 +141,62 @@ public sealed record JobDefinition
 
     /// <summary>Due times before this instant are ignored.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
-    public DateTimeOffset? StartsAt { get; init; }
+    public DateTimeOffset? StartsAt
+    {
+        get => rare.StartsAt;
+        init => rare = value == StartsAt ? rare : rare with { StartsAt = value };
+    }
 
     /// <summary>Due times at or after this instant are ignored.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
-    public DateTimeOffset? ExpiresAt { get; init; }
+    public DateTimeOffset? ExpiresAt
+    {
+        get => rare.ExpiresAt;
+        init => rare = value == ExpiresAt ? rare : rare with { ExpiresAt = value };
+    }
 
     /// <summary>Whether the job is deleted after its first successful execution.</summary>
     [JobField(Secrecy.Public, OnEdit.KeepArmed)]
     public bool Ephemeral { get; init; }
 
-    public HistoryPolicy History { get; init; } = HistoryPolicy.Default;
+    public HistoryPolicy History
+    {
+        get;
+        init => field = value.Share();
+    } = HistoryPolicy.Default;
 
     /// <summary>Where the output of each attempt goes besides the history.</summary>
-    public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
+    public ImmutableArray<OutputCopy> CopyOutput
+    {
+        get => rare.CopyOutput;
+        init => rare = value == CopyOutput ? rare : rare with { CopyOutput = value };
+    }
 
     /// <summary>From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot
     /// first.</summary>
     [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public int Priority { get; init; }
 
-    public Expectations Expect { get; init; } = Expectations.None;
+    public Expectations Expect
+    {
+        get => rare.Expect;
+        init => rare = value == Expect ? rare : rare with { Expect = value };
+    }
 
-    public AlertOptions Alerts { get; init; } = AlertOptions.None;
+    public AlertOptions Alerts
+    {
+        get => rare.Alerts;
+        init => rare = value == Alerts ? rare : rare with { Alerts = value };
+    }
 
     /// <summary>Data from other schedulers that Dcron has no field for, keyed by scheduler name. Their clients can read
     /// it back, and it does not affect runs.</summary>
     [JobField(Secrecy.Secret, OnEdit.KeepArmed, SupportsFastPath = true)]
-    public ImmutableSortedDictionary<string, string> Foreign { get; init; } =
-        ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableSortedDictionary<string, string> Foreign
+    {
+        get => rare.Foreign;
+        init => rare = ReferenceEquals(value, Foreign) ? rare : rare with { Foreign = value };
+    }
 
     /// <summary>Whether <see cref="JitterPerNode"/> takes effect.</summary>
     public bool HasNodeOffsets => JitterPerNode && Jitter > TimeSpan.Zero && Target.Nodes != 1;
@@ -241,6 +294,26 @@ public sealed record JobDefinition
     public bool Equals(JobDefinition? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Name, Schedule, Work);
+
+    /// <summary>The fields that most jobs never set. Those jobs share one instance, to save memory.</summary>
+    private sealed record RareFields
+    {
+        public static readonly RareFields None = new();
+
+        public ImmutableArray<CalendarId> Calendars { get; init; } = [];
+        public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
+        public Owner Owner { get; init; } = Owner.None;
+        public string Runbook { get; init; } = "";
+        public ImmutableArray<JobInput> Inputs { get; init; } = [];
+        public TimeSpan Cooldown { get; init; }
+        public DateTimeOffset? StartsAt { get; init; }
+        public DateTimeOffset? ExpiresAt { get; init; }
+        public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
+        public Expectations Expect { get; init; } = Expectations.None;
+        public AlertOptions Alerts { get; init; } = AlertOptions.None;
+        public ImmutableSortedDictionary<string, string> Foreign { get; init; } =
+            ImmutableSortedDictionary<string, string>.Empty;
+    }
 }
 
 /// <summary>The person or team responsible for a job.</summary>
@@ -380,10 +453,19 @@ public sealed record HistoryPolicy(
 {
     public static readonly HistoryPolicy Default = new(1000, TimeSpan.FromDays(30));
 
+    private static readonly HistoryPolicy?[] SharedByHash = new HistoryPolicy?[64];
+
     /// <summary>Whether the job sets <see cref="MaxAge"/> to the default's value, which makes it a strict limit. It
     /// needs no storage format, because releases that drop it treat every age as strict.</summary>
     [JobField(Secrecy.Public, OnEdit.KeepArmed, SupportsFastPath = true)]
     public bool IsDefaultAgeExplicit { get; init; }
 
     public bool HasDefaultAge => MaxAge == Default.MaxAge && !IsDefaultAgeExplicit;
+
+    /// <summary>Returns an equal instance that other jobs use, if one is known, to save memory.</summary>
+    internal HistoryPolicy Share()
+    {
+        ref var shared = ref SharedByHash[(uint)GetHashCode() % SharedByHash.Length];
+        return shared is { } known && known == this ? known : shared = this;
+    }
 }

@@ -9,8 +9,11 @@ namespace Dcron.Core.Jobs;
 /// next state from an event.</summary>
 public sealed record JobState
 {
-    private readonly CompactInstant lastRunEnd;
-    private readonly CompactInstant scheduleSince;
+    private readonly RareFields rare = RareFields.None;
+    private readonly long createdTicks,
+        updatedTicks,
+        cursorTicks,
+        startedThroughTicks;
 
     /// <summary>How many last outcomes are kept for display.</summary>
     public const int MaxLastOutcomes = 5;
@@ -21,35 +24,64 @@ public sealed record JobState
     public required long Revision { get; init; }
 
     /// <summary>The most recent earlier definitions, newest first.</summary>
-    public ImmutableArray<EarlierDefinition> EarlierDefinitions { get; init; } = [];
+    public ImmutableArray<EarlierDefinition> EarlierDefinitions
+    {
+        get => rare.EarlierDefinitions;
+        init => rare = value == EarlierDefinitions ? rare : rare with { EarlierDefinitions = value };
+    }
 
-    public required DateTimeOffset CreatedAt { get; init; }
-    public required DateTimeOffset UpdatedAt { get; init; }
+    public required DateTimeOffset CreatedAt
+    {
+        get => new(createdTicks, TimeSpan.Zero);
+        init => createdTicks = value.UtcTicks;
+    }
+
+    public required DateTimeOffset UpdatedAt
+    {
+        get => new(updatedTicks, TimeSpan.Zero);
+        init => updatedTicks = value.UtcTicks;
+    }
 
     /// <summary>When the job's due times last changed, or null if that is <see cref="UpdatedAt"/>. Kept only for jobs with a
     /// time zone.</summary>
     public DateTimeOffset? ScheduleSince
     {
-        get => scheduleSince.Value;
-        init => scheduleSince = new(value);
+        get => rare.ScheduleSince.Value;
+        init => rare = value == ScheduleSince ? rare : rare with { ScheduleSince = new(value) };
     }
 
     /// <summary>Null if the job is not paused.</summary>
-    public Pause? Pause { get; init; }
+    public Pause? Pause
+    {
+        get => rare.Pause;
+        init => rare = ReferenceEquals(value, Pause) ? rare : rare with { Pause = value };
+    }
 
     /// <summary>A deleted job is kept only until its open executions have ended.</summary>
     public bool Deleted { get; init; }
 
     /// <summary>Every due time up to and including this time is settled or has an execution.</summary>
-    public required DateTimeOffset Cursor { get; init; }
+    public required DateTimeOffset Cursor
+    {
+        get => new(cursorTicks, TimeSpan.Zero);
+        init => cursorTicks = value.UtcTicks;
+    }
 
     /// <summary>The latest due time of the schedule that is known to have started. The cursor does not go back before
     /// it.</summary>
-    public DateTimeOffset StartedThrough { get; init; } = DateTimeOffset.MinValue;
+    public DateTimeOffset StartedThrough
+    {
+        get => new(startedThroughTicks, TimeSpan.Zero);
+        init => startedThroughTicks = value.UtcTicks;
+    }
 
     /// <summary>Due times whose executions ended early and must never be planned again. Either they lie after the
     /// cursor because a revocation came too late, or they were killed before they were due.</summary>
-    public ImmutableArray<DateTimeOffset> EndedAhead { get; init; } = [];
+    public ImmutableArray<DateTimeOffset> EndedAhead
+    {
+        get => rare.EndedAhead;
+        init => rare = value == EndedAhead ? rare : rare with { EndedAhead = value };
+    }
 
     public ImmutableArray<OpenExecution> Open { get; init; } = [];
 
@@ -65,39 +97,71 @@ public sealed record JobState
     public int ConsecutiveFailures { get; init; }
 
     /// <summary>See <see cref="NodeFailures"/>.</summary>
-    public ImmutableDictionary<string, int>? FailuresByNode { get; init; }
+    public ImmutableDictionary<string, int>? FailuresByNode
+    {
+        get => rare.FailuresByNode;
+        init => rare = ReferenceEquals(value, FailuresByNode) ? rare : rare with { FailuresByNode = value };
+    }
 
-    public NodesToRepair? NodesToRepair { get; init; }
+    public NodesToRepair? NodesToRepair
+    {
+        get => rare.NodesToRepair;
+        init => rare = ReferenceEquals(value, NodesToRepair) ? rare : rare with { NodesToRepair = value };
+    }
 
     /// <summary>See <see cref="RepairedNodes"/>.</summary>
-    public ImmutableHashSet<string>? RepairedNodeNames { get; init; }
+    public ImmutableHashSet<string>? RepairedNodeNames
+    {
+        get => rare.RepairedNodeNames;
+        init => rare = ReferenceEquals(value, RepairedNodeNames) ? rare : rare with { RepairedNodeNames = value };
+    }
 
     public Counters Counters { get; init; } = Counters.None;
 
     /// <summary>Recent manual runs, newest first, kept to deduplicate repeated requests.</summary>
-    public ImmutableArray<RecentRun> RecentRuns { get; init; } = [];
+    public ImmutableArray<RecentRun> RecentRuns
+    {
+        get => rare.RecentRuns;
+        init => rare = value == RecentRuns ? rare : rare with { RecentRuns = value };
+    }
 
     /// <summary>The planning rate, which the runaway guard checks.</summary>
     public JobRate Rate { get; init; } = JobRate.None;
 
     /// <summary>The node of the last attempt. Kept only for round-robin placement.</summary>
-    public string LastNode { get; init; } = "";
+    public string LastNode
+    {
+        get => rare.LastNode;
+        init => rare = value == LastNode ? rare : rare with { LastNode = value };
+    }
 
     /// <summary>The results received from upstream jobs.</summary>
-    public DependencyInbox DependentInbox { get; init; } = DependencyInbox.None;
+    public DependencyInbox DependentInbox
+    {
+        get => rare.DependentInbox;
+        init => rare = ReferenceEquals(value, DependentInbox) ? rare : rare with { DependentInbox = value };
+    }
 
     /// <summary>The results to deliver to dependent jobs.</summary>
-    public ParentOutbox ParentOutbox { get; init; } = ParentOutbox.None;
+    public ParentOutbox ParentOutbox
+    {
+        get => rare.ParentOutbox;
+        init => rare = ReferenceEquals(value, ParentOutbox) ? rare : rare with { ParentOutbox = value };
+    }
 
     /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
-    public Backfill? Backfill { get; init; }
+    public Backfill? Backfill
+    {
+        get => rare.Backfill;
+        init => rare = ReferenceEquals(value, Backfill) ? rare : rare with { Backfill = value };
+    }
 
     /// <summary>When the latest attempt ended, if any. Kept only for jobs with a cooldown, so that the stored state of
     /// other jobs is unchanged.</summary>
     public DateTimeOffset? LastRunEnd
     {
-        get => lastRunEnd.Value;
-        init => lastRunEnd = new(value);
+        get => rare.LastRunEnd.Value;
+        init => rare = value == LastRunEnd ? rare : rare with { LastRunEnd = new(value) };
     }
 
     /// <summary>Due times before this are skipped. It is rounded up to a whole second, like due times. Null without a
@@ -581,4 +645,25 @@ public sealed record JobState
 
     internal static DateTimeOffset TruncateToSecond(DateTimeOffset at) =>
         new(at.UtcTicks - at.UtcTicks % TimeSpan.TicksPerSecond, TimeSpan.Zero);
+
+    /// <summary>The fields that most jobs never set. Those jobs share one instance, because every run copies the state
+    /// three times, and the collector must move each copy that outlives a few seconds.</summary>
+    private sealed record RareFields
+    {
+        public static readonly RareFields None = new();
+
+        public ImmutableArray<EarlierDefinition> EarlierDefinitions { get; init; } = [];
+        public Pause? Pause { get; init; }
+        public ImmutableArray<DateTimeOffset> EndedAhead { get; init; } = [];
+        public ImmutableDictionary<string, int>? FailuresByNode { get; init; }
+        public NodesToRepair? NodesToRepair { get; init; }
+        public ImmutableHashSet<string>? RepairedNodeNames { get; init; }
+        public ImmutableArray<RecentRun> RecentRuns { get; init; } = [];
+        public string LastNode { get; init; } = "";
+        public DependencyInbox DependentInbox { get; init; } = DependencyInbox.None;
+        public ParentOutbox ParentOutbox { get; init; } = ParentOutbox.None;
+        public Backfill? Backfill { get; init; }
+        public CompactInstant ScheduleSince { get; init; }
+        public CompactInstant LastRunEnd { get; init; }
+    }
 }

@@ -21,10 +21,31 @@ public sealed record JobView(
     LastOutcomeList LastOutcomes
 )
 {
-    private readonly CompactInstant cooldownUntil;
+    private readonly RareFields rare = RareFields.None;
+    private readonly long createdTicks = CreatedAt.UtcTicks,
+        updatedTicks = UpdatedAt.UtcTicks,
+        cursorTicks = ScheduleCursor.UtcTicks;
 
     /// <summary>All values of <see cref="State"/>, most urgent first.</summary>
     public static readonly ImmutableArray<string> StateNames = ["quarantined", "running", "active", "paused", "idle"];
+
+    public DateTimeOffset CreatedAt
+    {
+        get => new(createdTicks, TimeSpan.Zero);
+        init => createdTicks = value.UtcTicks;
+    }
+
+    public DateTimeOffset UpdatedAt
+    {
+        get => new(updatedTicks, TimeSpan.Zero);
+        init => updatedTicks = value.UtcTicks;
+    }
+
+    public DateTimeOffset ScheduleCursor
+    {
+        get => new(cursorTicks, TimeSpan.Zero);
+        init => cursorTicks = value.UtcTicks;
+    }
 
     public Counters Counters { get; init; } = Counters.None;
 
@@ -35,10 +56,18 @@ public sealed record JobView(
     public int ConsecutiveFailures { get; init; }
 
     /// <summary>The problem found by comparing the schedule with actual runs, if any.</summary>
-    public JobProblem? Problem { get; init; }
+    public JobProblem? Problem
+    {
+        get => rare.Problem;
+        init => rare = ReferenceEquals(value, Problem) ? rare : rare with { Problem = value };
+    }
 
     /// <summary>The job's firing alerts.</summary>
-    public ImmutableArray<JobAlert> Alerts { get; init; } = [];
+    public ImmutableArray<JobAlert> Alerts
+    {
+        get => rare.Alerts;
+        init => rare = value == Alerts ? rare : rare with { Alerts = value };
+    }
 
     /// <summary>If true, a failed run is a problem only while it has a firing alert.</summary>
     public bool HasClosedAlert { get; init; }
@@ -56,26 +85,46 @@ public sealed record JobView(
     public bool IsFlapping => RecentOutcomes.IsFlapping() && !HasExpectedFailures;
 
     /// <summary>The first few due times that calendars exclude, up to the last of <see cref="NextDueTimes"/>.</summary>
-    public ImmutableArray<ExcludedDue> NextExcludedDueTimes { get; init; } = [];
+    public ImmutableArray<ExcludedDue> NextExcludedDueTimes
+    {
+        get => rare.NextExcludedDueTimes;
+        init => rare = value == NextExcludedDueTimes ? rare : rare with { NextExcludedDueTimes = value };
+    }
 
     /// <summary>As in <see cref="JobState.CooldownUntil"/>. The time may already be in the past.</summary>
     public DateTimeOffset? CooldownUntil
     {
-        get => cooldownUntil.Value;
-        init => cooldownUntil = new(value);
+        get => rare.CooldownUntil.Value;
+        init => rare = value == CooldownUntil ? rare : rare with { CooldownUntil = new(value) };
     }
 
     /// <summary>The dependent jobs, sorted by name.</summary>
-    public ImmutableArray<JobId> Dependents { get; init; } = [];
+    public ImmutableArray<JobId> Dependents
+    {
+        get => rare.Dependents;
+        init => rare = value == Dependents ? rare : rare with { Dependents = value };
+    }
 
     /// <summary>The latest few due times that have some upstream results but have not run yet.</summary>
-    public ImmutableArray<WaitingJoin> WaitingJoins { get; init; } = [];
+    public ImmutableArray<WaitingJoin> WaitingJoins
+    {
+        get => rare.WaitingJoins;
+        init => rare = value == WaitingJoins ? rare : rare with { WaitingJoins = value };
+    }
 
     /// <summary>The latest backfill, running or finished. Null if there has been none.</summary>
-    public Backfill? Backfill { get; init; }
+    public Backfill? Backfill
+    {
+        get => rare.Backfill;
+        init => rare = ReferenceEquals(value, Backfill) ? rare : rare with { Backfill = value };
+    }
 
     /// <summary>Why the job is quarantined and therefore no longer planned. Null if it is not quarantined.</summary>
-    public string? QuarantineReason { get; init; }
+    public string? QuarantineReason
+    {
+        get => rare.QuarantineReason;
+        init => rare = value == QuarantineReason ? rare : rare with { QuarantineReason = value };
+    }
 
     public bool IsRunning
     {
@@ -106,6 +155,21 @@ public sealed record JobView(
                 NextDueTimes.IsEmpty && OpenExecutions.IsEmpty && Definition.Schedule is not AfterSchedule;
             return hasNoUpcomingRuns ? "idle" : "active";
         }
+    }
+
+    /// <summary>The fields that most jobs never set. Those jobs share one instance, as in <see cref="JobState"/>.</summary>
+    private sealed record RareFields
+    {
+        public static readonly RareFields None = new();
+
+        public JobProblem? Problem { get; init; }
+        public ImmutableArray<JobAlert> Alerts { get; init; } = [];
+        public ImmutableArray<ExcludedDue> NextExcludedDueTimes { get; init; } = [];
+        public ImmutableArray<JobId> Dependents { get; init; } = [];
+        public ImmutableArray<WaitingJoin> WaitingJoins { get; init; } = [];
+        public Backfill? Backfill { get; init; }
+        public string? QuarantineReason { get; init; }
+        public CompactInstant CooldownUntil { get; init; }
     }
 }
 

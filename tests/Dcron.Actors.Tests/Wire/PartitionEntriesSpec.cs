@@ -1,3 +1,4 @@
+using System.Reflection;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Actors.Wire;
@@ -64,6 +65,25 @@ public sealed class PartitionEntriesSpec
 
         Assert.InRange(bytes.Length, 1, snapshot.ToProto().CalculateSize() / 2);
         Assert.Equal(snapshot.ToProto(), ((PartitionSnapshot)Snapshots.Deserialize(bytes)).ToProto());
+    }
+
+    [Fact]
+    public void Ordinary_jobs_share_their_rare_fields_after_a_run_and_after_recovery()
+    {
+        var events = ExecutionEvents(0);
+        var hasRun = events.Aggregate(NewJobState(events[0].Job), JobState.Apply)!;
+        var bytes = Snapshots.Serialize(new PartitionSnapshot([hasRun], [], []));
+        var recovered = Assert.Single(((PartitionSnapshot)Snapshots.Deserialize(bytes)).Jobs);
+        var other = NewJobState(JobId.Parse("other"))!;
+
+        Assert.All([hasRun, recovered], job =>
+        {
+            Assert.Same(GetRareFields(other), GetRareFields(job));
+            Assert.Same(GetRareFields(other.Definition), GetRareFields(job.Definition));
+        });
+
+        static object? GetRareFields(object job) =>
+            job.GetType().GetField("rare", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(job);
     }
 
     [Fact]
@@ -162,7 +182,7 @@ public sealed class PartitionEntriesSpec
                 job,
                 at,
                 id,
-                new AttemptResult(outcome, i % 5 == 4 ? 0 : null, "", at, at.AddMilliseconds(1))
+                new AttemptResult(outcome, i % 3 == 0 ? null : 100 * (i % 5), "", at, at.AddMilliseconds(1))
             ),
             new JobEvent.ExecutionEnded(job, at, id.Execution, outcome, ""),
         ];

@@ -3,14 +3,15 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>The next evaluation time of each job of a partition. One timer serves all jobs.</summary>
 internal sealed class DueQueue
 {
-    private readonly PriorityQueue<JobId, DateTimeOffset> queue = new();
-    private readonly Dictionary<JobId, DateTimeOffset> wakeTimesByJob = [];
+    // Times are UTC ticks, which take half the memory.
+    private readonly PriorityQueue<JobId, long> queue = new();
+    private readonly Dictionary<JobId, long> wakeTimesByJob = [];
     private readonly List<JobId> dueJobsBuffer = [];
 
     /// <summary>Replaces the job's wake-up time. Null removes it.</summary>
     public void SetWakeTime(JobId job, DateTimeOffset? wake)
     {
-        if (wake is not { } at)
+        if (wake is not { UtcTicks: var at })
         {
             wakeTimesByJob.Remove(job);
             return;
@@ -23,7 +24,8 @@ internal sealed class DueQueue
         queue.Enqueue(job, at);
     }
 
-    public DateTimeOffset? GetWakeTime(JobId job) => wakeTimesByJob.TryGetValue(job, out var at) ? at : null;
+    public DateTimeOffset? GetWakeTime(JobId job) =>
+        wakeTimesByJob.TryGetValue(job, out var at) ? new(at, TimeSpan.Zero) : null;
 
     public DateTimeOffset? NextWakeAt
     {
@@ -32,7 +34,7 @@ internal sealed class DueQueue
             while (queue.TryPeek(out var job, out var at))
             {
                 if (wakeTimesByJob.TryGetValue(job, out var current) && current == at)
-                    return at;
+                    return new(at, TimeSpan.Zero);
                 queue.Dequeue();
             }
 
