@@ -31,7 +31,7 @@ internal sealed record JobRow(
     {
         var keepsText = before?.searchText is not null && JobVersion.FromView(before.Job) == JobVersion.FromView(job);
         var nextTicks = job.NextDueTimes.IsEmpty ? 0 : job.NextDueTimes[0].UtcTicks;
-        var last = job.LastOutcomes.IsEmpty ? null : job.LastOutcomes[0];
+        var last = job.LastOutcomes.LatestEnd;
         var stateIndex = (byte)JobView.StateNames.IndexOf(job.State);
         return new(
             job.Definition.Name,

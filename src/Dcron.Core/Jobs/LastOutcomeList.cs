@@ -25,6 +25,15 @@ public readonly struct LastOutcomeList : IReadOnlyList<LastOutcome>
 
     public LastOutcome this[int index] => entries.AsSpan()[index].ToOutcome(job);
 
+    /// <summary>The latest entry's outcome and end, without creating its object. Null if the list is empty.</summary>
+    public (Outcome Outcome, DateTimeOffset At)? LatestEnd =>
+        entries switch
+        {
+            [{ Unpacked: { } last }, ..] => (last.Outcome, last.At),
+            [var success, ..] => (Outcome.Succeeded, new(success.EndTicks, TimeSpan.Zero)),
+            _ => null,
+        };
+
     public static LastOutcomeList Create(ReadOnlySpan<LastOutcome> outcomes)
     {
         if (outcomes.IsEmpty)

@@ -12,6 +12,7 @@ public sealed class LastOutcomeListSpec
         List<LastOutcome> expected = [];
         LastOutcomeList list = [];
         Assert.Empty(list);
+        Assert.Null(list.LatestEnd);
 
         for (var minute = 0; minute < 500; minute++)
         {
@@ -27,6 +28,7 @@ public sealed class LastOutcomeListSpec
             list = list.WithLatest(latest);
 
             Assert.Equal(expected, list.ToList());
+            Assert.Equal((latest.Outcome, latest.At), list.LatestEnd);
             Assert.Equal(expected, LastOutcomeList.Create([.. expected]).ToList());
         }
 

@@ -28,10 +28,13 @@ internal sealed class DeletedJobs(TimeSpan retention)
         if (e is JobEvent.Deleted deleted && before is { Deleted: false, Definition.Ephemeral: false })
             Add(DeletedJob.FromState(deleted.DiscardsOutcomes ? WithoutOutcomes(before) : before, e.At));
         else if (e is JobEvent.Put { IsRestoredFromTrash: true } put)
-            Remove(e.Job, one =>
-                one.ReadLabels().SetEquals(put.Definition.Labels.Select(label => new JobLabel(label.Key, label.Value)))
-            );
+            RemoveRestored(put.Definition);
     }
+
+    private void RemoveRestored(JobDefinition job) =>
+        Remove(job.Name, one =>
+            one.ReadLabels().SetEquals(job.Labels.Select(label => new JobLabel(label.Key, label.Value)))
+        );
 
     public void Add(DeletedJob job)
     {

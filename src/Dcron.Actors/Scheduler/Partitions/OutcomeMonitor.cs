@@ -81,12 +81,10 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     }
 
     public bool AreFailedNodesSettled(JobState job) =>
-        job.Definition.Target.Nodes is null
-        && RepairedNodes.CoverAllFailures(job, node => partition.ExpectedNodes.HasLeftTarget(job, node));
+        job.Definition.Target.Nodes is null && RepairedNodes.CoverAllFailures(job, CreateDepartureCheck(job));
 
     public bool AreMissedNodesRetired(JobState job) =>
-        job.NodesToRepair is { Missed: [_, ..] missed }
-        && missed.All(node => partition.ExpectedNodes.HasLeftTarget(job, node));
+        job.NodesToRepair is { Missed: [_, ..] missed } && missed.All(CreateDepartureCheck(job));
 
     public void ClearDueTimes() => firstDueTimeCache.Clear();
 
@@ -130,6 +128,10 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
     public string GetWaitReason(JobState job, OpenExecution open, OpenAttempt attempt) =>
         StoredReason.ToDisplayText(JobViews.CreateAttemptView(job, open, attempt, partition, Now).Reason);
+
+    // A separate method, so that the views of other jobs do not allocate its closure.
+    private Func<string, bool> CreateDepartureCheck(JobState job) =>
+        node => partition.ExpectedNodes.HasLeftTarget(job, node);
 
     // Neither condition begins with an event of the job.
     private void ScanGroupJobs(List<JobState> jobs)

@@ -22,8 +22,9 @@ internal sealed class ParentResultOutbox
         if (job is { ParentOutbox.Undelivered.IsEmpty: false })
             parentsWithPendingResults.Add(id);
         else if (parentsWithPendingResults.Remove(id))
-            foreach (var way in inFlightDeliveries.Keys.Where(way => way.Parent == id))
-                inFlightDeliveries.Remove(way);
+            foreach (var way in inFlightDeliveries.Keys)
+                if (way.Parent == id)
+                    inFlightDeliveries.Remove(way);
     }
 
     public void Acknowledge(ParentResultsAcknowledged answer) =>

@@ -26,7 +26,7 @@ internal sealed class RoutineEventMapper
             } e when IsSameJobWithoutSuffix(e, e.Execution) => FillProto(reusedPlannedEvent ??= e.ToProto(), e),
             JobEvent.AttemptFinished
             {
-                Result: { Outcome: Outcome.Succeeded, Reason: "", ExitCode: null, Usage: null, StartedAt: not null }
+                Result: { Outcome: Outcome.Succeeded, Reason: "", Usage: null, StartedAt: not null }
             } e when IsSameJobWithoutSuffix(e, e.Attempt.Execution) => FillProto(
                 reusedFinishedEvent ??= e.ToProto(),
                 e
@@ -67,6 +67,10 @@ internal sealed class RoutineEventMapper
         id.Due = ToDueSeconds(e.Attempt.Execution.Due);
         id.Node = e.Attempt.Node;
         id.Number = e.Attempt.Number;
+        if (e.Result.ExitCode is { } code)
+            result.ExitCode = code;
+        else
+            result.ClearExitCode();
         result.StartedAt = ToMillis(e.Result.StartedAt!.Value);
         result.FinishedAt = ToMillis(e.Result.FinishedAt);
         return proto;
