@@ -18,25 +18,43 @@ internal static class HistoryTrimming
         CancellationToken cancel
     )
     {
-        // Most jobs have no skips and no expired records. This one query finds those jobs, which saves three statements
-        // for each of them.
-        var contents = await sql.QueryAsync(
-            $"""
-            SELECT value, ({sql.Database.OldestDueSql(
-                "value"
-            )}), (SELECT min(through) FROM dcron_skips WHERE job = value)
-            FROM {sql.Database.JsonArrayTableSql("@jobs")}
-            """,
-            r => new JobHistoryProbe(JobId.Parse(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), !r.IsDBNull(2)),
-            cancel,
-            SqlCommands.JobsParameter(jobs.Keys)
-        );
+        List<JobHistoryProbe> contents = [];
+        foreach (var alike in jobs.GroupBy(job => job.Value.Keep, job => job.Key))
+            contents.AddRange(await ProbeAsync(sql, alike, alike.Key, cancel));
 
         var more = new List<JobId>();
         foreach (var of in contents.OrderBy(of => of.Job))
             if (await TrimAsync(sql, of, jobs[of.Job], now, maxRows, cancel) >= maxRows)
                 more.Add(of.Job);
         return more;
+    }
+
+    // Most jobs have no skips and no expired records. This one query finds those jobs, and where each job's retention
+    // count ends, which saves four statements for each of them.
+    private static Task<List<JobHistoryProbe>> ProbeAsync(
+        ReusedCommands sql,
+        IEnumerable<JobId> jobs,
+        int keep,
+        CancellationToken cancel
+    )
+    {
+        var oldestDue = sql.Database.OldestDueSql("value");
+        var query = $"""
+            SELECT value, ({oldestDue}), (SELECT min(through) FROM dcron_skips WHERE job = value),
+              (SELECT due || ' ' || suffix FROM ({ExecutionAtOffsetSql(sql, "value")}) AS excess)
+            FROM {sql.Database.JsonArrayTableSql("@jobs")}
+            """;
+        return sql.QueryAsync(query, ReadProbe, cancel, SqlCommands.JobsParameter(jobs), ("keep", keep));
+
+        static JobHistoryProbe ReadProbe(DbDataReader row) =>
+            new(
+                JobId.Parse(row.GetString(0)),
+                row.IsDBNull(1) ? null : row.GetInt64(1),
+                !row.IsDBNull(2),
+                !row.IsDBNull(3) && row.GetString(3).Split(' ', 2) is [var due, var suffix]
+                    ? (long.Parse(due, CultureInfo.InvariantCulture), suffix)
+                    : null
+            );
     }
 
     private static async Task<int> TrimAsync(
@@ -52,8 +70,7 @@ internal static class HistoryTrimming
         var job = contents.Job;
         var name = ("job", (object)job.Value);
 
-        // Find the newest execution beyond the retention count. It and all older ones are deleted.
-        if (await FindExecutionAsync(sql, job, keep.Keep, cancel) is var (due, suffix))
+        if (contents.NewestExcessExecution is var (due, suffix))
             deleted += await DeleteThroughExecutionAsync(sql, job, due, suffix, maxRows, cancel);
 
         const string skipSql =
@@ -116,7 +133,7 @@ internal static class HistoryTrimming
     )
     {
         var found = await sql.QueryAsync(
-            $"SELECT DISTINCT due, suffix FROM dcron_attempts WHERE {OfJob(sql)} ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
+            ExecutionAtOffsetSql(sql, "@job"),
             r => (Due: r.GetInt64(0), Suffix: r.GetString(1)),
             cancel,
             ("job", job.Value),
@@ -177,6 +194,9 @@ internal static class HistoryTrimming
         return deleted + await DeleteSkipsAsync(sql, oldSkips, most - deleted, cancel, instant, jobs);
     }
 
+    private static string ExecutionAtOffsetSql(ReusedCommands sql, string job) =>
+        $"SELECT DISTINCT due, suffix FROM dcron_attempts WHERE {sql.Database.JobConditionSql(job)} ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep";
+
     private static string OfJob(ReusedCommands sql) => sql.Database.JobConditionSql("@job");
 
     private static Task<int> DeleteAttemptsAsync(
@@ -233,5 +253,11 @@ internal static class HistoryTrimming
     }
 
     /// <param name="OldestDueUnixSeconds">A lower bound, or null if the job has no attempts.</param>
-    private sealed record JobHistoryProbe(JobId Job, long? OldestDueUnixSeconds, bool HasSkips);
+    /// <param name="NewestExcessExecution">The newest execution beyond the retention count, if any.</param>
+    private sealed record JobHistoryProbe(
+        JobId Job,
+        long? OldestDueUnixSeconds,
+        bool HasSkips,
+        (long Due, string Suffix)? NewestExcessExecution
+    );
 }

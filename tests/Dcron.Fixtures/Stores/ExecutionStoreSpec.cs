@@ -415,6 +415,16 @@ public abstract class ExecutionStoreSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_retention_count_can_end_between_executions_of_one_due_time()
+    {
+        await WriteAsync(Attempt(Noon), Attempt(Noon, suffix: "m1"), Attempt(Noon, suffix: "m2"));
+
+        Assert.False(await TrimAsync(new HistoryPolicy(1, null), Noon, 100));
+
+        Assert.Equal("m2", Assert.Single((await store.ListAsync(Backup, null, 10, Cancel)).Items).Id.Suffix);
+    }
+
+    [Fact]
     public async Task Trims_records_older_than_the_maximum_age()
     {
         for (var i = 0; i < 10; i++)
