@@ -31,6 +31,26 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     }
 
     [Fact]
+    public async Task Every_write_uses_one_durable_connection_that_no_reader_gets()
+    {
+        await using var history = new SqliteHistory(folder);
+        var writer = await history.WriteAsync(DescribeAsync, CancellationToken.None);
+        await using var reader = (SqliteConnection)await history.OpenAsync(CancellationToken.None);
+
+        Assert.Equal(2L, writer.Synchronous); // FULL
+        Assert.NotSame(writer.Handle, reader.Handle);
+        Assert.Equal(writer, await history.WriteAsync(DescribeAsync, CancellationToken.None));
+
+        static async Task<(object? Handle, object? Synchronous)> DescribeAsync(
+            System.Data.Common.DbTransaction transaction
+        ) =>
+            (
+                ((SqliteConnection)transaction.Connection!).Handle,
+                await transaction.ScalarAsync("PRAGMA synchronous", CancellationToken.None)
+            );
+    }
+
+    [Fact]
     public async Task Reports_a_missing_directory()
     {
         var missing = Path.Combine(folder, "no", "such");

@@ -66,6 +66,8 @@ internal abstract class HistoryDatabase : IAsyncDisposable
 
     public abstract Task<DbConnection> OpenAsync(CancellationToken cancel);
 
+    public virtual Task<DbConnection> OpenForWritingAsync(CancellationToken cancel) => OpenAsync(cancel);
+
     /// <inheritdoc cref="IStoreFormatMarker.SupportsFormat4"/>
     public abstract bool SupportsFormat4 { get; }
 
@@ -107,7 +109,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     public virtual Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) =>
         TranslateErrorsAsync(async () =>
         {
-            await using var connection = await OpenAsync(cancel);
+            await using var connection = await OpenForWritingAsync(cancel);
             await using var transaction = await connection.BeginTransactionAsync(cancel);
             var result = await write(transaction);
             await transaction.CommitAsync(cancel);

@@ -13,13 +13,14 @@ internal sealed class SqliteHistory : HistoryDatabase
     /// out a rollback.</summary>
     public const int Format4AttemptsPerMinute = 6_000;
 
-    // Per-connection settings; journal_mode is stored in the file and set once. Checkpoints run only every 16 MB of
+    // The writer's settings; journal_mode is stored in the file and set once. Checkpoints run only every 16 MB of
     // WAL, because each one waits for an fsync.
-    private const string ConnectionPragmas =
+    private const string WriterPragmas =
         "PRAGMA synchronous = FULL; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 67108864;";
 
     private readonly string databasePath;
-    private readonly string connectionString;
+    private readonly string readerConnectionString,
+        writerConnectionString;
     private readonly SemaphoreSlim writeLock = new(1);
     private volatile bool isWalEnabled;
     private volatile bool isKeyedByDueTime;
@@ -29,12 +30,17 @@ internal sealed class SqliteHistory : HistoryDatabase
     public SqliteHistory(string dataDir)
     {
         databasePath = Path.GetFullPath(Path.Combine(dataDir, FileName));
-        connectionString = new SqliteConnectionStringBuilder
+        var settings = new SqliteConnectionStringBuilder
         {
             DataSource = databasePath,
             Pooling = true,
             DefaultTimeout = 30,
-        }.ToString();
+        };
+        readerConnectionString = settings.ToString();
+        // A different string gives the writer its own pool, and so always the same connection. It needs that to keep its
+        // page cache, because a write empties the caches of all other connections.
+        settings.Cache = SqliteCacheMode.Private;
+        writerConnectionString = settings.ToString();
     }
 
     /// <summary>True for SQLITE_CORRUPT or SQLITE_NOTADB from any SQLite file. Neither a retry nor a restart
@@ -71,18 +77,33 @@ internal sealed class SqliteHistory : HistoryDatabase
         return $"REPLACE INTO dcron_attempts ({AttemptColumns}) SELECT {string.Join(", ", values)} FROM dcron_attempts WHERE {condition}";
     }
 
-    public override async Task<DbConnection> OpenAsync(CancellationToken cancel)
+    public override Task<DbConnection> OpenAsync(CancellationToken cancel) =>
+        OpenAsync(readerConnectionString, pragmas: null, cancel);
+
+    public override async Task<DbConnection> OpenForWritingAsync(CancellationToken cancel)
+    {
+        var pragmas = isWalEnabled
+            ? WriterPragmas
+            : "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; " + WriterPragmas;
+        var connection = await OpenAsync(writerConnectionString, pragmas, cancel);
+        isWalEnabled = true;
+        return connection;
+    }
+
+    private static async Task<DbConnection> OpenAsync(
+        string connectionString,
+        string? pragmas,
+        CancellationToken cancel
+    )
     {
         var connection = new SqliteConnection(connectionString);
         try
         {
             await connection.OpenAsync(cancel);
-            await using var command = connection.CreateCommand();
-            command.CommandText = isWalEnabled
-                ? ConnectionPragmas
-                : "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; " + ConnectionPragmas;
+            if (pragmas is null)
+                return connection;
+            await using var command = connection.BuildCommand(pragmas, []);
             await command.ExecuteNonQueryAsync(cancel);
-            isWalEnabled = true;
             return connection;
         }
         catch
@@ -122,7 +143,7 @@ internal sealed class SqliteHistory : HistoryDatabase
             {
                 hasMore = await TranslateErrorsAsync(async () =>
                 {
-                    await using var connection = await OpenAsync(cancel);
+                    await using var connection = await OpenForWritingAsync(cancel);
                     return await SqliteSpaceReclaimer.ReclaimAsync(connection, isFirst, cancel);
                 });
             }
@@ -189,8 +210,12 @@ internal sealed class SqliteHistory : HistoryDatabase
 
     public override ValueTask DisposeAsync()
     {
-        using var connection = new SqliteConnection(connectionString);
-        SqliteConnection.ClearPool(connection);
+        foreach (var connectionString in (string[])[readerConnectionString, writerConnectionString])
+        {
+            using var connection = new SqliteConnection(connectionString);
+            SqliteConnection.ClearPool(connection);
+        }
+
         writeLock.Dispose();
         return ValueTask.CompletedTask;
     }

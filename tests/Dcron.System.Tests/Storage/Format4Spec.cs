@@ -201,8 +201,9 @@ public sealed class Format4Spec : ExecutionStoreSpec
         await store.WriteAsync([.. runs, Attempt(Noon), Attempt(Noon.AddMinutes(1))], [], Cancel);
         await using var file = new SqliteHistory(Folder("many"));
         var instructions = 0;
-        await using (var connection = (SqliteConnection)await file.OpenAsync(Cancel))
-            SQLitePCL.raw.sqlite3_progress_handler(connection.Handle, 1, _ => 0 * instructions++, null);
+        foreach (var opened in await Task.WhenAll(file.OpenAsync(Cancel), file.OpenForWritingAsync(Cancel)))
+            await using (var connection = (SqliteConnection)opened)
+                SQLitePCL.raw.sqlite3_progress_handler(connection.Handle, 1, _ => 0 * instructions++, null);
 
         var (from, to) = (Noon.AddDays(-1), Noon.AddDays(1));
         var query = new ExecutionQuery
