@@ -18,16 +18,18 @@ internal static partial class WireMapper
         return read with
         {
             Schedule = read.Crontab is null ? read.Schedule : read.Schedule.WithCronDaylightSaving(),
-            Owner = ReuseDefaultIfEqual(read.Owner, Owner.None),
             Target = ReuseDefaultIfEqual(read.Target, Target.AnyOneNode),
             Misfire = ReuseDefaultIfEqual(read.Misfire, MisfirePolicy.Default),
             Retry = ReuseDefaultIfEqual(read.Retry, RetryPolicy.None),
             Timeout = job.HasTimeout ? read.Timeout : null,
-            StartsAt = job.HasStartsAt ? read.StartsAt : null,
-            ExpiresAt = job.HasExpiresAt ? read.ExpiresAt : null,
+            StartsAt = ToInstant(job.HasStartsAt, job.StartsAt),
+            ExpiresAt = ToInstant(job.HasExpiresAt, job.ExpiresAt),
         };
     }
 
+    // Mapping an absent time and then clearing it would give every job its own copy of the rare fields.
+    [MapperIgnoreTarget(nameof(JobDefinition.StartsAt))]
+    [MapperIgnoreTarget(nameof(JobDefinition.ExpiresAt))]
     [MapPropertyFromSource(nameof(JobDefinition.Schedule))]
     [UserMapping(Default = false)]
     private static partial JobDefinition MapFieldsByName(Proto.JobDefinition proto);

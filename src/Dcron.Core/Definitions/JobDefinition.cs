@@ -20,7 +20,7 @@ public sealed record JobDefinition
     public ImmutableArray<CalendarId> Calendars
     {
         get => rare.Calendars;
-        init => rare = value == Calendars ? rare : rare with { Calendars = value };
+        init => rare = value.IsDefaultOrEmpty && Calendars.IsDefaultOrEmpty ? rare : rare with { Calendars = value };
     }
 
     [JobField(Secrecy.Public, OnEdit.Rearm, SupportsFastPath = true, AffectsWhatRuns = false)]
@@ -81,7 +81,7 @@ public sealed record JobDefinition
     public ImmutableArray<JobInput> Inputs
     {
         get => rare.Inputs;
-        init => rare = value == Inputs ? rare : rare with { Inputs = value };
+        init => rare = value.IsDefaultOrEmpty && Inputs.IsDefaultOrEmpty ? rare : rare with { Inputs = value };
     }
 
     /// <summary>The work as sent to executors, with the input defaults applied.</summary>
@@ -169,7 +169,7 @@ public sealed record JobDefinition
     public ImmutableArray<OutputCopy> CopyOutput
     {
         get => rare.CopyOutput;
-        init => rare = value == CopyOutput ? rare : rare with { CopyOutput = value };
+        init => rare = value.IsDefaultOrEmpty && CopyOutput.IsDefaultOrEmpty ? rare : rare with { CopyOutput = value };
     }
 
     /// <summary>From -100 to 100. Under a concurrency limit, the job with the higher priority gets a slot

@@ -1,9 +1,11 @@
 using System.Reflection;
+using System.Text.Json;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Journal;
 using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -71,7 +73,13 @@ public sealed class PartitionEntriesSpec
     public void Ordinary_jobs_share_their_rare_fields_after_a_run_and_after_recovery()
     {
         var events = ExecutionEvents(0);
-        var hasRun = events.Aggregate(NewJobState(events[0].Job), JobState.Apply)!;
+        var document = JsonElement.Parse(
+            """{"name": "j0", "schedule": "@hourly", "work": {"kind": "shell", "command": "true"}}"""
+        );
+        Assert.True(JobDocument.TryRead(document, null, out var definition, out _));
+        var hasRun = events
+            .Prepend(new JobEvent.Put(definition.Name, Noon, definition, 1))
+            .Aggregate((JobState?)null, JobState.Apply)!;
         var bytes = Snapshots.Serialize(new PartitionSnapshot([hasRun], [], []));
         var recovered = Assert.Single(((PartitionSnapshot)Snapshots.Deserialize(bytes)).Jobs);
         var other = NewJobState(JobId.Parse("other"))!;
