@@ -42,7 +42,7 @@ internal static class Report
             $"             taken over from struck nodes: {Lateness.FromLaunches(launches.Where(l => l.Impact == FaultImpact.Moved))}"
         );
         writeLine($"           {Lateness.FormatLongDelays(launches)}");
-        writeLine($"scheduler   {SchedulerAbsence.Measure(evidence, run.SchedulerNodes)}");
+        writeLine($"scheduler  {SchedulerAbsence.Measure(evidence, run.SchedulerNodes)}");
         writeLine($"lost       {FormatPercentage(losses.Count, attempts.Count)} of {attempts.Count} attempts");
         foreach (var cause in Enum.GetValues<LossCause>())
             writeLine(
