@@ -4,6 +4,8 @@ namespace Dcron.Core.Nodes;
 /// evenly.</summary>
 public static class Targeting
 {
+    private const int MaxRankedNodes = 20;
+
     /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
     public static IReadOnlyList<NodeInfo> ChooseNodes(
         Target target,
@@ -15,7 +17,7 @@ public static class Targeting
         if (target.Nodes is not { } wanted || wanted >= eligible.Count)
             return eligible;
 
-        var start = (int)(ComputeExecutionHash(execution) % (ulong)eligible.Count);
+        var start = ChooseIndex(eligible, execution);
         return wanted == 1 ? NodeList.AsSingleNodeList(eligible, start) : TakeWithWraparound(eligible, start, wanted);
     }
 
@@ -28,7 +30,21 @@ public static class Targeting
     )
     {
         var free = GetUnusedNodes(target, nodes, taken);
-        return free.Count == 0 ? null : free[(int)(ComputeExecutionHash(execution) % (ulong)free.Count)];
+        return free.Count == 0 ? null : free[ChooseIndex(free, execution)];
+    }
+
+    // A small group uses rendezvous hashing, so that work stays even while nodes come and go. With a remainder, all work
+    // of a departed node moves to the one that has taken its position in the list.
+    private static int ChooseIndex(IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
+    {
+        var hash = ComputeExecutionHash(execution);
+        if (nodes.Count > MaxRankedNodes)
+            return (int)(hash % (ulong)nodes.Count);
+        var best = (Rank: 0UL, Index: 0);
+        for (var i = 0; i < nodes.Count; i++)
+            if (StableHash.MixBits(hash ^ StableHash.Compute(nodes[i].Name)) is var rank && rank > best.Rank)
+                best = (rank, i);
+        return best.Index;
     }
 
     public static NodeInfo? FindNode(IReadOnlyList<NodeInfo> nodes, string name) => AsNodeList(nodes).Find(name);

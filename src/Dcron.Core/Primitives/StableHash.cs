@@ -28,7 +28,7 @@ public static class StableHash
     }
 
     // FNV gives similar hashes to similar keys ("job-1", "job-2"). This MurmurHash3 finalizer separates them.
-    private static ulong MixBits(ulong hash)
+    internal static ulong MixBits(ulong hash)
     {
         hash ^= hash >> 33;
         hash *= 0xff51afd7ed558ccd;

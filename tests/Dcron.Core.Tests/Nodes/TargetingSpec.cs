@@ -32,6 +32,30 @@ public sealed class TargetingSpec
         AssertEven(Enumerable.Range(0, 10_000).Select(i => ExecutionAt($"job-{i}", 0)));
 
     [Fact]
+    public void Work_stays_even_when_one_node_replaces_another()
+    {
+        NodeInfo[] before = [TenNodes[0], TenNodes[1], TenNodes[3]];
+        NodeInfo[] after = [TenNodes[0], TenNodes[3], TenNodes[4]];
+
+        var counts = Enumerable.Range(0, 3_000).Select(i => ExecutionAt("j", i)).CountBy(FindFinalNode).ToList();
+
+        Assert.Equal(3, counts.Count);
+        Assert.All(counts, c => Assert.InRange(c.Value, 900, 1100));
+
+        // The new node takes its share, and the rest of the departed node's work is placed again.
+        string FindFinalNode(ExecutionId id) =>
+            (Choose(before, id), Choose(after, id)) switch
+            {
+                (_, "n4") => "n4",
+                ("n1", _) => Targeting.ChooseUnusedNode(Target.AnyOneNode, after, id, [])!.Name,
+                (var kept, _) => kept,
+            };
+
+        static string Choose(NodeInfo[] nodes, ExecutionId id) =>
+            Targeting.ChooseNodes(Target.AnyOneNode, nodes, id)[0].Name;
+    }
+
+    [Fact]
     public void Node_selection_is_deterministic()
     {
         Assert.Equal(
