@@ -19,13 +19,13 @@ internal sealed class ExecutorConnections(
 )
 {
     private readonly Cluster cluster = Cluster.Get(system);
-    private readonly long startedAt = bootClock.ElapsedMilliseconds;
     private readonly LinkTimeouts timeouts = LinkDefaults.GetTimeouts(system);
     private readonly Dictionary<Incarnation, ExecutorSession> sessions = [];
 
     /// <summary>Each connection's session, which is null until the executor identifies itself.</summary>
     private readonly Dictionary<LinkConnection, ExecutorSession?> connections = [];
 
+    private long restartedAt;
     private HashSet<string?> memberNames = [];
     private GatewayView gatewayView = GatewayViewBuilder.Build(Cluster.Get(system), replica.Term, replica.Registry);
 
@@ -270,9 +270,12 @@ internal sealed class ExecutorConnections(
                 ExecutorClock = FindSession(process)?.ClockAtBoot?.AddMilliseconds(bootClock.ElapsedMilliseconds),
             };
 
-    // Without a session, only an earlier instance of this gateway can have confirmed a lease.
+    /// <summary>An earlier instance of the gateway may have confirmed any lease until now.</summary>
+    public void RecordRestart() => restartedAt = bootClock.ElapsedMilliseconds;
+
+    // Without a session or a restart, this process has confirmed no lease since the machine booted.
     private TimeSpan GetLeaseAge(Incarnation process) =>
-        TimeSpan.FromMilliseconds(bootClock.ElapsedMilliseconds - (FindSession(process)?.LastRequestAt ?? startedAt));
+        TimeSpan.FromMilliseconds(bootClock.ElapsedMilliseconds - (FindSession(process)?.LastRequestAt ?? restartedAt));
 
     public ExecutorSession? FindSession(Incarnation process) => sessions.GetValueOrDefault(process);
 

@@ -81,6 +81,12 @@ internal sealed class GatewayActor : UntypedActor
         tickTimer.WakeAt(clock.Now());
     }
 
+    protected override void PostRestart(Exception reason)
+    {
+        connections.RecordRestart();
+        base.PostRestart(reason);
+    }
+
     protected override void PostStop()
     {
         relay.Stop();
