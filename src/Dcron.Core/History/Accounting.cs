@@ -237,9 +237,10 @@ public static class Accounting
     /// <summary>Keeps only the first entry that is added for each due time and suffix.</summary>
     private sealed class EntryCollector(JobId job, DateTimeOffset from, DateTimeOffset to)
     {
-        private readonly SortedDictionary<(DateTimeOffset Due, string Suffix), AccountingEntry> entries = new(
-            Comparer<(DateTimeOffset Due, string Suffix)>.Create(
-                (a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : string.CompareOrdinal(a.Suffix, b.Suffix)
+        private readonly HashSet<AccountingEntry> entries = new(
+            EqualityComparer<AccountingEntry>.Create(
+                (a, b) => Compare(a!, b!) == 0,
+                entry => HashCode.Combine(entry.Due, entry.Suffix)
             )
         );
 
@@ -249,13 +250,16 @@ public static class Accounting
 
         public void Add(AccountingEntry entry)
         {
-            if (entry.Due <= from || entry.Due > to || !entries.TryAdd((entry.Due, entry.Suffix), entry))
+            if (entry.Due <= from || entry.Due > to || !entries.Add(entry))
                 return;
             if (entries.Count > MaxEntries)
                 throw new TooManyDueTimesException(job, from, to);
         }
 
-        public ImmutableArray<AccountingEntry> GetEntries() => [.. entries.Values];
+        public ImmutableArray<AccountingEntry> GetEntries() => entries.ToImmutableArray().Sort(Compare);
+
+        private static int Compare(AccountingEntry a, AccountingEntry b) =>
+            a.Due != b.Due ? a.Due.CompareTo(b.Due) : string.CompareOrdinal(a.Suffix, b.Suffix);
     }
 }
 

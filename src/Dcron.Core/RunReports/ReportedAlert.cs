@@ -49,7 +49,9 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             .ToLookup(alert => alert.Subject);
         List<Alert> firing = [],
             resolved = [];
-        var alerted = jobs.Where(job => !job.Alerts.IsEmpty || breaches.Contains(job.Definition.Name.Value));
+        var alerted = jobs.Where(job =>
+            !job.Alerts.IsEmpty || (breaches.Count > 0 && breaches.Contains(job.Definition.Name.Value))
+        );
         foreach (var job in alerted.Where(job => !JobFindings.IsIntentionallyStopped(job)))
         {
             var name = job.Definition.Name;
