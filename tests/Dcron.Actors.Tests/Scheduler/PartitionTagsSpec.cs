@@ -37,7 +37,8 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
     [Fact]
     public async Task Gives_a_new_matching_node_its_share_of_the_armed_attempts()
     {
-        var (partition, armed) = await ArmAsync(EuropeJob);
+        var name = Enumerable.Range(0, 100).Select(i => JobId.Parse($"job-{i}")).First(IsInShareOfNode2);
+        var (partition, armed) = await ArmAsync(EuropeJob with { Name = name });
         await AdvanceToAsync(partition, Due.AddSeconds(-10));
 
         ConnectWithTag(partition, N2, "eu");
@@ -45,7 +46,10 @@ public sealed class PartitionTagsSpec(ITestOutputHelper output) : PartitionTest(
         await AssertNoMessageAsync(Link2);
         SendReports(partition, new Report.Disarmed(armed.Id, disarm.RevocationId));
 
-        Assert.Equal(AttemptIdFor("a", "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
+        Assert.Equal(AttemptIdFor(name.Value, "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
+
+        static bool IsInShareOfNode2(JobId job) =>
+            Targeting.ChooseNodes(Target.AnyOneNode, [N1, N2], ExecutionId.Scheduled(job, Due))[0] == N2;
     }
 
     [Fact]
