@@ -59,10 +59,10 @@ public sealed partial class OutageWatch(
         var outages = report.Problems.Where(one => one.Code.Alert?.IsOutage() == true).ToList();
         var isDown = outages.Exists(one => one.Code.StopsHeartbeat);
         wasEverHealthy |= !isDown;
-        // A failing store explains a failed join or evaluation, and the first finding of a kind explains the others.
+        // A failing store explains a failed join or evaluation.
         var isStoreDown = outages.Exists(one => one.Code is { Alert: AlertKind.StoreTrouble, StopsHeartbeat: true });
         var causes =
-            from one in outages.OrderByDescending(one => one.Code.StopsHeartbeat).DistinctBy(one => one.Code.Alert)
+            from one in ClusterAlerts.SummarizeOutages(outages)
             let isFiring = State.StatesBySubject.Values.Any(watch => watch.Open.Any(a => a.Kind == one.Code.Alert))
             where
                 isFiring

@@ -153,6 +153,22 @@ public sealed class ClusterAlerts
             };
     }
 
+    /// <summary>One finding per kind of alert: the first of the most severe, which explains the others.</summary>
+    public static IEnumerable<Finding> SummarizeOutages(IReadOnlyList<Finding> outages)
+    {
+        // Failed writes are a symptom, and the store's own check may know their cause, such as a deleted file.
+        var store = outages.FirstOrDefault(one =>
+            one.Code == FindingCode.StoreDown || one.Code == FindingCode.StoreAtRisk
+        );
+        return from one in outages.OrderByDescending(one => one.Code.StopsHeartbeat).DistinctBy(one => one.Code.Alert)
+            select one.Code == FindingCode.JournalDown && store is not null
+                ? one with
+                {
+                    Cause = $"{store.CauseAndRemedy.TrimEnd('.')}. {one.Cause}",
+                }
+                : one;
+    }
+
     // One outage fails one check after another, so only its severity distinguishes causes. A store that returns empty
     // is news.
     internal static string GetCauseKey(Finding finding) =>

@@ -68,7 +68,7 @@ public sealed class SqliteFolder(string dataDir)
             : null;
 
     /// <summary>Creates a health check that detects a deleted journal, or returns null if the node does not use SQLite.
-    /// A node keeps writing to a deleted journal, so only this check can warn before a restart loses the
+    /// Open connections keep writing to a deleted journal, so only this check can warn before a restart loses the
     /// jobs.</summary>
     public static StoreHealth? CreateHealthCheck(StorageOptions config)
     {

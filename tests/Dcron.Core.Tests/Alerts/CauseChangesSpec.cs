@@ -219,6 +219,26 @@ public sealed class CauseChangesSpec
     }
 
     [Fact]
+    public void An_outage_alert_names_what_the_store_check_found_although_failed_writes_are_more_severe()
+    {
+        Finding journal = new(FindingCode.JournalDown, "Cannot write", "Check the disk."),
+            history = new(FindingCode.HistoryFailing, "Cannot record"),
+            deleted = new(FindingCode.StoreAtRisk, "journal.db was deleted", "Export the jobs."),
+            full = new(FindingCode.StoreDown, "etcd is full");
+
+        Assert.Equal("Cannot write. Check the disk.", Summarize(history, journal));
+        Assert.Equal("journal.db was deleted. Export the jobs.", Summarize(deleted));
+        Assert.Equal(
+            "journal.db was deleted. Export the jobs. Cannot write. Check the disk.",
+            Summarize(journal, history, deleted)
+        );
+        Assert.Equal("etcd is full. Cannot write. Check the disk.", Summarize(journal, full));
+
+        static string Summarize(params Finding[] found) =>
+            Assert.Single(ClusterAlerts.SummarizeOutages(found)).CauseAndRemedy;
+    }
+
+    [Fact]
     public void Channels_hear_when_a_missing_node_is_retired()
     {
         var alerts = new ClusterAlerts();
