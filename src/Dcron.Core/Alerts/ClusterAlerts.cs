@@ -161,7 +161,7 @@ public sealed class ClusterAlerts
             one.Code == FindingCode.StoreDown || one.Code == FindingCode.StoreAtRisk
         );
         return from one in outages.OrderByDescending(one => one.Code.StopsHeartbeat).DistinctBy(one => one.Code.Alert)
-            select one.Code == FindingCode.JournalDown && store is not null
+            select store is not null && (one.Code == FindingCode.JournalDown || one.Code == FindingCode.HistoryFailing)
                 ? one with
                 {
                     Cause = $"{store.CauseAndRemedy.TrimEnd('.')}. {one.Cause}",

@@ -226,13 +226,13 @@ public sealed class CauseChangesSpec
             deleted = new(FindingCode.StoreAtRisk, "journal.db was deleted", "Export the jobs."),
             full = new(FindingCode.StoreDown, "etcd is full");
 
-        Assert.Equal("Cannot write. Check the disk.", Summarize(history, journal));
+        Assert.Equal("Cannot write. Check the disk.", Summarize(journal, history));
         Assert.Equal("journal.db was deleted. Export the jobs.", Summarize(deleted));
         Assert.Equal(
             "journal.db was deleted. Export the jobs. Cannot write. Check the disk.",
             Summarize(journal, history, deleted)
         );
-        Assert.Equal("etcd is full. Cannot write. Check the disk.", Summarize(journal, full));
+        Assert.Equal("etcd is full. Cannot record", Summarize(history, full));
 
         static string Summarize(params Finding[] found) =>
             Assert.Single(ClusterAlerts.SummarizeOutages(found)).CauseAndRemedy;
