@@ -47,7 +47,7 @@ internal sealed class DueTimeCounter(
             var job = bulk.GetJobDueTimes(view);
             asked = asked + 1;
             records = records + job.EstimatedRecordCount;
-            if (view.CreatedAt >= window.To || bulk.TryCountFromRecentOutcomes(job))
+            if (bulk.TryCountFromRecentOutcomes(job))
                 continue;
             left.Add(job);
             cost += JobQueryCost + ((long)RecordReadCost * job.EstimatedRecordCount);

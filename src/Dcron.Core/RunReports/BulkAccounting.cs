@@ -39,8 +39,8 @@ public sealed class BulkAccounting(
             return false;
         if (job.QuarantineReason is not null || job.Definition.Schedule is Schedules.AfterSchedule)
             return false;
-        var scheduled = GetDueTimesAfter(all, job.CreatedAt);
-        if ((job.UpdatedAt >= window.From && job.UpdatedAt != job.CreatedAt) || HasOpenExecution(job))
+        // Only the history has the runs from before an edit, a restore from the trash or a re-creation.
+        if (job.UpdatedAt >= window.From || HasOpenExecution(job))
             return false;
 
         var count = 0;
@@ -48,14 +48,14 @@ public sealed class BulkAccounting(
         {
             if (!IsInWindow(last.Execution))
                 continue;
-            if (!IsScheduledRunSuccess(last) || last.Execution.Due < job.CreatedAt)
+            if (!IsScheduledRunSuccess(last))
                 return false;
             count++;
         }
 
-        if (count != scheduled.Length)
+        if (count != all.Length)
             return false;
-        tally.AddSuccesses(job.Definition, scheduled);
+        tally.AddSuccesses(job.Definition, all);
         return true;
     }
 

@@ -189,11 +189,12 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         ExecutionId id,
         Outcome outcome,
         Trigger trigger = Trigger.Backfill,
-        string? inPlaceOf = null
+        string? inPlaceOf = null,
+        string reason = ""
     )
     {
         var at = Clock.GetUtcNow();
-        var result = new AttemptResult(outcome, 1, "", at, at);
+        var result = new AttemptResult(outcome, 1, reason, at, at);
         var request = RunRequest.None with { InPlaceOf = inPlaceOf };
         runs.RemoveAll(run => run.Id == id);
         runs.Add(
@@ -206,7 +207,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         {
             LastOutcomes =
             [
-                new LastOutcome(id, outcome, "", at),
+                new LastOutcome(id, outcome, reason, at),
                 .. jobs[id.Job].LastOutcomes.Take(JobState.MaxLastOutcomes - 1),
             ],
         };
@@ -245,6 +246,14 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
         {
             OpenExecutions = [new(run.Id, run.Trigger, 1, run.Attempts.Add(added))],
         };
+        return this;
+    }
+
+    /// <summary>Deletes the job and creates it again. Its runs stay in the history.</summary>
+    public FakeRunHistory RecreateJob(string name, int hour)
+    {
+        var (id, at) = (JobId.Parse(name), Midnight.AddHours(hour));
+        jobs[id] = jobs[id] with { CreatedAt = at, UpdatedAt = at, LastOutcomes = [] };
         return this;
     }
 

@@ -171,6 +171,26 @@ public sealed class RunReportReaderSpec
         Assert.Equal("2 scheduled, 0 succeeded, 0 failed, 2 did not run", report.Counts.ToString());
     }
 
+    [Theory]
+    [InlineData(5, 1)]
+    [InlineData(9, 1)]
+    [InlineData(5, 100)]
+    [InlineData(9, 100)]
+    public async Task Counts_the_runs_from_before_a_job_was_restored_or_created_again(int hour, int jobs)
+    {
+        for (var i = 0; i < jobs; i++)
+            history
+                .AddJob($"j{i}", "0 1,3 * * *")
+                .AddRun($"j{i}", Succeeded, hour: 1)
+                .AddRun($"j{i}", Failed)
+                .RecreateJob($"j{i}", hour);
+
+        Assert.Equal(
+            $"{2 * jobs} scheduled, {jobs} succeeded, {jobs} failed, 0 did not run",
+            (await history.ReadAsync()).Counts.ToString()
+        );
+    }
+
     [Fact]
     public async Task Queries_the_history_only_for_jobs_that_lack_a_success()
     {
