@@ -32,6 +32,8 @@ internal sealed class FailureFinder(IDcronClient client, WorkflowReader workflow
 
     public bool HasManualSuccessSince(DueFate failure) =>
         job.LastOutcomes.Any(last =>
-            last is { Outcome: Outcome.Succeeded, Execution.Suffix.Length: > 0 } && last.Execution.Due > failure.Due
+            last is { Outcome: Outcome.Succeeded, Execution.Suffix.Length: > 0 }
+            && last.Execution.Due > failure.Due
+            && !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason)
         );
 }

@@ -40,6 +40,20 @@ public sealed class RepairQueueSpec
         Assert.Equal("it already succeeded", preview.RejectionReason);
     }
 
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task A_later_manual_success_warns_before_a_rerun_but_a_later_mark_does_not(bool isMark, int warnings)
+    {
+        var reason = isMark ? StoredReason.FormatMarkedSucceeded("ada", "loaded by hand") : "";
+        history.FinishExecution(FakeRunHistory.Id("head", 3) with { Suffix = "m1" }, Succeeded, reason: reason);
+        var failed = FakeRunHistory.Id("head", 2);
+
+        var preview = await history.Repair.PreviewAsync(failed.Job, failed, default);
+
+        Assert.Equal((null, warnings), (preview.RejectionReason, preview.Warnings.Count));
+    }
+
     [Fact]
     public async Task Each_rerun_starts_after_the_previous_workflow_run_has_finished()
     {
