@@ -81,7 +81,11 @@ public sealed record PlanningContext(
     /// first executor to report would get all the work, and a job that targets all nodes would miss the
     /// others.</summary>
     internal bool ShouldWaitForNodes(Target target, DateTimeOffset due) =>
-        IsAwaitingExecutorReports && (target.Nodes != 1 || due > Now.AddSeconds(3));
+        (IsAwaitingExecutorReports && (target.Nodes != 1 || due > Now.AddSeconds(3)))
+        || (IsAwaitingExpectedNodes && target.Nodes is null);
+
+    /// <summary>Whether this new scheduler is still reading <see cref="ExpectedNodes"/>.</summary>
+    public bool IsAwaitingExpectedNodes { get; init; }
 
     /// <summary>The executors that belong to the cluster, whether or not they are connected, without drained and
     /// retired ones. One that is not in <see cref="Nodes"/> is absent. Their incarnations have no meaning.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 
@@ -38,8 +39,23 @@ public static class NodeGroups
 
     /// <summary>Opens an execution that was planned on connected nodes, and completes its group if it has
     /// one.</summary>
-    internal static Decision Open(Decision decision, JobEvent.ExecutionPlanned planned, DateTimeOffset startAt) =>
-        decision.Job.Definition.Target.Nodes is null ? OpenOnGroup(decision, planned, startAt) : decision.Emit(planned);
+    internal static Decision Open(Decision decision, JobEvent.ExecutionPlanned planned, DateTimeOffset startAt)
+    {
+        if (decision.Job.Definition.Target.Nodes is not null)
+            return decision.Emit(planned);
+        if (!IsGroupUnknown(decision.Job, decision.Context, planned.Overrides))
+            return OpenOnGroup(decision, planned, startAt);
+        var placeholder = new PlannedAttempt(PendingPlacement.PlaceholderNode.Name, On: default, 1, startAt);
+        PendingPlacement.PlanUnplacedExecution(decision, planned with { Attempts = [placeholder] });
+        return decision;
+    }
+
+    /// <summary>Whether an execution must wait for the list of nodes. Without it, the absent nodes would get no attempt,
+    /// and the execution would succeed without a trace of them.</summary>
+    internal static bool IsGroupUnknown(JobState job, PlanningContext context, RunOverrides? overrides) =>
+        context.IsAwaitingExpectedNodes
+        && job.Definition.Target.Nodes is null
+        && overrides is not { Nodes.IsEmpty: false };
 
     private static Decision OpenOnGroup(Decision decision, JobEvent.ExecutionPlanned planned, DateTimeOffset startAt)
     {

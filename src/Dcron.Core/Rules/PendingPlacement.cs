@@ -150,7 +150,9 @@ public static class PendingPlacement
             return;
         }
 
-        if (WaitsForSlot(job, context, still, attempt) || TryPlace(decision, still, attempt))
+        if (WaitsForGroup(job, context, still, attempt) || WaitsForSlot(job, context, still, attempt))
+            return;
+        if (TryPlace(decision, still, attempt))
             return;
         if (!isBound && HasNodeWaitTimedOut(job, context, attempt))
             Skip(decision, attempt.Id, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes));
@@ -225,8 +227,13 @@ public static class PendingPlacement
         && CountSlotsNeeded(job, context, open, attempt) > 0
         && !(job.Definition.Target.Independent && IsFirstPlacement(open, attempt));
 
+    private static bool WaitsForGroup(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
+        IsFirstPlacement(open, attempt) && NodeGroups.IsGroupUnknown(job, context, open.Overrides);
+
     public static string WhyUnplaced(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt)
     {
+        if (WaitsForGroup(job, context, open, attempt))
+            return "waiting for the new scheduler to read the list of nodes";
         if (WaitsForSlot(job, context, open, attempt))
             return $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.GetLimitNames(job.Definition))}";
         if (IndependentNodes.IsPaused(job, open, attempt.Id))
@@ -239,7 +246,7 @@ public static class PendingPlacement
     /// <summary>The number of slots to request for the attempt, or 0 if no node is eligible.</summary>
     internal static int CountSlotsNeeded(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt)
     {
-        var count = ChooseNodes(job, context, open, attempt).Count;
+        var count = WaitsForGroup(job, context, open, attempt) ? 0 : ChooseNodes(job, context, open, attempt).Count;
         return IsRolling(job, context, count) ? 1 : count;
     }
 

@@ -130,6 +130,9 @@ internal sealed class Partition(
 
     private static readonly TimeSpan LedgerTimeout = TimeSpan.FromSeconds(8);
 
+    // A damaged stream of node records raises its own alert, and must not stop the jobs of the connected nodes.
+    private static readonly TimeSpan NodeRecordTimeout = TimeSpan.FromMinutes(1);
+
     public PlanningContext CreatePlanningContext(DateTimeOffset now)
     {
         var armAhead = Settings.ArmAhead > TimeSpan.Zero ? Settings.ArmAhead + PlanningOffset : TimeSpan.Zero;
@@ -142,6 +145,8 @@ internal sealed class Partition(
                 && !now.HasReachedDeadline(ActiveSince + LedgerTimeout, LedgerTimeout),
             AreReportsMissing = Nodes.MissingLedgerCount > 0 || lacksRecords,
             ExpectedNodes = ExpectedNodes.All,
+            IsAwaitingExpectedNodes =
+                lacksRecords && !now.HasReachedDeadline(ActiveSince + NodeRecordTimeout, NodeRecordTimeout),
             HasAttemptStarted = IsAttemptStarted,
             StoppedNodes = StoppedNodes.GetStoppedNodes(now),
             Calendars = Jobs.Calendars,
