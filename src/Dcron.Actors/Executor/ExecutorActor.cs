@@ -240,18 +240,11 @@ internal sealed class ExecutorActor : UntypedActor
 
     private void OnHello(Hello hello)
     {
-        var previousTerm = ledger.Term;
         if (!connection.TryConnect(hello, Sender))
             return;
         if (!connection.SchedulerAwaitsNodeRestart)
             adopter.TerminateUnconfirmedAttempts();
-        connection.SendLedger(
-            hello,
-            previousTerm,
-            adopter.Predecessors,
-            crontabs.IsWatchingCrontabs,
-            storeMemory.Witness
-        );
+        connection.SendLedger(hello, adopter.Predecessors, crontabs.IsWatchingCrontabs, storeMemory.Witness);
         crontabs.ConnectPlanner(hello, Self);
         reports.RequeueAll(clock.Now());
         drain.SendDrainNoticeIfNeeded();

@@ -54,7 +54,6 @@ internal sealed class SchedulerConnection(
 
     public void SendLedger(
         Hello hello,
-        long previousTerm,
         ImmutableArray<Incarnation> predecessors,
         bool watchesCrontabs,
         StoreWitness? witness
@@ -71,7 +70,7 @@ internal sealed class SchedulerConnection(
             var report = new LedgerReport(
                 hello.Term,
                 ownIncarnation,
-                previousTerm,
+                ledger.PreviousTerm,
                 [.. entries],
                 hello.Session,
                 part,

@@ -597,8 +597,7 @@ internal sealed class SchedulerActor : JournaledActor
 
     private void OnNodeReady(NodeReady ready)
     {
-        // An executor that reconnects reports the current term as its previous one. That is no evidence of an earlier
-        // term, so ignore it.
+        // When it reconnects, an executor of release 0.4.0 or earlier reports the current term as its previous one.
         if (ready.PreviousTerm < state.Term)
             clusterStartDetector.RecordEarlierTerm(ready.PreviousTerm);
         executors.RecordExecutorReady(ready.Node.Incarnation);

@@ -29,6 +29,10 @@ public sealed class ExecutorLedger
     /// <summary>The highest term seen. Orders with a lower term are rejected.</summary>
     public long Term { get; private set; }
 
+    /// <summary>The highest term seen before <see cref="Term"/>, or 0. A repeated hello does not change it, because the
+    /// answer to the first one may have been discarded.</summary>
+    public long PreviousTerm { get; private set; }
+
     public int ArmedCount { get; private set; }
 
     public int RunningCount { get; private set; }
@@ -72,7 +76,8 @@ public sealed class ExecutorLedger
     {
         if (term < Term)
             return false;
-        Term = term;
+        if (term > Term)
+            (PreviousTerm, Term) = (Term, term);
         return true;
     }
 

@@ -23,7 +23,7 @@ public sealed record Hello(long Term, Incarnation To, long Session = 0) : Execut
 }
 
 /// <summary>Executor to scheduler: everything the executor holds.</summary>
-/// <param name="PreviousTerm">The highest term that this process had seen before, or 0 for a new process.</param>
+/// <param name="PreviousTerm">The highest term that this process saw before this one, or 0 if there is none.</param>
 /// <param name="Session">The session of the <see cref="Hello"/> that this answers.</param>
 /// <param name="Part">The zero-based part number. A long ledger is split across several messages.</param>
 /// <param name="More">Another part follows.</param>

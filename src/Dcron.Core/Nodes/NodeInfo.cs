@@ -20,6 +20,7 @@ public sealed record NodeInfo(string Name, Incarnation Incarnation, ImmutableSor
     /// <summary>The maximum number of concurrent attempts, or 0 if the node has not reported it yet.</summary>
     public int Capacity { get; init; }
 
-    /// <summary>When the node joined or was undrained. Null if that was before this scheduler took over.</summary>
+    /// <summary>When the node joined, became reachable again or was undrained. Null if that was before this scheduler
+    /// took over.</summary>
     public DateTimeOffset? AvailableSince { get; init; }
 }

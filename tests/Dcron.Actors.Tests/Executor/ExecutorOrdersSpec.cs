@@ -41,6 +41,7 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
             ],
             ledger.Entries
         );
+        Assert.Equal(1, (await SendHelloAsync(executor, 2)).PreviousTerm);
     }
 
     [Fact]

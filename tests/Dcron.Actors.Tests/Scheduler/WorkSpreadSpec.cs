@@ -44,6 +44,24 @@ public sealed class WorkSpreadSpec
     public void A_job_that_forbids_overlap_stays_armed_when_nodes_only_report_to_a_new_scheduler() =>
         Assert.Single(GetSharesOfArmedWork(OverlapPolicy.Skip, previousTerm: 1));
 
+    [Fact]
+    public void A_repeated_handshake_is_no_arrival_but_the_end_of_unreachability_is()
+    {
+        var start = now;
+        partition.BeginTerm(now);
+        Connect(1, previousTerm: 0);
+        Connect(2, previousTerm: 1);
+        Connect(3, previousTerm: 1);
+        RunRound(new NodeUnavailable(new Incarnation(3)));
+
+        now = now.AddSeconds(5);
+        Connect(1, previousTerm: 0);
+        Connect(2, previousTerm: 1);
+        Connect(3, previousTerm: 1);
+
+        Assert.Equal([start, null, now], partition.Nodes.EligibleNodes.Select(node => node.AvailableSince));
+    }
+
     private List<double> GetSharesOfArmedWork(OverlapPolicy overlap, long previousTerm)
     {
         partition.BeginTerm(now);

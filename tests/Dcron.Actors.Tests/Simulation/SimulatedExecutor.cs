@@ -215,7 +215,6 @@ internal sealed class SimulatedExecutor
 
     private void HandleHello(Hello hello, SimulatedLink from)
     {
-        var previousTerm = ledger.Term;
         if (!ledger.TryAcceptTerm(hello.Term))
             return;
         schedulerLink = from;
@@ -223,7 +222,7 @@ internal sealed class SimulatedExecutor
         var report = new LedgerReport(
             hello.Term,
             Node.Incarnation,
-            previousTerm,
+            ledger.PreviousTerm,
             [.. ledger.GetEntries()],
             hello.Session
         );

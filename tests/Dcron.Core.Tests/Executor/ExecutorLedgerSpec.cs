@@ -142,8 +142,9 @@ public sealed class ExecutorLedgerSpec
         Assert.True(ledger.TryAcceptTerm(3));
         Assert.True(ledger.TryAcceptTerm(3));
         Assert.False(ledger.TryAcceptTerm(2));
+        Assert.Equal((3, 0), (ledger.Term, ledger.PreviousTerm));
         Assert.True(ledger.TryAcceptTerm(4));
-        Assert.Equal(4, ledger.Term);
+        Assert.Equal((4, 3), (ledger.Term, ledger.PreviousTerm));
     }
 
     [Fact]

@@ -39,6 +39,16 @@ internal sealed class KnownNodes
         }
     }
 
+    /// <summary>The <see cref="NodeInfo.AvailableSince"/> of a process that has sent its ledger. A repeated handshake
+    /// is no arrival, unless the process was unreachable before it.</summary>
+    public DateTimeOffset? GetArrivalTime(NodeReady ready, DateTimeOffset now) =>
+        entriesByProcess.GetValueOrDefault(ready.Node.Incarnation) switch
+        {
+            null => ready.PreviousTerm == 0 ? now : null,
+            { Availability: NodeStanding.Unreachable } => now,
+            var known => known.Node.AvailableSince,
+        };
+
     /// <param name="predecessors">Earlier processes of the node, whose attempts it reports on.</param>
     public void MarkReady(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
     {

@@ -63,7 +63,7 @@ internal sealed class NodeChangeHandler(Partition partition, PartitionRound roun
             processes is [var only] && IsNewProcess(only)
                 ? partition.Jobs.TakeJobsOfNewProcess(only)
                 : processes.SelectMany(jobsByNode.GetJobsOnProcess).DistinctBy(job => job.Name).ToList();
-        var node = ready.PreviousTerm == 0 ? ready.Node with { AvailableSince = round.Now } : ready.Node;
+        var node = ready.Node with { AvailableSince = partition.Nodes.GetArrivalTime(ready, round.Now) };
         partition.Nodes.MarkReady(node, ready.Link, ready.Session, ready.Predecessors);
         partition.StoppedNodes.MarkReady(ready.Node);
         RecordNodeAvailability(ready.Node.Incarnation);
