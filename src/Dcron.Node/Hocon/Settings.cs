@@ -65,7 +65,9 @@ internal sealed class Settings
 
     public void Set(Setting setting)
     {
-        setting = setting with { Path = ResolveAlias(setting.Path) };
+        // Messages show the original key, so the origin keeps the name that the user can search for.
+        if (ResolveAlias(setting.Path) is var original && original != setting.Path)
+            setting = setting with { Path = original, Origin = $"{setting.Origin}, written as {setting.Path}" };
         var replaced = GetDescendantPaths(setting.Path).ToList();
         if (setting.IsEmptySection && replaced.Count > 0)
             return;

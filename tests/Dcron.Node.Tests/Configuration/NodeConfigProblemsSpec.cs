@@ -66,6 +66,17 @@ public sealed class NodeConfigProblemsSpec : IDisposable
         Assert.Contains(expected, problem, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("dcron.cluster.allow-rollback", "0.5.0")]
+    [InlineData("dcron.cluster.fast-crash-detection", "maybe")]
+    [InlineData("dcron.executor.lease", "500ms")]
+    [InlineData("dcron.alerts.digests.morning.att", "07:30")]
+    public void A_problem_with_an_alias_names_the_key_as_written(string key, string value) =>
+        Assert.Contains(
+            loading.Set($"{key}={value}").Problems(),
+            problem => problem.Contains($"(--set, written as {key})", StringComparison.Ordinal)
+        );
+
     [Fact]
     public void Reports_all_problems_at_once_with_their_sources()
     {
