@@ -21,6 +21,9 @@ internal sealed class DueTimeCounter(
         JobQueryCost = 2_000,
         SummaryQueryCost = 50 * JobQueryCost;
 
+    // Up to this many jobs are queried individually, which also finds the node and output of an unrecorded failure.
+    private const int MaxJobsAwaitingHistory = SummaryQueryCost / JobQueryCost;
+
     // Keeps each request well within the client's timeout.
     private const int RecordsPerRequest = 1_200_000;
 
@@ -30,6 +33,7 @@ internal sealed class DueTimeCounter(
 
     private readonly RunReportTally tally = new(reportQuery, clock.GetUtcNow());
     private readonly RunReportWindow window = reportQuery.Window;
+    private readonly HashSet<ExecutionId> unrecordedFailures = [];
     private Dictionary<JobId, JobSummary> summaries = [];
 
     private bool IsOverBudget => clock.GetUtcNow() > deadline || tally.DueTimesToDescribe.Count > MaxNotableDueTimes;
@@ -60,9 +64,13 @@ internal sealed class DueTimeCounter(
         if (cost > summaryCost && await SummarizeHistoryAsync(records, cancel) is { } read)
         {
             summaries = read;
-            left.RemoveAll(job =>
-                tally.DueTimesToDescribe.Count <= MaxNotableDueTimes && TryCount(job, job.View.Definition.Name)
-            );
+            left.RemoveAll(job => TryCount(job, GetSummary(job.View.Definition.Name)));
+
+            // A history that is behind is also slow, so querying it for each of many failed jobs would take too long.
+            if (left.Count > MaxJobsAwaitingHistory)
+                left.RemoveAll(TryCountWithUnrecordedFailures);
+            foreach (var job in left)
+                summaries.Remove(job.View.Definition.Name);
         }
 
         // Read jobs with failures or skips first, in case time runs out.
@@ -73,17 +81,26 @@ internal sealed class DueTimeCounter(
         bool HasFailedOrSkipped(JobView job) =>
             job.Counters.LastFailure >= window.From || job.RecentOutcomes.Contains(Outcome.Skipped);
 
-        bool TryCount(JobDueTimes job, JobId name)
+        JobSummary GetSummary(JobId name) => summaries.GetValueOrDefault(name) ?? JobSummary.Empty(name);
+
+        bool TryCount(JobDueTimes job, JobSummary summary) =>
+            tally.DueTimesToDescribe.Count <= MaxNotableDueTimes
+            && (all.LeftoversByJob.IsEmpty || !all.LeftoversByJob.ContainsKey(summary.Job))
+            && bulk.TryCountFromSummary(job, summary);
+
+        bool TryCountWithUnrecordedFailures(JobDueTimes job)
         {
-            var isRecorded = all.LeftoversByJob.IsEmpty || !all.LeftoversByJob.ContainsKey(name);
-            if (
-                isRecorded && bulk.TryCountFromSummary(job, summaries.GetValueOrDefault(name) ?? JobSummary.Empty(name))
-            )
-                return true;
-            summaries.Remove(name);
-            return false;
+            var summary = GetSummary(job.View.Definition.Name);
+            var failures = bulk.GetUnrecordedFailures(job.View, summary);
+            if (failures.Count == 0 || !TryCount(job, summary.WithExecutions(failures)))
+                return false;
+            unrecordedFailures.UnionWith(failures.Select(failure => failure.Id));
+            return true;
         }
     }
+
+    /// <summary>Whether a failure was counted from its job's view, because the history does not have it yet.</summary>
+    public bool IsUnrecorded(ExecutionId id) => unrecordedFailures.Contains(id);
 
     /// <summary>Returns an unsuccessful execution from the summary, without output, or null if it must be read from the
     /// history.</summary>

@@ -167,12 +167,12 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
     private static IEnumerable<string> GetNotes(RunReportTally tally, List<JobId> quarantined, int unlisted)
     {
         if (tally.UncountedJobs.Count > 0)
-            yield return $"Not counted (too much history to read): {RunReportFormatter.FormatJobNames([.. tally.UncountedJobs])}. "
+            yield return $"Not counted (too much history to read): {RunReportFormatter.FormatJobNameSet(tally.UncountedJobs)}. "
                 + "Choose a shorter period, or filter by label or owner.";
         if (quarantined.Count > 0)
             yield return $"Quarantined (not run and not counted): {RunReportFormatter.FormatJobNames(quarantined)}.";
         if (tally.JobsWithTrimmedHistory.Count > 0)
-            yield return $"The history of {RunReportFormatter.FormatJobNames([.. tally.JobsWithTrimmedHistory])} does not cover the whole period. "
+            yield return $"The history of {RunReportFormatter.FormatJobNameSet(tally.JobsWithTrimmedHistory)} does not cover the whole period. "
                 + "Older runs were removed by history retention or deleted.";
         if (unlisted > 0)
             yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
@@ -180,7 +180,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
 
     // Diagnoses failures from their output. The number of outputs read is limited, so each job's latest failures are
     // read first. A failure that is not read, or whose output was removed by retention, gets the diagnosis of the job's
-    // next failure with the same recorded reason.
+    // next failure with the same recorded reason. One that the history does not have yet gets that of the previous one.
     private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseFailuresAsync(
         List<DueFate> notable,
         JobReadModel jobs,
@@ -195,7 +195,7 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
             .GroupBy(due => (due.Job, due.Entry.Reason))
             .ToList();
         var read = series
-            .SelectMany(one => one.Take(MaxOutputReadsPerJob).Index())
+            .SelectMany(one => one.SkipWhile(IsUnrecorded).Take(MaxOutputReadsPerJob).Index())
             .OrderBy(one => one.Index)
             .Take(MaxOutputReads)
             .Select(one => one.Item);
@@ -233,9 +233,15 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
                 else if ((later ??= withoutOutput.GetValueOrDefault(due.RerunTarget)) is not null)
                     found[due.RerunTarget] = later;
             }
+
+            if (one.FirstOrDefault(due => !IsUnrecorded(due)) is { } previous)
+                foreach (var due in one.TakeWhile(IsUnrecorded))
+                    found[due.RerunTarget] = found.GetValueOrDefault(previous.RerunTarget);
         }
 
         return found;
+
+        bool IsUnrecorded(DueFate due) => census?.IsUnrecorded(due.RerunTarget) == true;
 
         bool IsHttp(JobId job) => jobs.Find(job)!.Definition.Work is HttpWork or ConnectorWork;
 

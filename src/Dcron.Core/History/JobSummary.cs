@@ -21,6 +21,16 @@ public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> SuccessfulD
 
     public static JobSummary Omitted(JobId job) => new(job, [], NoOtherRecords) { RequiresSeparateRead = true };
 
+    /// <summary>Adds unsuccessful executions of due times that have no record.</summary>
+    public JobSummary WithExecutions(IEnumerable<RecordedExecution> added) =>
+        this with
+        {
+            OtherRecords = OtherRecords with
+            {
+                Executions = [.. OtherRecords.Executions.Concat(added).OrderBy(one => one.Id.Due)],
+            },
+        };
+
     /// <summary>Joins this summary with that of the range that follows it.</summary>
     public JobSummary Append(JobSummary later)
     {

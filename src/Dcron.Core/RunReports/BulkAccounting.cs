@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
@@ -95,6 +96,23 @@ public sealed class BulkAccounting(
         tally.AddTrimmedDueTimes(job.Definition, CollectionsMarshal.AsSpan(dueTimesWithoutSuccess));
         return true;
     }
+
+    /// <summary>The job's recent failures on one node that the summary lacks, because the history is behind. The view
+    /// knows their outcome and reason, but not their node, start or output.</summary>
+    public List<RecordedExecution> GetUnrecordedFailures(JobView job, JobSummary summary) =>
+        [
+            .. from last in job.LastOutcomes
+            where job.Definition.Target.Nodes == 1 && IsInWindow(last.Execution)
+            where last is { Outcome: Outcome.Failed or Outcome.TimedOut, Execution.Suffix: null or "" }
+            where now - last.At < ExecutionMerger.RecordingGracePeriod
+            where FindExecutionByIdOrDueTime(summary.OtherRecords.Executions, last.Execution) is null
+            let attempt = new AttemptId(last.Execution, Node: "", 1)
+            let result = new AttemptResult(last.Outcome, null, last.Reason, null, last.At)
+            select new RecordedExecution(
+                last.Execution,
+                [new(attempt, Trigger.Schedule, job.Revision, result, "", 0, HistoryPolicy.Default)]
+            ),
+        ];
 
     private static bool IsScheduledRunSuccess(LastOutcome last) =>
         last.Outcome == Outcome.Succeeded

@@ -91,13 +91,18 @@ public static class RunReportFormatter
         return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{result}";
     }
 
-    public static string FormatJobNames(IReadOnlyList<JobId> jobs)
+    public static string FormatJobNames(IReadOnlyList<JobId> jobs) => FormatJobNames(jobs, jobs.Count);
+
+    /// <summary>Names the first jobs in alphabetical order, without sorting the others.</summary>
+    public static string FormatJobNameSet(IReadOnlySet<JobId> jobs) => FormatJobNames(jobs.Order(), jobs.Count);
+
+    private static string FormatJobNames(IEnumerable<JobId> jobs, int count)
     {
-        var names = jobs.Take(jobs.Count > MaxNamedJobs ? MaxNamedJobs - 1 : MaxNamedJobs)
+        var names = jobs.Take(count > MaxNamedJobs ? MaxNamedJobs - 1 : MaxNamedJobs)
             .Select(job => $"`{job}`")
             .ToList();
-        if (jobs.Count > MaxNamedJobs)
-            names.Add($"{jobs.Count - names.Count:N0} more jobs");
+        if (count > MaxNamedJobs)
+            names.Add($"{count - names.Count:N0} more jobs");
         return names.Count == 1 ? names[0] : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
     }
 }

@@ -39,9 +39,9 @@ public sealed class RunReportTally
     /// <summary>Includes jobs outside the query, because they may have blocked a job within it.</summary>
     public List<DueFate> DueTimesToDescribe { get; } = [];
 
-    public SortedSet<JobId> JobsWithTrimmedHistory { get; } = [];
+    public HashSet<JobId> JobsWithTrimmedHistory { get; } = [];
 
-    public SortedSet<JobId> UncountedJobs { get; } = [];
+    public HashSet<JobId> UncountedJobs { get; } = [];
 
     /// <param name="dueTimes">In Unix seconds, ascending.</param>
     internal void AddSuccesses(JobDefinition job, ReadOnlySpan<long> dueTimes)

@@ -47,6 +47,9 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     /// output.</summary>
     public HashSet<ExecutionId> JustTrimmed { get; } = [];
 
+    /// <summary>Executions that only the scheduler has, because the history is behind.</summary>
+    public HashSet<ExecutionId> NotYetRecorded { get; } = [];
+
     public DateTimeOffset? TrimmedThrough { get; set; }
 
     public bool AllowsNamedNodes { get; set; } = true;
@@ -318,6 +321,7 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     {
         foreach (
             var same in runs.Where(run => run.Id.Due > summary.StartExclusive && run.Id.Due <= summary.EndInclusive)
+                .Where(run => !NotYetRecorded.Contains(run.Id))
                 .GroupBy(run => (run.Id.Job, run.Id.Due))
         )
         {

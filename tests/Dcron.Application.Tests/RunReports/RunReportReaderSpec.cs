@@ -212,6 +212,35 @@ public sealed class RunReportReaderSpec
         Assert.Contains("247 more jobs", Assert.Single(timedOut.Notes), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(50, 50)]
+    [InlineData(51, 0)]
+    public async Task Many_failures_that_the_history_lacks_are_counted_without_a_query_per_job(int behind, int queries)
+    {
+        for (var number = 0; number < 100; number++)
+        {
+            var name = $"job-{number:00}";
+            history.AddJob(name, "0 3,7 * * *").AddRun(name, Failed, "ERROR: disk full");
+            if (number >= behind)
+            {
+                history.AddRun(name, Succeeded, hour: 7);
+                continue;
+            }
+
+            history.FinishExecution(FakeRunHistory.Id(name, 7), Failed, Trigger.Schedule, reason: "exit code 1");
+            history.NotYetRecorded.Add(FakeRunHistory.Id(name, 7));
+        }
+
+        var reader = new RunReportReader(history.Client, null, history.Clock);
+        var report = await reader.ReadAsync(FakeRunHistory.AllJobsQuery, history.ReadModel, default);
+
+        Assert.Equal(queries, history.AccountingCallCount);
+        Assert.Equal((100 + behind, 100 - behind), ((int)report.Counts[Fate.Failed], (int)report.Counts[Fate.Ran]));
+        // These executions have no output. Only those that were not read join the job's previous failure.
+        var diskFull = Assert.Single(report.CauseGroups, group => group.Cause == "disk full");
+        Assert.Equal(100 + behind - queries, diskFull.RootFailures.Length);
+    }
+
     [Fact]
     public async Task The_report_is_the_same_with_and_without_a_summary()
     {

@@ -66,6 +66,37 @@ public sealed class BulkAccountingSpec
     }
 
     [Fact]
+    public void Counts_with_unrecorded_failures_match_counts_from_the_full_history()
+    {
+        var counted = 0;
+        for (var number = 0; number < 3_000; number++)
+        {
+            var (job, whole, recorded) = CreateRandomJob($"job-{number}", problemRarity: 12);
+            var tally = new RunReportTally(Question, Now);
+            var bulk = new BulkAccounting(tally, Window, Now, areViewsCurrent: true);
+            var summary = Summarize(job, recorded, Window.SecondBeforeStart, Window.LastIncludedSecond);
+            var failures = bulk.GetUnrecordedFailures(job, summary);
+            if (
+                failures.Count == 0
+                || !bulk.TryCountFromSummary(bulk.GetJobDueTimes(job), summary.WithExecutions(failures))
+            )
+                continue;
+
+            counted++;
+            var model = new RunReportTally(Question, Now);
+            var entries = Accounting.BuildEntries(job, whole, Window.SecondBeforeStart, Window.LastIncludedSecond, Now);
+            model.Add(job.Definition, DueFate.FromEntries(job, entries, Now));
+            Assert.Equal(model.Counts.ToString(), tally.Counts.ToString());
+            Assert.Equal(model.DueTimesToDescribe.Select(Describe), tally.DueTimesToDescribe.Select(Describe));
+        }
+
+        Assert.True(counted >= 15, $"Only {counted} jobs had an unrecorded failure.");
+
+        static (ExecutionId?, Fate, DueTimeOutcome) Describe(DueFate due) =>
+            (due.Entry.Execution, due.Fate, due.Entry.Outcome);
+    }
+
+    [Fact]
     public void Does_not_count_unfinished_executions_from_a_stale_read_model()
     {
         var job = new JobView(
@@ -190,7 +221,10 @@ public sealed class BulkAccountingSpec
 
     /// <returns>The job's view, all runs known to the history or the scheduler, and only those in the
     /// history.</returns>
-    private (JobView Job, RecordedRange Whole, RecordedRange Recorded) CreateRandomJob(string name)
+    private (JobView Job, RecordedRange Whole, RecordedRange Recorded) CreateRandomJob(
+        string name,
+        int? problemRarity = null
+    )
     {
         // The window includes the repeated hour at the end of daylight saving time in Berlin.
         var schedule = PickRandom(
@@ -215,7 +249,7 @@ public sealed class BulkAccountingSpec
         var ended = new List<RecordedExecution>();
         var skips = new List<SkipRecord>();
         var open = ImmutableArray.CreateBuilder<ExecutionView>();
-        var rarity = PickRandom(12, 60, 1_000);
+        var rarity = problemRarity ?? PickRandom(12, 60, 1_000);
         foreach (
             var due in DueTimes.Between(
                 job,
