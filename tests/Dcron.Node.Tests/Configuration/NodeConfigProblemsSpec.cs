@@ -72,9 +72,8 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("dcron.executor.lease", "500ms")]
     [InlineData("dcron.alerts.digests.morning.att", "07:30")]
     public void A_problem_with_an_alias_names_the_key_as_written(string key, string value) =>
-        Assert.Contains(
-            loading.Set($"{key}={value}").Problems(),
-            problem => problem.Contains($"(--set, written as {key})", StringComparison.Ordinal)
+        Assert.Contains(loading.Set($"{key}={value}").Problems(), problem =>
+            problem.Contains($"(--set, written as {key})", StringComparison.Ordinal)
         );
 
     [Fact]
