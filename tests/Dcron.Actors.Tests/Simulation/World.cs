@@ -40,6 +40,7 @@ internal sealed class World
     private readonly Dictionary<string, SimulatedExecutor> latestExecutors = [];
     private readonly Dictionary<string, TimeSpan> returnGraces = [];
     private readonly HashSet<SimulatedExecutor> restartingExecutors = [];
+    private readonly HashSet<SimulatedExecutor> leavingExecutors = [];
     private readonly Dictionary<SimulatedExecutor, DateTimeOffset> shutdownDeadlines = [];
     private readonly TimeSpan[] clockErrors;
     private readonly DependencyGraph dependencies;
@@ -318,9 +319,11 @@ internal sealed class World
 
     /// <summary>Begins a graceful shutdown, as in an upgrade. The node may finish its running attempts before it
     /// leaves.</summary>
-    public void StopExecutor(int selector)
+    public void StopExecutor(int selector) => StopExecutor(PickLink(selector));
+
+    private void StopExecutor(SimulatedLink? link)
     {
-        if (PickLink(selector) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true } link)
+        if (link is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true })
             return;
         executor.Stop();
         shutdownDeadlines[executor] = Now + ShutdownTime;
@@ -365,8 +368,10 @@ internal sealed class World
 
     public void AnnounceLeaving(int selector)
     {
-        if (PickLink(selector) is { } link)
-            scheduler.Tell(new NodeLeaving(link.Executor.Node.Incarnation));
+        if (PickLink(selector) is not { } link)
+            return;
+        leavingExecutors.Add(link.Executor);
+        scheduler.Tell(new NodeLeaving(link.Executor.Node.Incarnation));
     }
 
     public void DrainOrUndrain(int selector)
@@ -412,6 +417,9 @@ internal sealed class World
         Heal();
         drains = Drains.None;
         scheduler.Tell(drains);
+        // A leaving node is absent until it restarts, and independent nodes are awaited for the whole misfire window.
+        foreach (var link in links.Where(link => leavingExecutors.Contains(link.Executor)))
+            StopExecutor(link);
         foreach (var name in (string[])["n0", "n1", "n2"])
             RestartIfRemoved(name, hasStartLedger: true);
         for (var i = 0; i < 160; i++)
