@@ -28,6 +28,7 @@ public sealed class DocumentSchemaSpec : ApiSpec
         "calendars",
         "after.jobs",
         "target.wait",
+        "target.independent",
         "misfire.window",
         "retry.delay",
         "retry.maxDelay",
