@@ -87,7 +87,8 @@ public static partial class ConnectionStrings
         if (settings.Host.Contains('=') || shown.Any(value => CredentialRegex().IsMatch(value)))
             throw new FormatException("one value contains a URL or another parameter, so check the separators");
         var hosts = SplitHosts(settings);
-        foreach (var host in hosts.Where(host => !Path.IsPathRooted(host) && !host.StartsWith('@')))
+        // A socket is a full path or starts with '@'. On Windows, "u:password@db" is rooted, but not a full path.
+        foreach (var host in hosts.Where(host => !Path.IsPathFullyQualified(host) && !host.StartsWith('@')))
         {
             if (host.Length == 0 || host.Contains('@'))
                 throw new FormatException("a host name is empty or contains '@'");
