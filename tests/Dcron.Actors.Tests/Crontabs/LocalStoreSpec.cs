@@ -41,6 +41,7 @@ public sealed class LocalStoreSpec : IDisposable
     public void Immutable_files_do_not_stop_the_next_process()
     {
         const string Chattr = "/usr/bin/chattr";
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
         Assert.SkipUnless(Environment.IsPrivilegedProcess && File.Exists(Chattr), "needs root and chattr");
         Directory.CreateDirectory(MemoryDirectory);
         using (var first = Open())

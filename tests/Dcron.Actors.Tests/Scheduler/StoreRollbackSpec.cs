@@ -57,7 +57,8 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : SingleNodeTest
     {
         var scheduler = await RestartAsync(catchUp: true, paused: true);
 
-        await AdvanceUntilAsync(scheduler, () => Task.FromResult(file.Read() is null), "all partitions are paused");
+        // Windows does not let the scheduler delete the file while the test reads it.
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(!File.Exists(file.Path)), "all partitions are paused");
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
 
         scheduler.Tell(new LiftPause(PauseRule.AllJobsRuleId), TestActor);
