@@ -51,6 +51,28 @@ public sealed class ManyJobsSpec
     }
 
     [Fact]
+    public async Task Deletes_a_job_whose_edit_the_page_does_not_show_yet()
+    {
+        var shown = await PutAsync("a");
+        await ApplyAsync(Proposal.EditJob(shown, new EditForm { ["timeout"] = "17m" }.ParsedEdit!));
+        client.Projection.IsLagging = true;
+
+        var commands = await ApplyAsync(Proposal.Delete(await BulkDialog.ReadLatestAsync(client.Projection, shown)));
+
+        Assert.Empty(commands.RejectedSteps);
+        Assert.Null(await FindAsync(shown[0]));
+    }
+
+    [Fact]
+    public async Task Acts_on_the_shown_jobs_while_the_job_list_is_incomplete()
+    {
+        var shown = await PutAsync("a");
+        client.Projection.IsPartial = true;
+
+        Assert.Equal(shown, await BulkDialog.ReadLatestAsync(client.Projection, shown));
+    }
+
+    [Fact]
     public async Task A_bulk_label_edit_changes_only_the_named_labels()
     {
         var jobs = await PutAsync("a");
