@@ -188,6 +188,17 @@ public sealed class MembershipCoordinatorSpec
     }
 
     [Fact]
+    public void Stops_if_its_peers_crash_before_they_add_it_to_the_table()
+    {
+        var story = new MembershipStory(A) { Table = TableWith(B, C), Gossip = GossipWith(A, B, C) };
+        story.SetHeartbeat(B, moves: false).SetHeartbeat(C, moves: false).RefuseConnections(B);
+        story.RefuseConnections(C);
+
+        Assert.Null(story.RunUntilStep(9));
+        Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step);
+    }
+
+    [Fact]
     public void Keeps_a_node_that_refuses_connections_but_still_sends_heartbeats()
     {
         var story = CreateMember(A, B, C).SetHeartbeat(B, moves: true).SetHeartbeat(C, moves: true);

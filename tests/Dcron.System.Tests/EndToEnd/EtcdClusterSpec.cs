@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Dcron.SystemTests.EndToEnd;
 
 /// <summary>Real nodes on a real etcd: whichever processes are killed, no due time runs twice or goes
@@ -109,18 +111,25 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
         var scheduler = await cluster.GetActiveSchedulerAsync();
         var survivor = cluster.Nodes.Last(node => node != scheduler);
         var second = cluster.Nodes.Single(node => node != scheduler && node != survivor);
+        // A restarted node is up shortly before it is in the membership table. Until then it cannot down others: left
+        // alone, it would restart and found the cluster again.
+        await Until.TrueAsync(
+            "all three nodes are in the membership table",
+            async () => (await GetMembershipAsync(survivor)).GetProperty("schedulers").GetArrayLength() == 3,
+            () => cluster.AllLogs
+        );
         List<string> expected = [.. await GetDownedNodesAsync(survivor), scheduler.Name, second.Name];
 
         await FailOverAsync(survivor, () => Task.WhenAll(scheduler.KillAsync(), second.KillAsync()));
 
         // Wait for the removals: if the survivor joined the cluster before the second killed node, it can become the
         // active scheduler before that node is removed.
-        var removed = await Until.SeenAsync(
+        await Until.TrueAsync(
             "two more nodes are removed",
-            () => GetDownedNodesAsync(survivor),
-            nodes => nodes.Count >= expected.Count
+            async () => (await GetDownedNodesAsync(survivor)).Count >= expected.Count,
+            () => cluster.AllLogs
         );
-        Assert.Equal(expected.Order(), removed.Order());
+        Assert.Equal(expected.Order(), (await GetDownedNodesAsync(survivor)).Order());
         return (survivor, second, scheduler);
     }
 
@@ -147,12 +156,12 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
         return [.. unrun.Select(due => due.GetProperty("node").GetString())];
     }
 
+    private static async Task<JsonElement> GetMembershipAsync(TestNode asked) =>
+        (await asked.GetAsync("/api/cluster")).GetProperty("membership");
+
     private static async Task<List<string>> GetDownedNodesAsync(TestNode asked) =>
         [
-            .. from change in (await asked.GetAsync("/api/cluster"))
-                .GetProperty("membership")
-                .GetProperty("changes")
-                .EnumerateArray()
+            .. from change in (await GetMembershipAsync(asked)).GetProperty("changes").EnumerateArray()
             where change.GetProperty("change").ValueEquals("taken-out")
             from node in change.GetProperty("nodes").EnumerateArray()
             select node.GetString()!,
