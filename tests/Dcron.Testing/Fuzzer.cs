@@ -12,7 +12,7 @@ namespace Dcron.Testing;
 public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> parse)
 {
     private const int MaxInputBytes = 64 * 1024;
-    private const long MaxAllocatedBytes = 64 << 20;
+    public const long MaxAllocatedBytes = 64 << 20;
     private const int MaxFindings = 10;
 
     /// <summary>Far longer than any input takes, even on a busy machine.</summary>

@@ -43,6 +43,9 @@ internal sealed class Settings
     private readonly SortedSet<string> paths = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Setting> byPath = new();
 
+    // Every path that has ever had a descendant. It saves a range search for all others.
+    private readonly HashSet<string> sections = [];
+
     public Settings(params IEnumerable<Setting> settings) => Set(settings);
 
     public IEnumerable<Setting> All => paths.Select(path => byPath[path]);
@@ -68,12 +71,20 @@ internal sealed class Settings
         // Messages show the original key, so the origin keeps the name that the user can search for.
         if (ResolveAlias(setting.Path) is var original && original != setting.Path)
             setting = setting with { Path = original, Origin = $"{setting.Origin}, written as {setting.Path}" };
-        var replaced = GetDescendantPaths(setting.Path).ToList();
+        var replaced = sections.Contains(setting.Path) ? GetDescendantPaths(setting.Path).ToList() : [];
         if (setting.IsEmptySection && replaced.Count > 0)
             return;
 
+        // Substitutions can make paths deep, so look the sections up without copying each of them.
+        var bySpan = byPath.GetAlternateLookup<ReadOnlySpan<char>>();
         for (var dot = setting.Path.IndexOf('.'); dot >= 0; dot = setting.Path.IndexOf('.', dot + 1))
-            replaced.Add(setting.Path[..dot]);
+        {
+            var section = setting.Path.AsSpan(..dot);
+            sections.GetAlternateLookup<ReadOnlySpan<char>>().Add(section);
+            if (bySpan.TryGetValue(section, out var value))
+                replaced.Add(value.Path);
+        }
+
         foreach (var path in replaced.Where(byPath.Remove))
             paths.Remove(path);
         paths.Add(setting.Path);
@@ -106,11 +117,13 @@ internal sealed class Settings
         void Line(int depth, string line) => text.Append(' ', depth * 2).Append(line).Append('\n');
     }
 
-    private static string ResolveAlias(string path) =>
-        Aliases.FirstOrDefault(alias => path == alias.Key || HoconPath.IsUnder(path, alias.Key))
-            is ({ } standard, var released)
-            ? released + path[standard.Length..]
-            : path;
+    private static string ResolveAlias(string path)
+    {
+        foreach (var (standard, released) in Aliases)
+            if (path == standard || HoconPath.IsUnder(path, standard))
+                return released + path[standard.Length..];
+        return path;
+    }
 
     // '/' follows '.' in ordinal order, so this range covers every path that starts with the section and a dot.
     private IEnumerable<string> GetDescendantPaths(string section) =>

@@ -50,6 +50,19 @@ public sealed class ConfigFuzzSpec : IDisposable
     public Task Survives_fuzzing_for_longer(string parser) => CreateFuzzer(parser).ExploreAsync(Parsers.Count);
 
     [Theory]
+    [InlineData("dcron.alerts.channels.pager")]
+    [InlineData("dcron.a")]
+    public void A_section_that_keeps_copying_itself_is_refused_within_the_memory_bound(string key)
+    {
+        Assert.True(Load(Files[1]));
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.False(Load(Files[1] + string.Concat(Enumerable.Repeat($"\n{key} = ${{dcron}}", 30))));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, Fuzzer.MaxAllocatedBytes);
+    }
+
+    [Theory]
     [InlineData("99999999d")]
     [InlineData("9999999d")]
     [InlineData("99999999999999999999999999999999s")]
