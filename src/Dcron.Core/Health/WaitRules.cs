@@ -48,15 +48,24 @@ public static class WaitRules
     /// <summary>Checks the runs that wait for an earlier run of the same job.</summary>
     internal static JobProblem? CheckOwnQueue(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
     {
-        // No single run waits long if the next one replaces it or is skipped.
+        // No single run waits long if the next one replaces it or is skipped. Both are open while that happens.
         if (
-            job.Open is [{ Attempts: [var only] } run]
-            && WaitsForLimit(job, only, context)
-            && only.StartAt <= context.Now
+            job.Open is [{ Attempts: [var first, ..] } run, ..]
+            && first.StartAt <= context.Now
+            && AllWaitForLimit(job, context)
             && OverlapStreak.Describe(job.Last) is not null
         )
-            return new(MissReason.LimitFull, $"its runs do not start: {context.GetWaitReason(job, run, only)}");
+            return new(MissReason.LimitFull, $"its runs do not start: {context.GetWaitReason(job, run, first)}");
         return job.Open is [_, _, ..] or [{ Attempts.Length: > 1 }] ? CheckPendingAttempts(job, context, cutoff) : null;
+    }
+
+    private static bool AllWaitForLimit(JobState job, IOutcomeContext context)
+    {
+        foreach (var open in job.Open)
+        foreach (var attempt in open.Attempts)
+            if (attempt.Phase != AttemptPhase.Unplaced)
+                return false;
+        return WaitsForLimit(job, job.Open[0].Attempts[0], context);
     }
 
     private static JobProblem? CheckPendingAttempts(JobState job, IOutcomeContext context, DateTimeOffset cutoff)

@@ -1,6 +1,7 @@
 using Dcron.Actors.Tests.Simulation.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
@@ -24,7 +25,7 @@ public sealed class QueuesSpec : IDisposable
     public void A_busy_pool_is_no_problem_while_it_drains()
     {
         for (var i = 0; i < 80; i++)
-            Put($"j{i}", "1 10 * * *", job => job with { Labels = job.Labels.Add("pool", "narrow") });
+            Put($"j{i}", "1 10 * * *", InPool);
 
         world.Run(1400, step: 1);
 
@@ -59,6 +60,37 @@ public sealed class QueuesSpec : IDisposable
         world.Run(90, step: 1);
         Assert.Empty(world.Health.Firing);
     }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(null)]
+    public void A_job_that_replaces_its_waiting_runs_names_the_full_limit_at_all_times(int? nodes)
+    {
+        world.AddMachine("b");
+        foreach (var holder in new[] { "h0", "h1" })
+            world.CommandOverrides[Put(holder, "1 10 * * *", InPool)] = "hang";
+        var target = Target.AnyOneNode with { Nodes = nodes };
+        var job = Put("j", "*/20 * * * * *", job =>
+            InPool(job) with
+            {
+                Overlap = OverlapPolicy.Replace,
+                Target = target,
+            }
+        );
+        world.CommandOverrides[job] = "work";
+        world.Run(300, step: 1);
+
+        for (var second = 0; second < 40; second++)
+        {
+            world.Run(1, step: 1);
+            Assert.Equal(
+                "its runs do not start: waiting for a slot under the concurrency limit pool=narrow",
+                world.Health!.GetFinding(job, world.Now)?.Cause
+            );
+        }
+    }
+
+    private static JobDefinition InPool(JobDefinition job) => job with { Labels = job.Labels.Add("pool", "narrow") };
 
     private JobId Put(string name, string schedule, Func<JobDefinition, JobDefinition> edit)
     {
