@@ -83,6 +83,8 @@ public sealed class AlertingSimulationSpec
         {
             foreach (var alert in alerts.Where(alert => alert.IsAboutJob))
                 FollowRemedy(faulty, workload, JobId.Parse(alert.Subject));
+            if (alerts.Exists(alert => alert.Cause.Contains("Kill the hung executions", StringComparison.Ordinal)))
+                KillFaultyRuns(faulty);
             faulty.Run(150);
         }
 
@@ -178,6 +180,12 @@ public sealed class AlertingSimulationSpec
         bool IsDeleted(JobId name) => world.FindJob(name) is not { Deleted: false };
     }
 
+    private static void KillFaultyRuns(CrontabWorld world)
+    {
+        foreach (var start in world.Starts.FindAll(start => start.Command != "work"))
+            world.SendCommand(new JobCommand.Kill(start.Id.Execution, "killed"));
+    }
+
     // Does only what the job's printed remedy says.
     private static void FollowRemedy(CrontabWorld world, DrawnWorkload workload, JobId job)
     {
@@ -186,10 +194,7 @@ public sealed class AlertingSimulationSpec
         if (Says($"dcron job kill {job}"))
             Kill(job);
         if (Says("runs that hold the limit"))
-            world
-                .Starts.Where(start => start.Command != "work")
-                .ToList()
-                .ForEach(start => world.SendCommand(new JobCommand.Kill(start.Id.Execution, "killed")));
+            KillFaultyRuns(world);
         if (Says($"dcron job resume {job}"))
             world.SendCommand(new JobCommand.Resume(job));
         foreach (var named in workload.Jobs.Select(one => one.Name).Union([job]))
