@@ -46,6 +46,25 @@ public sealed class MembershipSpec
         );
     }
 
+    [Fact]
+    public void An_executor_whose_only_known_scheduler_is_revoked_joins_the_new_cluster() =>
+        Run(
+            [
+                new(71, 7, 49, 63),
+                new(46, 5, 38, 138),
+                new(134, 1, 20, 167),
+                new(51, 8, 61, 103),
+                new(64, 12, 5, 24),
+                new(145, 9, 18, 230),
+                new(61, 8, 13, 175),
+                new(41, 11, 3, 149),
+                new(110, 0, 49, 69),
+                new(49, 8, 52, 148),
+                new(8, 2, 40, 134),
+            ],
+            faultsResetGap: true
+        );
+
     /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
     [Fact(Explicit = true)]
     public void Keeps_the_guarantees_with_new_seeds() =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Membership;
@@ -102,21 +103,29 @@ internal sealed class SimulatedGossip(SimulatedWorld world)
         from unheard in other.GetUnreachableMembers()
         select (member, unheard);
 
-    /// <summary>True if schedulers respond at the node's known addresses, and none of them knows the node.</summary>
+    /// <summary>One poll of an executor's eviction detector, whose seeds are all scheduler hosts.</summary>
     public bool IsEvicted(SimulatedNode node)
     {
-        var answering = node
-            .View.Keys.Where(world.IsSchedulerNode)
-            .Select(world.GetHost)
-            .Distinct()
-            .Select(world.FindNodeOn)
-            .Where(p =>
-                p is { IsRunning: true, IsMember: true }
-                && world.CanReceiveFrom(node.Host, p.Host)
-                && world.CanReceiveFrom(p.Host, node.Host)
-            )
-            .ToList();
-        return answering.Count > 0 && answering.TrueForAll(p => !p!.View.ContainsKey(node.Self.Process));
+        var unreachable = node.GetUnreachableMembers().ToHashSet();
+        var known =
+            from member in node.View
+            where world.IsSchedulerNode(member.Key)
+            select new KnownScheduler(
+                world.GetListedNode(member.Key).Address,
+                member.Value == SimulatedStatus.Down,
+                !unreachable.Contains(member.Key)
+            );
+        var answers =
+            from other in world.Nodes
+            where
+                other is { IsRunning: true, IsMember: true }
+                && other.Coordinator?.Table?.Contains(other.Self.Process) == true
+                && world.CanReceiveFrom(node.Host, other.Host)
+                && world.CanReceiveFrom(other.Host, node.Host)
+            select new MembershipAnswer(other.Self.Address, other.View.ContainsKey(node.Self.Process));
+        return EvictionRule.Decide([.. known], [.. answers], isQuarantined: false)
+            is EvictionVerdict.Removed
+                or EvictionVerdict.NoKnownSchedulerReachable;
     }
 
     public void JoinViaAnyScheduler(SimulatedNode node) =>
