@@ -29,7 +29,7 @@ internal sealed class DependencyChecker(JournalReader journal)
             foreach (var dependent in end.Dependents)
             {
                 // A dependent job does not receive results from before its creation.
-                if (jobs.Find(dependent) is not { } job || end.At < job.CreatedAt)
+                if (jobs.Find(dependent) is not { } job || GetEffectiveTime(events, end) < job.CreatedAt)
                     continue;
                 var isUndelivered =
                     jobs.Find(end.Job)
@@ -50,6 +50,15 @@ internal sealed class DependencyChecker(JournalReader journal)
             }
         }
     }
+
+    // A run that never started counts from its due time, unless it followed an upstream run.
+    private static DateTimeOffset GetEffectiveTime(List<JobEvent> events, JobEvent.ExecutionEnded end) =>
+        end.Outcome == Outcome.Skipped
+        && !events.Exists(e =>
+            e is JobEvent.ExecutionPlanned { Trigger: Trigger.After } p && p.Execution == end.Execution
+        )
+            ? Instants.Earlier(end.At, end.Execution.Due)
+            : end.At;
 
     private void CheckRunsOnce(List<JobEvent> events, ExecutionId id)
     {
