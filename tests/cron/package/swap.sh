@@ -6,7 +6,7 @@ has_lines() { (($(wc -l <"$1") >= $2)); }
 next_minute() { until_true has_lines /home/app/minutes $(($(wc -l </home/app/minutes) + 1)); }
 
 # every_minute_once [COUNT]: the last runs, or all, are in consecutive minutes.
-every_minute_once() { tail -n "${1:-+1}" /home/app/minutes | tee /dev/fd/2 | awk '{ minute = int($1 / 60) } NR > 1 && minute != last + 1 { exit 1 } { last = minute }'; }
+every_minute_once() { sort -n /home/app/minutes | tail -n "${1:-+1}" | tee /dev/fd/2 | awk '{ minute = int($1 / 60) } NR > 1 && minute != last + 1 { exit 1 } { last = minute }'; }
 
 no_minute_twice() { ! awk '{ print int($1 / 60) }' /home/app/minutes | sort | uniq --repeated | grep .; }
 
@@ -40,7 +40,8 @@ installs_cron() {
   echo '@reboot root echo >>/root/boots' >/etc/cron.d/boots
   install_long_job
   printf '%s\n' 'MAILTO=""' '* * * * * root long-job cron-job' '@reboot root setsid long-job cron-daemon >/dev/null 2>&1 &' >/etc/cron.d/busy
-  printf '%s\n' '# My own comment' '* * * * * date +\%s >>minutes' >/home/app/crontab
+  # Dcron's runs record their due time: on a slow machine, a minute that it catches up starts in the next one.
+  printf '%s\n' '# My own comment' '* * * * * date -d "${DCRON_DUE_TIME:-now}" +\%s >>minutes' >/home/app/crontab
   install --owner app /dev/null /home/app/minutes
   if (($# > 0)); then apt-get install --yes "$@"; else systemctl enable --now cronie; fi && runuser --user app -- crontab /home/app/crontab && has_booted 1
 }
@@ -62,9 +63,9 @@ END
   has_begun cron-job cron-daemon && replaces_cron -o Dir::Bin::dpkg=/root/slow-dpkg
 }
 
-has_run_this_minute() { (($(tail -n 1 /home/app/minutes) / 60 == EPOCHSECONDS / 60)); }
+has_run_this_minute() { (($(sort -n /home/app/minutes | tail -n 1) / 60 == EPOCHSECONDS / 60)); }
 
-has_caught_up() { until_true has_run_this_minute && every_minute_once; }
+has_caught_up() { until_true has_run_this_minute && until_true every_minute_once; }
 
 lists_differences() {
   echo CRON_TZ=Asia/Tokyo >/etc/cron.d/zone && dcrond service check | tee /dev/fd/2 | grep /etc/cron.d/zone:1 && rm /etc/cron.d/zone
