@@ -26,6 +26,7 @@ internal sealed class LiveOutputActor : UntypedActor
     private readonly WakeTimer timer;
     private readonly Dictionary<AttemptId, (OutputBuffer Output, DateTimeOffset AskedAt)> retainedBuffers = [];
     private readonly List<Reader> waitingReaders = [];
+    private TimeSpan? pendingWait;
 
     /// <param name="running">The output buffers of the running attempts.</param>
     public LiveOutputActor(ConcurrentDictionary<AttemptId, OutputBuffer> running, TimeProvider clock)
@@ -72,6 +73,7 @@ internal sealed class LiveOutputActor : UntypedActor
     private void PollWaitingReaders()
     {
         var now = clock.GetUtcNow();
+        pendingWait = null;
         waitingReaders.RemoveAll(reader =>
         {
             var answer = ReadOutputPart(reader.Request);
@@ -97,14 +99,17 @@ internal sealed class LiveOutputActor : UntypedActor
         return new OutputRead(Here: true, ended && (part is null || part.Next >= written), written, part);
     }
 
+    // A request never postpones the pending wake-up. Otherwise one busy reader would starve the waiting ones, and keep
+    // the buffers of ended attempts forever.
     private void SetTimer(DateTimeOffset now)
     {
-        DateTimeOffset? wakeAt = null;
-        if (waitingReaders.Count > 0)
-            wakeAt = now + PollInterval;
-        else if (retainedBuffers.Count > 0)
-            wakeAt = now + ReaderIdleTimeout;
-        timer.WakeAt(wakeAt);
+        if (waitingReaders.Count == 0 && retainedBuffers.Count == 0)
+            return;
+        var wait = waitingReaders.Count > 0 ? PollInterval : ReaderIdleTimeout;
+        if (pendingWait <= wait)
+            return;
+        pendingWait = wait;
+        timer.WakeAt(now + wait);
     }
 
     private sealed record Reader(AskOutput Request, IActorRef ReplyTo, DateTimeOffset Deadline);

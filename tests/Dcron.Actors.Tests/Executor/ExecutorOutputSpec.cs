@@ -38,6 +38,23 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     }
 
     [Fact]
+    public async Task Another_reader_does_not_delay_a_waiting_one()
+    {
+        var (_, service, run) = await StartWorkAsync();
+        var asked = ReadOutputAsync(service, 0, wait: true);
+        await WaitUntilIdleAsync(service);
+        run.Run.Output.Append("hello");
+
+        for (var i = 0; i < 2; i++)
+        {
+            await AdvanceAsync(service, TimeSpan.FromMilliseconds(60));
+            await ReadOutputAsync(service, 0, wait: false);
+        }
+
+        Assert.Equal("hello", (await asked).Part?.Text);
+    }
+
+    [Fact]
     public async Task Sends_a_waiting_reader_an_empty_reply_as_a_heartbeat()
     {
         var (_, service, _) = await StartWorkAsync();
@@ -67,8 +84,9 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
         // The node does not serve a new reader. That reader must use the history, where the output may have been
         // deleted.
         Assert.Equal(OutputRead.AttemptNotOnNode, await ReadOutputAsync(service, 0, wait: true));
-        Clock.Advance(TimeSpan.FromSeconds(30));
-        await WaitUntilIdleAsync(service);
+        await AdvanceAsync(service, TimeSpan.FromSeconds(20));
+        Assert.True((await ReadOutputAsync(service, 1, wait: true)).Here);
+        await AdvanceAsync(service, TimeSpan.FromSeconds(10));
         Assert.Equal(OutputRead.AttemptNotOnNode, await ReadOutputAsync(service, 1, wait: true));
     }
 
