@@ -45,6 +45,7 @@ public static class ExecutorShutdown
         TimeProvider clock
     )
     {
+        SelectExecutor(system).Tell(new DrainTimeLeft(timeout), ActorRefs.NoSender);
         Task ended = CoordinatedShutdown.Get(system).Run(GetShutdownReason(isRestart));
         (TimeSpan, object)[] steps = [(timeout, EndAll.Instance), (KillGracePeriod, KillAll.Instance)];
         foreach (var (wait, order) in steps)

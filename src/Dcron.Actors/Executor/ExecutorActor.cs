@@ -208,6 +208,9 @@ internal sealed class ExecutorActor : UntypedActor
             case CrontabOrders m when m.To == ownIncarnation && m.Term == ledger.Term:
                 crontabs.SendToPlanner(m);
                 break;
+            case DrainTimeLeft m:
+                drain.LimitTimeout(m.Value);
+                break;
             case StopWork m:
                 drain.RequestDrain(m, Sender);
                 break;

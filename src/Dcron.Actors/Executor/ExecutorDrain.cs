@@ -26,6 +26,7 @@ internal sealed class ExecutorDrain(
     /// this short still run.</summary>
     private static readonly TimeSpan NoStartWindow = TimeSpan.FromSeconds(30);
 
+    private TimeSpan timeout = settings.DrainTimeout;
     private PendingDrain? pendingDrain;
     private IActorRef? drainRequester;
     private bool isDowned;
@@ -39,6 +40,8 @@ internal sealed class ExecutorDrain(
 
     public bool IsHandedOverToNextProcess(AttemptId id) => handsOverCommands && runners.Shims!.IsAdoptable(id);
 
+    public void LimitTimeout(TimeSpan timeLeft) => timeout = timeLeft;
+
     // Per-node lines keep starting while running ones finish. No other node runs them, so one long run must not block
     // them all for the whole drain timeout.
     public void RequestDrain(StopWork stop, IActorRef asker)
@@ -46,7 +49,7 @@ internal sealed class ExecutorDrain(
         handsOverCommands = stop != StopWork.Instance && adopter.CanHandOverCommands;
         bool IsAwaited(AttemptId id) => ledger.IsRunning(id) && !IsHandedOverToNextProcess(id);
         List<AttemptId> awaited = [];
-        if (!IsDraining && peers.IsLocalPlannerOnly && settings.DrainTimeout > NoStartWindow)
+        if (!IsDraining && peers.IsLocalPlannerOnly && timeout > NoStartWindow)
             awaited.AddRange(ledger.GetEntries().Select(entry => entry.Id).Where(IsAwaited));
         if (awaited.Count == 0)
         {
@@ -113,7 +116,7 @@ internal sealed class ExecutorDrain(
 
     private bool IsPendingDrainDue(PendingDrain drain) =>
         !drain.AwaitedAttempts.Exists(ledger.IsRunning)
-        || clock.GetElapsedTime(drain.RequestTimestamp) >= settings.DrainTimeout - NoStartWindow;
+        || clock.GetElapsedTime(drain.RequestTimestamp) >= timeout - NoStartWindow;
 
     private bool AreResultsAcknowledged() =>
         ledger.RunningCount == 0

@@ -21,6 +21,9 @@ internal sealed class StopStarting
     public static readonly StopStarting Instance = new();
 }
 
+/// <summary>To the local executor, before <see cref="StopWork"/>: what remains of the drain timeout.</summary>
+internal sealed record DrainTimeLeft(TimeSpan Value);
+
 internal sealed class WorkStopped
 {
     public static readonly WorkStopped Instance = new();

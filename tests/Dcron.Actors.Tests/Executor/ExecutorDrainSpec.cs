@@ -57,10 +57,11 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     )
     {
         IsLocal = true;
-        Settings = Settings with { DrainTimeout = TimeSpan.FromSeconds(35) };
+        Settings = Settings with { DrainTimeout = TimeSpan.FromMinutes(2) };
         var executor = await StartConnectedAsync();
         var awaited = await StartAttemptAsync(executor, Attempt("long", Noon));
 
+        executor.Tell(new DrainTimeLeft(TimeSpan.FromSeconds(35)));
         executor.Tell(StopWork.Instance, TestActor);
         await StartAttemptAsync(executor, Attempt("next", Noon));
 
@@ -70,6 +71,20 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
             await AdvanceAsync(executor, TimeSpan.FromSeconds(5));
         await Scheduler.FishForMessageAsync(message => message is DrainNotice);
         Assert.Equal(2, Runner.StartedCount);
+    }
+
+    [Fact]
+    public async Task Stops_starting_per_node_lines_at_once_if_cluster_jobs_used_up_the_drain_timeout()
+    {
+        IsLocal = true;
+        Settings = Settings with { DrainTimeout = TimeSpan.FromMinutes(2) };
+        var executor = await StartConnectedAsync();
+        await StartAttemptAsync(executor, Attempt("long", Noon));
+
+        executor.Tell(new DrainTimeLeft(TimeSpan.FromSeconds(30)));
+        executor.Tell(StopWork.Instance, TestActor);
+
+        await Scheduler.ExpectMsgAsync<DrainNotice>();
     }
 
     [Fact]

@@ -151,6 +151,7 @@ public sealed class ShutdownDrainSpec : TestKit
     public async Task Terminates_running_attempts_when_the_remaining_shutdown_time_runs_out()
     {
         var ending = ExecutorShutdown.ShutDownWithTimeoutAsync(Sys, isRestart: false, TimeSpan.FromSeconds(5), clock);
+        Assert.Equal(TimeSpan.FromSeconds(5), (await executor.ExpectMsgAsync<DrainTimeLeft>()).Value);
         await executor.ExpectMsgAsync<StopWork>();
         var asker = executor.LastSender;
 
