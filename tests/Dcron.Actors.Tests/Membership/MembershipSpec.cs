@@ -65,6 +65,21 @@ public sealed class MembershipSpec
             faultsResetGap: true
         );
 
+    [Fact]
+    public void A_member_that_returns_just_before_another_node_founds_a_cluster_takes_over() =>
+        Run(
+            [
+                new(110, 5, 26, 198),
+                new(126, 12, 41, 173),
+                new(80, 9, 22, 19),
+                new(68, 2, 26, 23),
+                new(40, 9, 21, 186),
+                new(4, 0, 1, 22),
+                new(80, 0, 16, 173),
+            ],
+            faultsResetGap: true
+        );
+
     /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
     [Fact(Explicit = true)]
     public void Keeps_the_guarantees_with_new_seeds() =>
@@ -74,7 +89,7 @@ public sealed class MembershipSpec
 
     /// <param name="faultsResetGap">If true, each fault restarts the 15 s that the cluster may be without an active
     /// scheduler. Detecting a failure takes time, and some scenarios fail every successor just before it takes
-    /// over.</param>
+    /// over. The return of the only member does too, because it stops a node that was about to found a cluster.</param>
     private static void Run(Fault[] scenario, bool faultsResetGap)
     {
         var world = new SimulatedWorld(
@@ -84,6 +99,7 @@ public sealed class MembershipSpec
             hasCertificates: true,
             scenario[0].Wait % 4 == 0 ? FailureTimeouts.Short : FailureTimeouts.Default
         );
+        world.Singleton.ReturnOfOnlyMemberResetsGap = faultsResetGap;
         world.Advance(TimeSpan.FromSeconds(20));
         foreach (var fault in scenario)
         {

@@ -17,6 +17,8 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
     /// <summary>The scheduler of the latest term. Null if it has stopped.</summary>
     public SimulatedNode? ActiveNode => world.Nodes.FirstOrDefault(p => p.Term?.Number == latestTerm);
 
+    public bool ReturnOfOnlyMemberResetsGap { get; set; }
+
     public void ResetSchedulingGap() => lastScheduledAt = world.Now;
 
     /// <summary>Whether the node's armed attempts have been moved to other nodes.</summary>
@@ -88,6 +90,8 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
             )
         )
             lastScheduledAt = world.Now;
+        if (ReturnOfOnlyMemberResetsGap && HasOnlyMemberJustReturned(eligible))
+            ResetSchedulingGap();
         var since = eligible.Select(p => p.HealthySince).Append(world.Now).Min();
         var gap = world.Now - (since > lastScheduledAt ? since : lastScheduledAt);
         world.Require(
@@ -95,6 +99,10 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
             $"nobody has scheduled for {gap.TotalSeconds:0.0} s though a node could"
         );
     }
+
+    private bool HasOnlyMemberJustReturned(List<SimulatedNode> schedulers) =>
+        schedulers.Where(p => p.IsMember && p.HealthySince < world.Now).Min(p => (TimeSpan?)p.HealthySince)
+        == world.Now - SimulatedWorld.Tick;
 
     // The node recovers the journal, checks its own membership, and only then writes its new term.
     private void BeginTerm(SimulatedNode node)
