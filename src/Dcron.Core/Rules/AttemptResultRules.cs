@@ -161,6 +161,7 @@ public static class AttemptResultRules
         attempt.Phase == AttemptPhase.Revoking
         && open is { Withdrawn: false, Attempts.Length: 1 }
         && open.Revision == job.Revision
+        && !IsLostAndExcludedByCalendar(job, open)
         && MayStartAttempt(job, open, attempt.Id);
 
     private static bool ShouldKeepAttemptOpen(
@@ -329,12 +330,16 @@ public static class AttemptResultRules
     }
 
     /// <summary>Whether the execution may have started on a lost node, and a calendar has since excluded its due time.
-    /// Such an execution is not rerun.</summary>
+    /// A calendar change does not withdraw such an execution, so it is revoked and not placed again.</summary>
     internal static bool IsLostAndExcludedByCalendar(JobState job, OpenExecution open) =>
         open.IsScheduled
         && job.Definition.WhyExcluded(open.Due) is not null
-        && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
+        && (open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost }) || IsPresumedStarted(job, open))
         && open.Attempts.All(a => a.Result is null or { Outcome: Outcome.Lost or Outcome.Skipped });
+
+    // Giving up an unanswered revocation counts the execution as started, although it may not have.
+    private static bool IsPresumedStarted(JobState job, OpenExecution open) =>
+        open.Attempts is [{ Id.Number: 1 }] && open.Due <= job.StartedThrough;
 
     // An edit may have reduced the target's node count since the execution was planned.
     private static bool IsWithinTargetNodeCount(JobState job, OpenExecution open, AttemptId id) =>

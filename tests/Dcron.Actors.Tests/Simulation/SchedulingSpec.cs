@@ -94,6 +94,21 @@ public sealed class SchedulingSpec
         );
     }
 
+    [Fact]
+    public void Follows_a_calendar_that_changes_while_a_drained_node_is_lost() =>
+        RunWithAdoption([
+            new(172, 53, 4, 18),
+            new(209, 52, 5, 13),
+            new(2035, 30, 4, 3),
+            new(2328, 2, 1, 11),
+            new(2106, 30, 5, 2),
+            new(1562, 45, 3, 28),
+            new(2179, 8, 2, 47),
+            new(2118, 8, 1, 33),
+            new(2203, 22, 1, 28),
+            new(1423, 21, 2, 33),
+        ]);
+
     /// <summary>With per-node jitter, a job starts at a different time on each node.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_jitter_per_node() =>

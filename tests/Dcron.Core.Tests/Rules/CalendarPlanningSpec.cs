@@ -184,6 +184,33 @@ public sealed class CalendarPlanningSpec
         Assert.DoesNotContain(story.Events, e => e is JobEvent.AttemptPlanned);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_due_time_in_doubt_that_never_started_follows_a_changed_calendar(bool nodeReturnsFirst)
+    {
+        var story = new Story().SetCalendars(OneMinuteWindow with { Windows = [] });
+        story.Put(JobWithCalendar("@at 2026-03-02T12:01:30Z"));
+        var doubtful = Assert.Single(story.At(80).Plan().Job.Open).Attempts[0];
+        story.At(89.5).ApplyRule(d => AttemptResultRules.HandleNodeLeaving(d, doubtful.On));
+        story.Nodes[0] = Story.Node(doubtful.Id.Node, 2);
+        story.ApplyRule(d => AttemptResultRules.HandleNodeGone(d, doubtful.On, null, InDoubtPolicy.KeepAllOpen));
+
+        if (nodeReturnsFirst)
+            story.ApplyRule(d => AttemptResultRules.HandleNodeRestarted(d, doubtful.On, _ => false));
+        story.SetCalendars(OneMinuteWindow);
+        story.ApplyRule(d =>
+        {
+            if (nodeReturnsFirst)
+                AttemptResultRules.HandleRevocationConfirmed(d, doubtful.Id);
+            else
+                AttemptResultRules.HandleNodeRestarted(d, doubtful.On, _ => false);
+        });
+
+        Assert.Empty(story.Job.Open);
+        Assert.Equal(Outcome.Cancelled, Assert.Single(story.EndedExecutions).Outcome);
+    }
+
     [Fact]
     public void A_calendar_change_during_a_pause_does_not_prevent_catch_up()
     {
