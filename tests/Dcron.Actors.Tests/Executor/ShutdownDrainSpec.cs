@@ -39,8 +39,9 @@ public sealed class ShutdownDrainSpec : TestKit
         )
     {
         executor = CreateTestProbe();
-        Sys.ActorOf(ForwardActor.Props(executor.Ref), "executor");
-        ShutdownDrain.RegisterShutdownTask(Sys, executor.Ref, Settings, clock);
+        // All messages take the same path, as they do to a real executor, so that they keep their order.
+        var forwarder = Sys.ActorOf(ForwardActor.Props(executor.Ref), "executor");
+        ShutdownDrain.RegisterShutdownTask(Sys, forwarder, Settings, clock);
     }
 
     [Fact]
