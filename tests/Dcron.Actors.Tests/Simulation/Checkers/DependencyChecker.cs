@@ -38,9 +38,10 @@ internal sealed class DependencyChecker(JournalReader journal)
                             && u.Suffix == end.Execution.Suffix
                             && u.Dependents.Contains(dependent)
                         ) == true;
+                // A record without an epoch stands in for a paused parent, whose result may still follow by catch-up.
                 var receipts = events
                     .OfType<JobEvent.ParentEnded>()
-                    .Count(e => e.Job == dependent && e.Parent == end.Execution && !e.Again);
+                    .Count(e => e.Job == dependent && e.Parent == end.Execution && e is { Again: false, Epoch: not 0 });
                 Require(
                     isUndelivered ? receipts <= 1 : receipts == 1,
                     $"{dependent} heard {receipts} times of {end.Execution}, owed: {isUndelivered}:\n{journal.DescribeEvents(end.Execution)}\nand\n{journal.DescribeEvents(end.Execution with { Job = dependent })}"
