@@ -62,6 +62,14 @@ internal sealed class ClusterDiscovery(
                 $"node {twin.Node.Name} is already a member of this cluster with the same address, {self.Address}. Set "
                     + "akka.remote.dot-netty.tcp.hostname to an address at which the other nodes can reach this machine"
             );
+        // A node that joined but was never added to the table can neither schedule nor add others, and soon stops. If
+        // restarted nodes joined such nodes, they would keep a cluster without a scheduler alive forever.
+        if (list is { MayBeRunningLegacyRelease: false })
+        {
+            living.RemoveAll(b => !list.Contains(b.Node.Process));
+            members.RemoveAll(b => !list.Contains(b.Node.Process) && list.FindDowningChange(b.Node.Process) is null);
+        }
+
         // Only nodes with a store heartbeat count. A node without store access can neither keep running nor admit
         // another node.
         if (living.Count > 0)

@@ -80,6 +80,22 @@ public sealed class MembershipSpec
             faultsResetGap: true
         );
 
+    [Fact]
+    public void Founds_a_cluster_if_only_nodes_that_joined_during_a_store_outage_are_left() =>
+        Run(
+            [
+                new(87, 8, 19, 245),
+                new(150, 2, 54, 33),
+                new(20, 9, 37, 221),
+                new(73, 2, 53, 50),
+                new(51, 11, 28, 178),
+                new(124, 3, 20, 126),
+                new(0, 9, 42, 43),
+                new(24, 4, 10, 17),
+            ],
+            faultsResetGap: true
+        );
+
     /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
     [Fact(Explicit = true)]
     public void Keeps_the_guarantees_with_new_seeds() =>

@@ -58,6 +58,22 @@ public sealed class MembershipCoordinatorSpec
     }
 
     [Fact]
+    public void Founds_a_cluster_instead_of_joining_a_node_that_was_never_added_to_the_table()
+    {
+        var story = new MembershipStory(A) { Table = TableWith(B) }
+            .SetHeartbeat(B, moves: false)
+            .SetHeartbeat(C, moves: true);
+
+        var next = story.RunUntilStep(30);
+
+        Assert.Equal(
+            ListChangeKind.Founded,
+            Assert.IsType<MembershipStep.Write>(next?.Step).NextTable.Changes[^1].Kind
+        );
+        Assert.InRange(next.Value.Seconds, 10, 11);
+    }
+
+    [Fact]
     public void Confirms_leases_as_soon_as_it_is_in_the_membership_table()
     {
         var joining = new GossipMember(A, IsScheduler: true, UsesMembershipTable: true, GossipMemberStatus.Joining);
