@@ -46,7 +46,8 @@ internal sealed class AttemptChecker(JournalReader journal)
 
     public void CheckKills()
     {
-        var killed = new HashSet<(ExecutionId, string Node)>();
+        var killed = new HashSet<(ExecutionId Execution, string Node)>();
+        var killedInDeletedJob = new HashSet<ExecutionId>();
         bool IsKilled(ExecutionId id, string node) => killed.Contains((id, "")) || killed.Contains((id, node));
         foreach (var e in journal.Events)
         {
@@ -54,6 +55,13 @@ internal sealed class AttemptChecker(JournalReader journal)
             {
                 case JobEvent.ExecutionKilled x:
                     killed.Add((x.Execution, x.Node));
+                    break;
+                case JobEvent.Deleted x:
+                    killedInDeletedJob.UnionWith(killed.Select(kill => kill.Execution).Where(id => id.Job == x.Job));
+                    break;
+                // A new job with the same name may run a due time that the deleted job never started.
+                case JobEvent.ExecutionPlanned x when killedInDeletedJob.Remove(x.Execution):
+                    killed.RemoveWhere(kill => kill.Execution == x.Execution);
                     break;
                 case JobEvent.AttemptPlanned x:
                     Require(

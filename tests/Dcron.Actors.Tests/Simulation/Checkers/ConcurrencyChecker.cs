@@ -24,17 +24,23 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
     /// <summary>Whether the queue of a waiting attempt is moving: since the given time, an execution of its job or an
     /// earlier execution under the same limit has ended. The caller must allow enough time for one execution, which
     /// takes at most three attempts plus their retry delays.</summary>
-    public bool IsQueueMoving(OpenAttempt waiting, DateTimeOffset since) =>
-        journal
-            .Events.OfType<JobEvent.ExecutionEnded>()
-            .Where(end => end.At > since)
-            .Any(end =>
-            {
-                var job = waiting.Id.Execution.Job;
-                if (end.Job == job)
-                    return true;
-                return end.Execution.Due <= waiting.StartAt && AreInPool(end.Job, job);
-            });
+    public bool IsQueueMoving(OpenAttempt waiting, DateTimeOffset since)
+    {
+        var job = waiting.Id.Execution.Job;
+        bool IsAhead(ExecutionId id) => id.Due <= waiting.StartAt && (id.Job == job || AreInPool(id.Job, job));
+        return journal
+            .Events.Where(e => e.At > since)
+            .Any(e =>
+                e switch
+                {
+                    JobEvent.ExecutionEnded end => end.Job == job || IsAhead(end.Execution),
+                    // An execution with retries can outlast the period without being stuck.
+                    JobEvent.AttemptPlanned retry => retry.Execution != waiting.Id.Execution
+                        && IsAhead(retry.Execution),
+                    _ => false,
+                }
+            );
+    }
 
     private void CheckLimit(ArmedAttempt attempt, DateTimeOffset now)
     {
