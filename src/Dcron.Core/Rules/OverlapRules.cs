@@ -147,7 +147,9 @@ public static class OverlapRules
                 && FindNodeHoldingAllAttempts(job, context, besides: attempt) is { } node
                 && (open.Overrides is not { Nodes: [_, ..] named } || (named is [var only] && only == node.Name))
             )
-                return new PlacementConstraint(node, null);
+                return FindOvertakenExecution(job, open, attempt) is { } overtaken
+                    ? new PlacementConstraint(null, overtaken)
+                    : new PlacementConstraint(node, null);
             return open.Forced ? PlacementConstraint.Anywhere : new PlacementConstraint(null, first);
         }
 
@@ -231,6 +233,13 @@ public static class OverlapRules
 
         return null;
     }
+
+    // An execution that cannot use the node with the queue must wait until that queue is empty. It would wait forever
+    // if later executions kept joining the queue.
+    private static OpenExecution? FindOvertakenExecution(JobState job, OpenExecution own, AttemptId attempt) =>
+        job.Definition.Overlap == OverlapPolicy.Queue && attempt.Number == 1 && !own.Forced
+            ? FindEarlierUnplacedExecution(job, own)
+            : null;
 
     private static OpenExecution? FindEarlierUnplacedExecution(JobState job, OpenExecution own)
     {

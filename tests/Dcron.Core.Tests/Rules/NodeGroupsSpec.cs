@@ -196,6 +196,20 @@ public sealed class NodeGroupsSpec
         Assert.Equal($"{other}50 {other}60", story.Armed());
     }
 
+    [Fact]
+    public void Later_due_times_do_not_overtake_a_queued_run_on_a_named_node()
+    {
+        var story = Start(Story.Definition("@every 60s") with { Overlap = OverlapPolicy.Queue });
+        var busy = story.At(60).Plan().Job.Open[0].Attempts[0].Id.Node;
+        var other = busy == "a" ? "b" : "a";
+        story.MarkStarted(story.FirstAttempt(60, busy));
+        story.At(70).RunOn(other);
+
+        Assert.Equal($"{busy}60", story.At(120).Plan().Plan().Armed());
+        story.Finish(story.FirstAttempt(60, busy), Outcome.Succeeded);
+        Assert.Equal($"{other}70 {other}120", story.Plan().Armed());
+    }
+
     [Theory]
     [InlineData(59, "a60 b60 c60")]
     [InlineData(60, "a60 b60")]
