@@ -148,8 +148,12 @@ public sealed class UiPage : IAsyncDisposable
     }
 
     /// <summary>Opens every collapsed section of the job form.</summary>
-    public Task OpenSectionsAsync() =>
-        Page.EvaluateAsync("document.querySelectorAll('details.section').forEach(section => section.open = true)");
+    public async Task OpenSectionsAsync()
+    {
+        // The page is interactive before it has loaded the job and shows the form.
+        await Page.Locator("details.section").First.WaitForAsync(new() { State = WaitForSelectorState.Attached });
+        await Page.EvaluateAsync("document.querySelectorAll('details.section').forEach(one => one.open = true)");
+    }
 
     /// <summary>Fills the last field with this label and presses Enter.</summary>
     public async Task FillAndSubmitAsync(string label, string text)
