@@ -22,8 +22,8 @@ internal sealed class ConcurrencyChecker(JournalReader journal, AdoptionChecker 
     public void RecordStopped(AttemptId id) => runningAttempts.Remove(id);
 
     /// <summary>Whether the queue of a waiting attempt is moving: since the given time, an execution of its job or an
-    /// earlier execution under the same limit has ended. The caller must allow enough time for one execution, which
-    /// takes at most three attempts plus their retry delays.</summary>
+    /// earlier execution under the same limit has ended, or an execution ahead of it has planned a retry. The
+    /// caller must allow enough time for one attempt and its retry delay.</summary>
     public bool IsQueueMoving(OpenAttempt waiting, DateTimeOffset since)
     {
         var job = waiting.Id.Execution.Job;
