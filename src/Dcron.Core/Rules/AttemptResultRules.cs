@@ -161,7 +161,6 @@ public static class AttemptResultRules
         attempt.Phase == AttemptPhase.Revoking
         && open is { Withdrawn: false, Attempts.Length: 1 }
         && open.Revision == job.Revision
-        && !IsLostAndExcludedByCalendar(job, open)
         && MayStartAttempt(job, open, attempt.Id);
 
     private static bool ShouldKeepAttemptOpen(
@@ -232,15 +231,12 @@ public static class AttemptResultRules
     {
         var job = decision.Job;
         var open = job.FindOpenExecution(id.Execution)!;
-        if (!MayStartAttempt(job, open, id))
-            return false;
         var definition = job.Definition;
         var retry = IsRetryable(definition.Work, result) ? definition.Retry.GetDelayAfterAttempt(id) : null;
         var rerun =
             result.Outcome == Outcome.Lost
             && definition.OnLost == OnLost.Rerun
-            && id.Number < Math.Max(definition.Retry.Attempts, MaxLostAttemptReruns)
-            && !IsLostAndExcludedByCalendar(job, open);
+            && id.Number < Math.Max(definition.Retry.Attempts, MaxLostAttemptReruns);
         // An attempt that its node declined never started, so it is tried again. The one-second delay lets the node's
         // changed crontab lines reach the scheduler first.
         var isDeclined =
@@ -252,7 +248,7 @@ public static class AttemptResultRules
             retry = TimeSpan.FromSeconds(1);
             rerun = true;
         }
-        if (retry is null && !rerun)
+        if ((retry is null && !rerun) || !MayStartAttempt(job, open, id))
             return false;
 
         var next = id with { Number = id.Number + 1 };
@@ -315,10 +311,7 @@ public static class AttemptResultRules
         // A withdrawn execution's first attempt is planned again from the schedule. A retry is not, because its
         // execution has started.
         var isPlannedAnew = open.Withdrawn && id.Number == 1;
-        return MayStartAttempt(job, open, id)
-            && !isPlannedAnew
-            && !IsLostAndExcludedByCalendar(job, open)
-            && IsWithinTargetNodeCount(job, open, id);
+        return MayStartAttempt(job, open, id) && !isPlannedAnew && IsWithinTargetNodeCount(job, open, id);
     }
 
     private static bool MayStartAttempt(JobState job, OpenExecution open, AttemptId id)
@@ -326,11 +319,11 @@ public static class AttemptResultRules
         if (job.Deleted || open.GetKillReason(id.Node) is not null)
             return false;
         var isPaused = job.Pause is not null && open.StopsWithPause;
-        return !isPaused && !job.BelongsToDeletedJob(open);
+        return !isPaused && !job.BelongsToDeletedJob(open) && !IsLostAndExcludedByCalendar(job, open);
     }
 
     /// <summary>Whether the execution may have started on a lost node, and a calendar has since excluded its due time.
-    /// A calendar change does not withdraw such an execution, so it is revoked and not placed again.</summary>
+    /// A calendar change does not withdraw such an execution, so it is revoked and gets no further attempt.</summary>
     internal static bool IsLostAndExcludedByCalendar(JobState job, OpenExecution open) =>
         open.IsScheduled
         && job.Definition.WhyExcluded(open.Due) is not null

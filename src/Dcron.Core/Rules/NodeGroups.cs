@@ -123,6 +123,7 @@ public static class NodeGroups
                 open is { IsScheduled: true, Withdrawn: false, KillReason: null }
                 && open.Due > decision.Now
                 && IsBoundToNode(job, open, open.Attempts[0].Id)
+                && !AttemptResultRules.IsLostAndExcludedByCalendar(job, open)
             )
                 AddNewNodes(decision, open, nodes);
     }

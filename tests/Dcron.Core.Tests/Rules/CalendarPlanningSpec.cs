@@ -184,6 +184,42 @@ public sealed class CalendarPlanningSpec
         Assert.DoesNotContain(story.Events, e => e is JobEvent.AttemptPlanned);
     }
 
+    [Fact]
+    public void A_new_node_does_not_join_a_lost_execution_whose_due_time_became_excluded()
+    {
+        var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2)] };
+        story.SetCalendars(OneMinuteWindow with { Windows = [] });
+        var job = JobWithCalendar("@at 2026-03-02T12:01:30Z");
+        story.Put(job with { Target = job.Target with { Nodes = null } });
+        story.At(80).Plan().At(89.5).RemoveNode("a");
+        story.SetCalendars(OneMinuteWindow);
+
+        story.Nodes.Add(Story.Node("c", 3));
+        story.ApplyRule(d => NodeGroups.HandleNodesArrived(d, ["c"]));
+        story.DisarmAll();
+
+        Assert.Equal(Outcome.Lost, Assert.Single(story.EndedExecutions).Outcome);
+        Assert.DoesNotContain(story.Events, e => e is JobEvent.AttemptPlanned);
+    }
+
+    [Fact]
+    public void Does_not_repeat_a_declined_rerun_whose_due_time_became_excluded()
+    {
+        var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2)] };
+        story.SetCalendars(OneMinuteWindow with { Windows = [] });
+        story.Put(JobWithCalendar("@at 2026-03-02T12:01:30Z") with { OnLost = OnLost.Rerun });
+        var lost = Assert.Single(story.At(80).Plan().Job.Open).Attempts[0].Id;
+        story.At(89.5).RemoveNode(lost.Node);
+        var rerun = story.Job.Open[0].Attempts.Single(a => a.Id.Number == 2).Id;
+        story.SetCalendars(OneMinuteWindow);
+
+        story
+            .At(90)
+            .FinishWith(rerun, new(Outcome.Skipped, null, StoredReason.FormatDeclined(rerun.Node), null, story.Now));
+
+        Assert.Empty(story.Job.Open);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
