@@ -20,6 +20,10 @@ public sealed class AlertingSimulationSpec
     public void Stopped_work_is_notified_and_every_alert_ends_after_its_remedy(string fault) =>
         RunSeeds(fault, 1, TestDepth.Scale(20));
 
+    [Fact]
+    public void A_job_whose_upstream_ran_on_only_some_nodes_is_notified_through_the_upstream() =>
+        RunSeeds("hang", 260_026_680, 1);
+
     /// <summary>Run by <c>build.sh explore</c>.</summary>
     [Theory(Explicit = true), MemberData(nameof(Faults))]
     public void Keeps_the_guarantees_with_new_seeds(string fault) =>
@@ -172,12 +176,20 @@ public sealed class AlertingSimulationSpec
                 job is not null
                 && DrawnWorkload.FindParent(job) is { } parent
                 && !IsDeleted(parent)
-                && !starts[run with { Job = parent }].Any(start => start.Command == "work");
+                && IsAwaited(run with { Job = parent });
             if (!awaitsParent && (job is null || !IsDeleted(job.Name)))
                 yield return run.Job;
         }
 
         bool IsDeleted(JobId name) => world.FindJob(name) is not { Deleted: false };
+
+        // An upstream job that worked on only some nodes does not count as stopped above, so require its alert here.
+        bool IsAwaited(ExecutionId upstream)
+        {
+            var worked = starts[upstream].Count(start => start.Command == "work");
+            var isNotified = world.Health!.Received.Exists(alert => alert.Subject == upstream.Job.Value);
+            return worked == 0 || (worked < expected.Count(run => run == upstream) && isNotified);
+        }
     }
 
     private static void KillFaultyRuns(CrontabWorld world)
