@@ -75,10 +75,11 @@ public static class WaitRules
             .Where(one => !one.IsFinished && context.FindStartTime(one.Id) is null)
             .ToList();
         var retry = pending.Find(one => one.Id.Number > 1 && one.StartAt > context.Now);
-        var holdsBack = job.Definition is { Overlap: OverlapPolicy.Skip or OverlapPolicy.Queue, Cooldown.Ticks: 0 };
+        // A job with a cooldown is due more often than it runs, so it must also have had time for three runs.
         if (
-            holdsBack
+            job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Queue
             && retry?.PlannedAt is { } failed
+            && cutoff - failed >= MaxArrivalsWithoutProgress * job.Definition.Cooldown
             && DueTimes.HaveThreeDueTimesPassed(job.Definition, failed, cutoff)
         )
             return new(

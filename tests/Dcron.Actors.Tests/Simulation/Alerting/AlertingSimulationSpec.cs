@@ -20,9 +20,11 @@ public sealed class AlertingSimulationSpec
     public void Stopped_work_is_notified_and_every_alert_ends_after_its_remedy(string fault) =>
         RunSeeds(fault, 1, TestDepth.Scale(20));
 
-    [Fact]
-    public void A_job_whose_upstream_ran_on_only_some_nodes_is_notified_through_the_upstream() =>
-        RunSeeds("hang", 260_026_680, 1);
+    [Theory]
+    [InlineData("hang", 260_026_680)] // The upstream job runs on only some of its nodes.
+    [InlineData("fail", 831_213_765)] // The rerun waits for slots that other jobs' retries hold.
+    [InlineData("fail", 58_140_514)] // A job with a cooldown waits for its retry.
+    public void Keeps_the_guarantees_in_rare_workloads(string fault, int seed) => RunSeeds(fault, seed, 1);
 
     /// <summary>Run by <c>build.sh explore</c>.</summary>
     [Theory(Explicit = true), MemberData(nameof(Faults))]
@@ -83,7 +85,8 @@ public sealed class AlertingSimulationSpec
 
         repair();
         faulty.Run(90);
-        for (var round = 0; round < 5 && GetUnresolved(faulty) is [_, ..] alerts; round++)
+        // A rerun may first have to wait ten minutes for a slot, until its remedy names the runs that hold the limit.
+        for (var round = 0; round < 7 && GetUnresolved(faulty) is [_, ..] alerts; round++)
         {
             foreach (var alert in alerts.Where(alert => alert.IsAboutJob))
                 FollowRemedy(faulty, workload, JobId.Parse(alert.Subject));

@@ -90,6 +90,33 @@ public sealed class QueuesSpec : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(60, true)]
+    [InlineData(240, false)]
+    public void A_distant_retry_alerts_once_it_has_held_back_three_runs(int cooldownSeconds, bool alerts)
+    {
+        var job = Put("j", "*/10 * * * * *", job =>
+            job with
+            {
+                Overlap = OverlapPolicy.Skip,
+                Cooldown = TimeSpan.FromSeconds(cooldownSeconds),
+                Retry = job.Retry with { Attempts = 2, Delay = TimeSpan.FromHours(1) },
+            }
+        );
+        world.CommandOverrides[job] = "fail";
+
+        world.Run(600, step: 1);
+
+        Assert.Equal(alerts ? 1 : 0, world.Health!.Received.Count);
+        Assert.Equal(
+            alerts,
+            world
+                .Health.GetFinding(job, world.Now)
+                ?.Cause.StartsWith("later runs wait for the retry", StringComparison.Ordinal) == true
+        );
+    }
+
     private static JobDefinition InPool(JobDefinition job) => job with { Labels = job.Labels.Add("pool", "narrow") };
 
     private JobId Put(string name, string schedule, Func<JobDefinition, JobDefinition> edit)
