@@ -80,7 +80,7 @@ internal static class AbsentNodes
                 continue;
             var reason =
                 isAbsent ? StoredReason.FormatAbsent(attempt.Id.Node)
-                : hasNoNode ? Targeting.WhyNoEligibleNode(target, context.Nodes)
+                : hasNoNode ? NodeGroups.WhyNoEligibleNode(job, context, open)
                 : StoredReason.FormatLeftTarget(attempt.Id.Node);
             PendingPlacement.Skip(decision, attempt.Id, reason);
         }

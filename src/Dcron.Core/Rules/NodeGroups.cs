@@ -29,6 +29,11 @@ public static class NodeGroups
             ? node
             : null;
 
+    internal static string WhyNoEligibleNode(JobState job, PlanningContext context, OpenExecution open) =>
+        open.Overrides is { Nodes: [_, ..] named }
+            ? $"no eligible node: the named nodes are down, drained or outside the target ({NameList.Summarize(named)})"
+            : Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
+
     internal static IEnumerable<NodeInfo> GetAbsentNodes(JobState job, PlanningContext context)
     {
         var target = job.Definition.EffectiveTarget;

@@ -154,8 +154,11 @@ public static class PendingPlacement
             return;
         if (TryPlace(decision, still, attempt))
             return;
-        if (!isBound && HasNodeWaitTimedOut(job, context, attempt))
-            Skip(decision, attempt.Id, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes));
+        if (
+            !isBound
+            && context.Now >= GetNodeWaitStart(job, context, still, attempt) + GetNodeWaitTimeout(job, context)
+        )
+            Skip(decision, attempt.Id, NodeGroups.WhyNoEligibleNode(job, context, still));
     }
 
     internal static void Skip(Decision decision, AttemptId id, string reason) =>
@@ -189,16 +192,28 @@ public static class PendingPlacement
         }
     }
 
-    private static bool HasNodeWaitTimedOut(JobState job, PlanningContext context, OpenAttempt attempt) =>
-        context.Now >= GetNodeWaitStart(job, context, attempt) + GetNodeWaitTimeout(job, context);
-
     // The wait for a node begins only after the waits for earlier executions and for a slot.
-    private static DateTimeOffset GetNodeWaitStart(JobState job, PlanningContext context, OpenAttempt attempt) =>
-        context.GetNodeWaitStart(
-            job.Definition.EffectiveTarget,
-            GetUnblockedTime(job.Definition, job.Last, context.Slots.GetLastRequestTime(attempt.Id), attempt.StartAt)
-                ?? attempt.StartAt
+    private static DateTimeOffset GetNodeWaitStart(
+        JobState job,
+        PlanningContext context,
+        OpenExecution open,
+        OpenAttempt attempt
+    )
+    {
+        var (target, ended) = (job.Definition.EffectiveTarget, job.Last);
+        // While the named nodes are away, later runs and other nodes come and go. Neither may prolong the wait.
+        if (open.Overrides is { Nodes: [_, ..] named })
+        {
+            target = target with { AllowedNodes = [.. named] };
+            ended = [.. ended.Where(end => OverlapRules.IsEarlierInQueue(end.Execution, open.Id))];
+        }
+
+        var asked = context.Slots.GetLastRequestTime(attempt.Id);
+        return context.GetNodeWaitStart(
+            target,
+            GetUnblockedTime(job.Definition, ended, asked, attempt.StartAt) ?? attempt.StartAt
         );
+    }
 
     /// <summary>When an overdue attempt was unblocked by the previous execution, or last requested a slot. Null if it
     /// waited for neither.</summary>
@@ -238,9 +253,13 @@ public static class PendingPlacement
             return $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.GetLimitNames(job.Definition))}";
         if (IndependentNodes.IsPaused(job, open, attempt.Id))
             return StoredReason.FormatPausedNode(job.Name, attempt.Id.Node);
-        return NodeGroups.IsBoundToNode(job, open, attempt.Id)
-            ? StoredReason.FormatAwaited(attempt.Id.Node)
-            : "waiting for a node: " + Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
+        if (NodeGroups.IsBoundToNode(job, open, attempt.Id))
+            return StoredReason.FormatAwaited(attempt.Id.Node);
+        return
+            ChooseNodes(job, context, open, attempt).Count > 0
+            && OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution is { } ahead
+            ? $"overlap: waiting for {ahead.Id} to finish"
+            : "waiting for a node: " + NodeGroups.WhyNoEligibleNode(job, context, open);
     }
 
     /// <summary>The number of slots to request for the attempt, or 0 if no node is eligible.</summary>

@@ -211,6 +211,55 @@ public sealed class NodeGroupsSpec
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Later_runs_do_not_prolong_the_wait_for_a_named_node(int secondsPerRun)
+    {
+        var story = Start(Story.Definition("@every 2s") with { Overlap = OverlapPolicy.Queue });
+        story.At(2).Plan();
+        var busy = story.Job.Open[0].Attempts[0].Id.Node;
+        var named = busy == "a" ? "b" : "a";
+        story.RunOn(named);
+        story.DrainNode(named);
+        story.DisarmAll();
+
+        for (var second = 3; second < 30; second += secondsPerRun)
+            foreach (
+                var due in story.At(second).Plan().ArmedAttempts().Where(id => id.Execution.Due < story.Now).Take(1)
+            )
+                story.Finish(due, Outcome.Succeeded);
+
+        var run = Assert.Single(story.EndedExecutions, ended => ended.Execution.Suffix == "m1");
+        Assert.Equal(
+            (Outcome.Skipped, $"no eligible node: the named nodes are down, drained or outside the target ({named})"),
+            (run.Outcome, run.Reason)
+        );
+    }
+
+    [Fact]
+    public void A_run_whose_named_node_has_returned_names_the_run_that_overtook_it()
+    {
+        var story = Start(
+            Story.Definition("@every 60s") with
+            {
+                Overlap = OverlapPolicy.Queue,
+                Target = Target.AnyOneNode with { Wait = TimeSpan.FromHours(1) },
+            }
+        );
+        story.At(30).RemoveNode("c");
+        story.RunOn("c");
+        var later = Assert.Single(story.At(60).Plan().Plan().ArmedAttempts());
+
+        story.Return("c");
+
+        var run = story.Job.Open.Single(open => open.IsManual);
+        Assert.Equal(
+            $"overlap: waiting for {later.Execution} to finish",
+            PendingPlacement.WhyUnplaced(story.Job, story.PlanningContext, run, run.Attempts[0])
+        );
+    }
+
+    [Theory]
     [InlineData(59, "a60 b60 c60")]
     [InlineData(60, "a60 b60")]
     public void A_new_node_joins_an_armed_run_until_it_is_due(int arrivesAt, string armed)
