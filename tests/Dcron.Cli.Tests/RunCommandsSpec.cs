@@ -203,4 +203,22 @@ public sealed class RunCommandsSpec
         Assert.Equal((exitCode, "hello\n"), (run.ExitCode, run.Out));
         Assert.StartsWith($"{id}\nn1, attempt 1: {outcome}\n", run.Error);
     }
+
+    [Fact]
+    public async Task Names_no_node_for_an_attempt_that_never_had_one()
+    {
+        const string id = "backup.20261124T070000Z.m1";
+        await using var server = await FakeServer.StartAsync(request =>
+            request == "POST /api/jobs/backup/run"
+                ? (202, $$"""{"executionId":"{{id}}"}""")
+                : (
+                    200,
+                    $$"""{"id":"{{id}}","outcome":"Skipped","attempts":[{"node":"","number":1,"state":"ended","outcome":"Skipped"}]}"""
+                )
+        );
+
+        var run = await server.RunAsync("run", "backup", "--wait");
+
+        Assert.Contains("attempt 1: Skipped", run.Error.Split('\n'));
+    }
 }

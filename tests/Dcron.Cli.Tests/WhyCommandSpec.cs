@@ -31,6 +31,23 @@ public sealed class WhyCommandSpec
         );
     }
 
+    [Theory]
+    [InlineData("", "no upcoming due time")]
+    [InlineData("\"The job is paused until noon.\"", "no run is planned")]
+    public async Task Does_not_claim_that_a_blocked_job_has_no_further_due_time(string blocker, string expected)
+    {
+        await using var server = await FakeServer.StartAsync(_ =>
+            (
+                200,
+                $$"""{"job":"backup","schedule":"0 3 * * *","timezone":"UTC","next":null,"notNow":[{{blocker}}],"nothingDue":[],"items":[]}"""
+            )
+        );
+
+        var run = await server.RunAsync("job", "why", "backup");
+
+        Assert.StartsWith($"backup: 0 3 * * * (UTC), {expected}\n", run.Out);
+    }
+
     [Fact]
     public async Task Explains_why_nothing_was_due_and_shows_the_nearest_due_times()
     {

@@ -10,7 +10,8 @@ internal static class AttemptText
     public static string FormatStartTime(AttemptResponse attempt) =>
         attempt.StartedAt is { } time ? Instants.Format(time) : "";
 
-    public static string FormatNodeAndNumber(AttemptResponse attempt) => $"{attempt.Node}, attempt {attempt.Number}";
+    public static string FormatNodeAndNumber(AttemptResponse attempt) =>
+        attempt.Node.Length == 0 ? $"attempt {attempt.Number}" : $"{attempt.Node}, attempt {attempt.Number}";
 
     public static string FormatCpuTime(AttemptResponse attempt) =>
         attempt.CpuMs is { } millis ? $"{millis / 1000.0:0.###}s" : "";

@@ -92,9 +92,13 @@ internal static class JobWhyVerb
 
     private static void PrintCurrentState(Terminal terminal, WhyResponse answer)
     {
-        var next = answer.Next is { } due ? $"next due {due.ToDisplayText()}" : "no upcoming due time";
-        terminal.Out.WriteLine($"{answer.Job}: {answer.Schedule} ({answer.Timezone}), {next}");
         var reasons = answer.NotNow;
+        // A paused job may still have due times after the pause.
+        var next =
+            answer.Next is { } due ? $"next due {due.ToDisplayText()}"
+            : reasons.Count > 0 ? "no run is planned"
+            : "no upcoming due time";
+        terminal.Out.WriteLine($"{answer.Job}: {answer.Schedule} ({answer.Timezone}), {next}");
         if (reasons.Count > 0)
             terminal.Out.WriteLine("Currently blocked by:");
         else if (answer.Finding is { } doubt && doubt.Code == MissReason.MayHaveRun.ToCode())
