@@ -72,14 +72,17 @@ internal sealed class ExecutorDrain(
         if (left > 0)
             log.Info("Running commands left for the next process of this node to adopt: {0}.", left);
         if (isDowned)
-            log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
+            log.Info(
+                "This node is no longer in the cluster: terminating its {0}.",
+                DisplayText.Pluralize(others, "running attempt")
+            );
         else if (peers.IsLocalPlannerOnly)
             log.Info("Running crontab lines to wait for, besides the attempts of cluster jobs: {0}.", others);
         else
             log.Info(
-                "Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.",
-                others,
-                ledger.ArmedCount
+                "Draining: waiting for {0} to finish; returning {1} to the scheduler.",
+                DisplayText.Pluralize(others, "running attempt"),
+                DisplayText.Pluralize(ledger.ArmedCount, "armed attempt")
             );
         connection.SendDrainNotice();
         AdvanceDrain();

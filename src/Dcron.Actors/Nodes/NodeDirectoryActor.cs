@@ -155,7 +155,8 @@ public sealed class NodeDirectoryActor(TimeProvider clock, IActorRef? membership
             loads.Remove(IncarnationOf(e.Member));
             profiles.Remove(IncarnationOf(e.Member));
             clockOffsets.RemoveNode(IncarnationOf(e.Member));
-            if (!IsSelf(e.Member))
+            // When this node stops, Akka reports every member as removed.
+            if (!IsSelf(e.Member) && !cluster.IsTerminated)
                 log.Info("Node {0} ({1}) left the cluster.", NameOf(e.Member), AddressOf(e.Member.Address));
             PublishIfOldestScheduler(new Update.NodeGone(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
             CompareSettings();

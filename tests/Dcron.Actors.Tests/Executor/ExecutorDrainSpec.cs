@@ -164,8 +164,8 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Theory]
-    [InlineData(true, "This node is no longer in the cluster: terminating its 1 running attempts.")]
-    [InlineData(false, "Draining: waiting for 1 running attempts to finish")]
+    [InlineData(true, "This node is no longer in the cluster: terminating its 1 running attempt.")]
+    [InlineData(false, "Draining: waiting for 1 running attempt to finish")]
     public async Task Logs_whether_running_attempts_may_finish(bool downed, string line)
     {
         var log = CreateTestProbe();
@@ -177,7 +177,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
         executor.Tell(downed ? StopWork.AfterDowning : StopWork.Instance, TestActor);
 
         var logged = await log.FishForMessageAsync<Info>(info =>
-            $"{info.Message}".Contains(" running attempts", StringComparison.Ordinal)
+            $"{info.Message}".Contains(" running attempt", StringComparison.Ordinal)
         );
         Assert.StartsWith(line, $"{logged.Message}", StringComparison.Ordinal);
     }

@@ -37,7 +37,7 @@ public sealed class UnadoptableNodeSpec
         );
         await node.SignalAsync("USR2");
 
-        await jobs.UntilLoggedAsync(node, "Draining: waiting for 1 running attempts");
+        await jobs.UntilLoggedAsync(node, "Draining: waiting for 1 running attempt");
         gates.Open("job");
         Assert.Equal(0, await node.ExitCodeAsync());
         Assert.True(gates.IsOpen("finished"), node.Log);

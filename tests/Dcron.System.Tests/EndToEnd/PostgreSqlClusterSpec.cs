@@ -59,7 +59,9 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
     {
         var (active, standby, term) = await GetRolesAsync();
 
+        var loggedBefore = active.Log.Length;
         Assert.Equal(0, await active.TerminateAsync());
+        Assert.DoesNotContain(") left the cluster.", active.Log[loggedBefore..], StringComparison.Ordinal);
         await UntilFailoverAsync(standby, term);
         await RestartAsStandbyAsync(active);
 

@@ -117,7 +117,7 @@ public sealed class RestartSpec
         Assert.Equal(0, await ending);
         Assert.True(File.Exists(done), $"The work was not let to its end.\n{node.Process.Log}");
         var log = node.Process.Log.Split('\n');
-        Assert.Single(log, l => l.Contains("Draining: waiting for 1 running attempts", StringComparison.Ordinal));
+        Assert.Single(log, l => l.Contains("Draining: waiting for 1 running attempt", StringComparison.Ordinal));
         Assert.Contains(log, l => l.EndsWith("dcrond has stopped", StringComparison.Ordinal));
         // Ignore late heartbeats, which only indicate a busy machine.
         Assert.DoesNotContain(log, l =>
