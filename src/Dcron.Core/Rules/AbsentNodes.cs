@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 
@@ -21,6 +22,14 @@ internal static class AbsentNodes
                 return;
             if (!NodeGroups.RunsOnGroup(job, open) || open.Attempts.CountInPhase(AttemptPhase.Unplaced) == 0)
                 continue;
+            if (IsNamedRunInTheWay(job, context, open))
+            {
+                var reason = NodeGroups.WhyNoEligibleNode(job, context, open);
+                foreach (var attempt in open.Attempts.Unplaced)
+                    PendingPlacement.Skip(decision, attempt.Id, reason);
+                continue;
+            }
+
             if (PendingPlacement.HasPlaceholderNode(open.Attempts[0].Id))
                 continue;
             absent ??= [.. NodeGroups.GetAbsentNodes(job, context).Select(node => node.Name)];
@@ -106,7 +115,7 @@ internal static class AbsentNodes
         bool hasNoNode
     )
     {
-        var target = job.Definition.EffectiveTarget;
+        var target = NodeGroups.GetAwaitedTarget(job, open);
         var from = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
         var wait = target.Wait ?? GetMisfireAllowance(job.Definition, open, from);
         if (hasNoNode)
@@ -138,6 +147,30 @@ internal static class AbsentNodes
         job.Definition is not ({ Target.Independent: true } or { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 })
         && open.Attempts.PlacedCount == 0
         && (Planning.HasRunToPlan(job, now) || job.Open.Any(other => other.Id != open.Id && other.Due <= now));
+
+    // A run that waits for its named nodes must not hold back the runs that other nodes could take.
+    private static bool IsNamedRunInTheWay(JobState job, PlanningContext context, OpenExecution open)
+    {
+        if (open is not { Overrides.Nodes.IsEmpty: false, Attempts: { PlacedCount: 0, HasBegun: false } })
+            return false;
+        if (job.Definition.Target.Independent || HasEligibleNode(open.Overrides))
+            return false;
+        if (open.Attempts.Unplaced.Any(attempt => MayStillReport(context, attempt)))
+            return false;
+        var skipsNextRun = job.Definition.Overlap == OverlapPolicy.Skip && Planning.HasRunToPlan(job, context.Now);
+        return (skipsNextRun && HasEligibleNode(overrides: null)) || job.Open.Any(IsHeldBack);
+
+        bool IsHeldBack(OpenExecution other) =>
+            other.Due <= context.Now
+            && other.Attempts.Unplaced.FirstOrDefault() is { } waiting
+            && OverlapRules.GetPlacementConstraint(job, context, other, waiting.Id).BlockingExecution?.Id == open.Id
+            && HasEligibleNode(other.Overrides);
+
+        bool HasEligibleNode(RunOverrides? overrides) =>
+            overrides is { Nodes: [_, ..] named }
+                ? named.Any(name => NodeGroups.FindEligibleNode(job, context, name) is not null)
+                : Targeting.GetEligibleNodes(job.Definition.EffectiveTarget, context.Nodes).Count > 0;
+    }
 
     // Later due times replace this one if the misfire policy runs only one, or if too many wait for the node.
     private static bool IsSuperseded(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)

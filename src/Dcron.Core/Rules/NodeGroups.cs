@@ -29,6 +29,15 @@ public static class NodeGroups
             ? node
             : null;
 
+    /// <summary>The nodes that the execution waits for. Only their shutdown prolongs the wait.</summary>
+    internal static Target GetAwaitedTarget(JobState job, OpenExecution open) =>
+        open.Overrides is { Nodes: [_, ..] named }
+            ? job.Definition.EffectiveTarget with
+            {
+                AllowedNodes = [.. named],
+            }
+            : job.Definition.EffectiveTarget;
+
     internal static string WhyNoEligibleNode(JobState job, PlanningContext context, OpenExecution open) =>
         open.Overrides is { Nodes: [_, ..] named }
             ? $"no eligible node: the named nodes are down, drained or outside the target ({NameList.Summarize(named)})"

@@ -200,17 +200,14 @@ public static class PendingPlacement
         OpenAttempt attempt
     )
     {
-        var (target, ended) = (job.Definition.EffectiveTarget, job.Last);
-        // While the named nodes are away, later runs and other nodes come and go. Neither may prolong the wait.
-        if (open.Overrides is { Nodes: [_, ..] named })
-        {
-            target = target with { AllowedNodes = [.. named] };
+        var ended = job.Last;
+        // While the named nodes are away, later runs come and go on other nodes. They must not prolong the wait.
+        if (open.Overrides is { Nodes.IsEmpty: false })
             ended = [.. ended.Where(end => OverlapRules.IsEarlierInQueue(end.Execution, open.Id))];
-        }
 
         var asked = context.Slots.GetLastRequestTime(attempt.Id);
         return context.GetNodeWaitStart(
-            target,
+            NodeGroups.GetAwaitedTarget(job, open),
             GetUnblockedTime(job.Definition, ended, asked, attempt.StartAt) ?? attempt.StartAt
         );
     }

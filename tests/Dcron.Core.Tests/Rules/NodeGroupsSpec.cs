@@ -15,6 +15,9 @@ public sealed class NodeGroupsSpec
         Target = OnAll.Target with { Wait = TimeSpan.FromSeconds(90) },
     };
 
+    private const string NamedNodeIsUnavailable =
+        "no eligible node: the named nodes are down, drained or outside the target (c)";
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -236,6 +239,67 @@ public sealed class NodeGroupsSpec
         );
     }
 
+    [Theory]
+    [InlineData(false, "a", 91)]
+    [InlineData(false, "c", 150)]
+    [InlineData(true, "a", 91)]
+    [InlineData(true, "c", 150)]
+    public void Only_a_shutdown_of_the_named_node_restarts_the_wait_for_it(bool wasArmed, string stopped, int endsAt)
+    {
+        var story = Start(Story.Definition("@every 24h") with { Target = Waiting.Target });
+        RunOnUnavailableNode(story.At(1), wasArmed);
+        story.Stopped = [new StoppedNode(Story.Node(stopped, 1), Story.Noon.AddSeconds(60))];
+
+        Assert.Empty(story.At(endsAt - 1).Plan().EndedExecutions);
+        Assert.Equal(NamedNodeIsUnavailable, Assert.Single(story.At(endsAt).Plan().EndedExecutions).Reason);
+    }
+
+    [Theory]
+    [InlineData(1, OverlapPolicy.Skip, 0, 0, true)]
+    [InlineData(1, OverlapPolicy.Queue, 0, 0, false)]
+    [InlineData(1, OverlapPolicy.Queue, 5, 0, true)]
+    [InlineData(1, OverlapPolicy.Allow, 0, 0, false)]
+    [InlineData(1, OverlapPolicy.Allow, 0, 1, true)]
+    [InlineData(2, OverlapPolicy.Queue, 0, 0, true)]
+    [InlineData(null, OverlapPolicy.Skip, 0, 0, true)]
+    [InlineData(null, OverlapPolicy.Queue, 0, 0, true)]
+    [InlineData(null, OverlapPolicy.Allow, 0, 0, false)]
+    public void The_wait_for_a_named_node_ends_only_if_it_would_hold_back_the_next_run(
+        int? nodes,
+        OverlapPolicy overlap,
+        int limit,
+        int failures,
+        bool ends
+    )
+    {
+        var target = Waiting.Target with { Nodes = nodes };
+        foreach (var wasArmed in (bool[])[false, true])
+        {
+            var story = Start(OnAll with { Target = target, Overlap = overlap, PauseAfterFailures = failures }, limit);
+            RunOnUnavailableNode(story, wasArmed);
+            Assert.Empty(story.At(59).Plan().EndedExecutions);
+
+            story.At(60).Plan().GrantSlots().Plan().GrantSlots();
+
+            Assert.Equal(ends ? [NamedNodeIsUnavailable] : [], story.EndedExecutions.Select(ended => ended.Reason));
+            Assert.Contains("60", story.Armed());
+        }
+    }
+
+    [Theory]
+    [InlineData(OverlapPolicy.Skip)]
+    [InlineData(OverlapPolicy.Queue)]
+    public void A_run_keeps_waiting_for_its_named_node_if_no_node_could_take_the_next_run(OverlapPolicy overlap)
+    {
+        var story = Start(Waiting with { Overlap = overlap }, nodeCount: 1);
+        story.RemoveNode("a");
+        story.RunOn("a");
+
+        story.At(60).Plan().At(70).Plan().Return("a");
+
+        Assert.Equal("a0", story.Armed());
+    }
+
     [Fact]
     public void A_run_whose_named_node_has_returned_names_the_run_that_overtook_it()
     {
@@ -313,5 +377,16 @@ public sealed class NodeGroupsSpec
         }
 
         Assert.Equal([("r2", "")], story.Job.Open.Select(open => (open.Id.Suffix, open.InPlaceOf!)));
+    }
+
+    private static void RunOnUnavailableNode(Story story, bool wasArmed)
+    {
+        if (!wasArmed)
+            story.RemoveNode("c");
+        story.RunOn("c");
+        if (!wasArmed)
+            return;
+        story.GrantSlots().DrainNode("c");
+        story.DisarmAll();
     }
 }
