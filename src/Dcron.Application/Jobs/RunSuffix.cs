@@ -8,7 +8,8 @@ public static class RunSuffix
 {
     public static string CreateForManualRun() => "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
 
-    public static string CreateForBackfill() => "b" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    public static string CreateForBackfill() =>
+        Backfill.IdPrefix + RandomNumberGenerator.GetHexString(8, lowercase: true);
 
     /// <summary>Hashed, because an idempotency key is arbitrary text, but an execution id allows only letters and
     /// digits.</summary>

@@ -22,6 +22,9 @@ public sealed record Backfill(
 
     public const int MaxParallelExecutions = 100;
 
+    /// <summary>Begins the ID of every backfill that can trigger dependent jobs, and no manual run's suffix.</summary>
+    public const string IdPrefix = "b";
+
     public int Succeeded { get; init; }
 
     /// <summary>The number of executions that ended without success.</summary>

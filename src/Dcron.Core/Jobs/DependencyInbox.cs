@@ -38,6 +38,13 @@ public sealed record DependencyInbox(
 
     public Join? FindMissedJoin(DateTimeOffset due, string suffix) => FindJoin(Missed, due, suffix);
 
+    /// <summary>The suffix of the workflow that the rerun of a scheduled due time continues. That is a backfill's, if
+    /// only a backfill has brought the due time to this job.</summary>
+    internal string GetSuffixForRerun(DateTimeOffset due) =>
+        (FindJoin(due, "") ?? FindMissedJoin(due, "")) is null
+            ? Missed.FirstOrDefault(join => join.IsBackfillOf(due))?.Suffix ?? ""
+            : "";
+
     private static Join? FindJoin(ImmutableArray<Join> joins, DateTimeOffset due, string suffix)
     {
         foreach (var join in joins)
@@ -71,7 +78,10 @@ public sealed record DependencyInbox(
             inbox = inbox with { Missed = Missed.Remove(missed) };
             var updated = missed.WithResult(e);
             return e.Revives
-                ? inbox.WithJoin(updated with { Settled = false, Again = true }, parents).EvictOldestJoins()
+                ? inbox
+                    .WithoutMissedJoins(due, suffix)
+                    .WithJoin(updated with { Settled = false, Again = true }, parents)
+                    .EvictOldestJoins()
                 : inbox.WithMissedJoin(updated, parents);
         }
 
@@ -114,8 +124,7 @@ public sealed record DependencyInbox(
         if (parents.IsEmpty || (join is null && due <= Floor))
             return this;
         join ??= new Join(due, suffix, at, Settled: true, []);
-        var inbox = this with { Missed = Missed.RemoveAll(missed => missed.Matches(due, suffix)) };
-        return inbox.WithJoin(join with { Settled = true }, parents).EvictOldestJoins();
+        return WithoutMissedJoins(due, suffix).WithJoin(join with { Settled = true }, parents).EvictOldestJoins();
     }
 
     // Due times that ran or waited under the previous upstream jobs must not run again under the new ones.
@@ -131,6 +140,13 @@ public sealed record DependencyInbox(
         var isObsolete = join.Settled && join.HasAllResults(parents);
         return this with { Joins = isObsolete ? others : InsertInOrder(others, join) };
     }
+
+    // A run of the scheduled due time also stands for its backfills, which a later rerun must not reopen.
+    private DependencyInbox WithoutMissedJoins(DateTimeOffset due, string suffix) =>
+        this with
+        {
+            Missed = Missed.RemoveAll(join => join.Matches(due, suffix) || (suffix is "" && join.IsBackfillOf(due))),
+        };
 
     private DependencyInbox WithMissedJoin(Join join, ImmutableArray<JobId> parents)
     {
@@ -217,6 +233,9 @@ public sealed record Join(
     public DateTimeOffset ReadyAt => Instants.Later(At, Due);
 
     public bool Matches(DateTimeOffset due, string suffix) => Due == due && Suffix == suffix;
+
+    internal bool IsBackfillOf(DateTimeOffset due) =>
+        Due == due && Suffix.StartsWith(Backfill.IdPrefix, StringComparison.Ordinal);
 
     /// <summary>Defines the order in which joins are stored and evicted.</summary>
     public bool IsBefore(DateTimeOffset due, string suffix) =>

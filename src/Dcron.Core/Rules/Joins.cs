@@ -26,7 +26,10 @@ public static class Joins
             var predatesJob = end.At < job.CreatedAt || (end.Cause is { Ran: false } && end.Due < job.CreatedAt);
             if (predatesJob || job.DependentInbox.HasReceived(parent, epoch, end.Number))
                 continue;
-            var id = new ExecutionId(parent, end.Due, end.Suffix);
+            var suffix = end is { Again: true, Suffix: "" }
+                ? job.DependentInbox.GetSuffixForRerun(end.Due)
+                : end.Suffix;
+            var id = new ExecutionId(parent, end.Due, suffix);
             var ended = new JobEvent.ParentEnded(job.Name, decision.Now, id, end.Outcome, epoch, end.Number);
             ApplyParentResult(
                 decision,

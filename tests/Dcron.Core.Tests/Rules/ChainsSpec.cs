@@ -288,6 +288,57 @@ public sealed class ChainsSpec
             Assert.Equal(["runs"], chain.GetDecisions(job, 60));
     }
 
+    [Theory]
+    [InlineData(-60, "b1")]
+    [InlineData(60, "")]
+    public void The_rerun_of_a_failed_backfill_continues_the_chain_once(int due, string suffix)
+    {
+        var chain = CreatePipelineWithFailedBackfill(due);
+
+        foreach (var outcome in (Outcome[])[Outcome.Failed, Outcome.Succeeded, Outcome.Succeeded])
+        {
+            chain.Rerun(chain.Id("extract", due));
+            chain.FinishAll("extract", outcome);
+            chain.FinishAll("transform");
+            chain.FinishAll("load");
+        }
+
+        Assert.Equal(
+            [chain.Id("transform", due, suffix), chain.Id("load", due, suffix), chain.Id("report", due, suffix)],
+            GetTriggeredRuns(chain)
+        );
+    }
+
+    [Theory]
+    [InlineData(-60, "")]
+    [InlineData(-60, "b1")]
+    [InlineData(60, "")]
+    public void The_rerun_of_a_failed_backfill_leaves_a_dependent_job_that_was_run_manually(int due, string suffix)
+    {
+        var chain = CreatePipelineWithFailedBackfill(due);
+        chain.Rerun(chain.Id("transform", due, suffix));
+        chain.FinishAll("transform");
+
+        chain.Rerun(chain.Id("extract", due));
+        chain.FinishAll("extract");
+
+        Assert.Equal(["load"], GetTriggeredRuns(chain).Select(id => id.Job.Value));
+    }
+
+    [Fact]
+    public void The_rerun_of_a_due_time_does_not_continue_a_manual_run_of_the_same_second()
+    {
+        var chain = Chain.CreateFourStepPipeline().At(60);
+        chain.FinishAll("extract");
+        chain.Run("extract");
+        chain.FinishAll("extract", Outcome.Failed);
+
+        chain.Rerun(chain.Id("extract", 60));
+        chain.FinishAll("extract");
+
+        Assert.Equal([chain.Id("transform", 60)], GetTriggeredRuns(chain));
+    }
+
     [Fact]
     public void A_failed_rerun_changes_nothing_and_a_successful_one_continues_the_chain()
     {
@@ -359,4 +410,21 @@ public sealed class ChainsSpec
         );
 
     private static string ConditionName(AfterOn on) => on.ToString().ToLowerInvariant();
+
+    // The due time at second 60 is skipped first. Earlier ones are from before the jobs existed.
+    private static Chain CreatePipelineWithFailedBackfill(int second)
+    {
+        var chain = Chain.CreateFourStepPipeline().At(60);
+        chain.FinishAll("extract", Outcome.Skipped);
+        var id = chain.Id("extract", second);
+        chain.Ask(new JobCommand.Backfill(id.Job, "b1", 1, id.Due, id.Due, [id.Due], 1));
+        chain.FinishAll("extract", Outcome.Failed);
+        return chain;
+    }
+
+    private static IEnumerable<ExecutionId> GetTriggeredRuns(Chain chain) =>
+        chain
+            .Events.OfType<JobEvent.ExecutionPlanned>()
+            .Where(e => e.Trigger == Trigger.After)
+            .Select(e => e.Execution);
 }
