@@ -118,6 +118,15 @@ internal static class AbsentNodes
         var target = NodeGroups.GetAwaitedTarget(job, open);
         var from = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
         var wait = target.Wait ?? GetMisfireAllowance(job.Definition, open, from);
+        if (hasNoNode && !target.Independent && open.Overrides is { Nodes.IsEmpty: false })
+        {
+            // A manual run waits for the runs ahead of it first.
+            var ahead = OverlapRules.GetPlacementConstraint(job, context, open, attempt.Id).BlockingExecution;
+            if (ahead is { Attempts.PlacedCount: > 0 } && ahead.Due <= attempt.StartAt)
+                return DateTimeOffset.MaxValue;
+            from = Instants.Later(from, PendingPlacement.GetNodeWaitStart(job, context, open, attempt));
+        }
+
         if (hasNoNode)
             return context.GetNodeWaitStart(target, from) + (wait ?? context.DefaultNodeWaitTimeout);
         // Dependent jobs wait for the whole execution, so only an explicit wait may delay them.

@@ -153,10 +153,18 @@ public static class OverlapRules
             return open.Forced ? PlacementConstraint.Anywhere : new PlacementConstraint(null, first);
         }
 
-        // If the scheduler enforces overlap, only the earliest execution proceeds.
-        if (atExecutor || open.Forced)
+        if (open.Forced)
             return PlacementConstraint.Anywhere;
-        return new PlacementConstraint(null, FindEarlierUnplacedExecution(job, open));
+        // If the scheduler enforces overlap, only the earliest execution proceeds.
+        if (!atExecutor)
+            return new PlacementConstraint(null, FindEarlierUnplacedExecution(job, open));
+        // A run that waits for its named node would be skipped for this attempt, even before the attempt is due.
+        return
+            job.Definition.Overlap == OverlapPolicy.Skip
+            && attempt.Number == 1
+            && FindEarlierUnplacedExecution(job, open) is { Overrides.Nodes.IsEmpty: false } waiting
+            ? new PlacementConstraint(null, waiting)
+            : PlacementConstraint.Anywhere;
     }
 
     /// <summary>Explains why an overdue attempt has not started. Null if the cause is unrelated to overlap.</summary>

@@ -193,7 +193,7 @@ public static class PendingPlacement
     }
 
     // The wait for a node begins only after the waits for earlier executions and for a slot.
-    private static DateTimeOffset GetNodeWaitStart(
+    internal static DateTimeOffset GetNodeWaitStart(
         JobState job,
         PlanningContext context,
         OpenExecution open,
@@ -203,7 +203,7 @@ public static class PendingPlacement
         var ended = job.Last;
         // While the named nodes are away, later runs come and go on other nodes. They must not prolong the wait.
         if (open.Overrides is { Nodes.IsEmpty: false })
-            ended = [.. ended.Where(end => OverlapRules.IsEarlierInQueue(end.Execution, open.Id))];
+            ended = [.. ended.Where(end => end.Execution.Due <= attempt.StartAt)];
 
         var asked = context.Slots.GetLastRequestTime(attempt.Id);
         return context.GetNodeWaitStart(

@@ -300,6 +300,50 @@ public sealed class NodeGroupsSpec
         Assert.Equal("a0", story.Armed());
     }
 
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, "c52 c60")]
+    public void A_run_waits_for_its_named_node_until_the_armed_run_is_due(bool returns, string armedOnC)
+    {
+        var story = Start(Waiting with { Target = Waiting.Target with { Nodes = 1 }, Overlap = OverlapPolicy.Skip });
+        story.RemoveNode("c");
+        story.At(50).Plan().At(52).RunOn("c");
+        story.DisarmAll();
+        Assert.Empty(story.At(53).Plan().At(59).Plan().EndedExecutions);
+        if (returns)
+            story.Return("c");
+
+        story.At(60).Plan();
+
+        Assert.Equal(returns ? [] : [NamedNodeIsUnavailable], story.EndedExecutions.Select(ended => ended.Reason));
+        Assert.Equal(armedOnC, string.Join(' ', story.Armed().Split(' ').Where(attempt => attempt[0] == 'c')));
+        Assert.EndsWith("60", story.Armed());
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, 2)]
+    [InlineData(null, 1)]
+    [InlineData(null, 2)]
+    public void The_wait_for_a_named_node_begins_when_the_run_ahead_has_ended(int? nodes, int requestedAt)
+    {
+        var target = Waiting.Target with { Nodes = nodes };
+        var story = Start(Story.Definition("@every 24h") with { Target = target, Overlap = OverlapPolicy.Queue });
+        var onC = RunOverrides.None with { Nodes = ["c"] };
+        story.At(1).Send(new JobCommand.Run(story.Job.Name, "m2") { Overrides = onC });
+        var ahead = Assert.Single(story.ArmedAttempts());
+        story.MarkStarted(ahead);
+        story.At(requestedAt).RunOn("c");
+        story.DrainNode("c");
+        story.DisarmAll();
+
+        Assert.Empty(story.At(200).Plan().EndedExecutions);
+        story.Finish(ahead, Outcome.Succeeded);
+
+        Assert.Equal("", story.At(289).Plan().Skipped());
+        Assert.Equal(NamedNodeIsUnavailable, story.At(290).Plan().EndedExecutions.Last().Reason);
+    }
+
     [Fact]
     public void A_run_whose_named_node_has_returned_names_the_run_that_overtook_it()
     {
