@@ -106,7 +106,7 @@ public static class MissReasons
                 "Find the runs that hold the limit with 'dcron job list --state running'; pending retries hold it too. "
                     + "Kill one, or raise the limit in dcron.limits.",
             MissReason.Hung =>
-                $"Kill the run with 'dcron job kill {job}' and give the job a timeout, or schedule it less often.",
+                $"Kill the run with 'dcron job kill {job}' and give the job a timeout or a shorter retry.delay, or schedule it less often.",
             MissReason.ClockSetBack => "If the clock is correct now, run 'dcron cluster reset-clock'.",
             _ => $"Run 'dcron why {job}' for its latest due times.",
         };
