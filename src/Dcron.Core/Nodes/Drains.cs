@@ -3,7 +3,11 @@ namespace Dcron.Core.Nodes;
 /// <summary>A node drain: the node accepts no new attempts and finishes its current ones.</summary>
 /// <param name="Node">The node's name, so the drain survives a restart.</param>
 /// <param name="By">The requester's self-reported name, or empty.</param>
-public sealed record Drain(string Node, string Reason, string By, DateTimeOffset At);
+public sealed record Drain(string Node, string Reason, string By, DateTimeOffset At)
+{
+    /// <summary>The reason of the pause that a drain puts on the node's own crontab lines.</summary>
+    public const string LinePauseReason = "its node is drained";
+}
 
 /// <summary>All drained nodes at one moment.</summary>
 /// <param name="Term">The term of the scheduler that published this list.</param>

@@ -99,6 +99,7 @@ internal static class SchedulerReasons
         new("misfire: {cause!}; the policy is {policy*}", "misfire: {cause}; the misfire policy is {policy}"),
         new("no scheduler or no store was there to start it", "the scheduler or the store was unavailable"),
         new("the job was paused from {time}", "the job had been paused since {time}"),
+        new("the job was paused from {time} by a drain of its node", "its node had been drained since {time}"),
         new(
             "misfire: it never reached node {node}, and is now {late} late",
             "misfire: the attempt was never delivered to node {node} and is now {late} late"

@@ -1,6 +1,7 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Rules;
 
@@ -144,6 +145,8 @@ public static class Pauses
         var job = decision.Job;
         decision.Emit(new JobEvent.Resumed(job.Name, decision.Now));
         var cause = $"the job was paused from {Instants.Format(job.Pause!.At)}";
+        if (job.Pause is { Reason: Drain.LinePauseReason, By: "" })
+            cause += " by a drain of its node";
         var policy = skipsMissed ? job.Definition.Misfire with { Policy = CatchUp.Skip } : job.Definition.Misfire;
         Joins.ApplyMisfirePolicyAfterPause(decision, policy, cause);
         // Skip the missed due times now. A pending revocation would defer planning, and the later planning would apply

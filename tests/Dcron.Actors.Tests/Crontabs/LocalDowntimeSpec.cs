@@ -7,6 +7,8 @@ using Dcron.Actors.Tests.Simulation.Crontabs;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Crontabs;
 
@@ -84,6 +86,20 @@ public sealed class LocalDowntimeSpec : IDisposable
 
         var job = Assert.Single(planner.State.Jobs);
         Assert.Equal(start.AddSeconds(firstDueSecond), job.Open.IsEmpty ? job.NextDue : job.Open[0].Id.Due);
+    }
+
+    [Fact]
+    public void Due_times_that_a_drain_skipped_name_the_drain()
+    {
+        world.AddMachine("a", Tick);
+        world.Run(2);
+        world.Scheduler.Tell(Drains.None.With(new Drain("a", "", "", world.Now)));
+        world.Run(100);
+        world.Scheduler.Tell(Drains.None);
+        world.Run(5);
+
+        Assert.NotEmpty(SkipReasons);
+        Assert.All(SkipReasons, reason => Assert.Contains("had been drained", StoredReason.ToDisplayText(reason)));
     }
 
     [Fact]

@@ -3,8 +3,6 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Builds one partition's part of a node's <see cref="CrontabOrders"/>.</summary>
 internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode node, DateTimeOffset now)
 {
-    public const string DrainReason = "its node is drained";
-
     private const int MaxProblems = 20;
 
     /// <param name="holders">The nodes that block the storage format upgrade.</param>
@@ -95,7 +93,7 @@ internal sealed class CrontabAnswerBuilder(Partition partition, WatchingNode nod
             return new(job.Name, pause);
         var isPausedByDrain =
             partition.Nodes.IsDrained(node.Node.Incarnation) && job.Definition.Schedule is not ClusterStartSchedule;
-        return isPausedByDrain ? new(job.Name, new(now, DrainReason)) : null;
+        return isPausedByDrain ? new(job.Name, new(now, Drain.LinePauseReason)) : null;
     }
 
     // Only the node can carry a pause over to a renamed line, because the old and the new job may be in different

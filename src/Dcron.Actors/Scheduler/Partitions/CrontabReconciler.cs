@@ -139,7 +139,7 @@ internal sealed class CrontabReconciler(Partition partition, CrontabTable table)
     public Pause? GetOwnPause(PartitionRound round, WatchingNode node, DeclaredLine line) =>
         line.Pause switch
         {
-            { Reason: CrontabAnswerBuilder.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
+            { Reason: Drain.LinePauseReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
             { } pause
                 when round.Context.PauseRules.FindFor(line.Job) is { } rule
                     && (rule.Reason, rule.By, rule.Until) == (pause.Reason, pause.By, pause.Until) => null,
