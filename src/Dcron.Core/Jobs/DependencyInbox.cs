@@ -42,7 +42,7 @@ public sealed record DependencyInbox(
     /// only a backfill has brought the due time to this job.</summary>
     internal string GetSuffixForRerun(DateTimeOffset due) =>
         (FindJoin(due, "") ?? FindMissedJoin(due, "")) is null
-            ? Missed.FirstOrDefault(join => join.IsBackfillOf(due))?.Suffix ?? ""
+            ? Missed.FirstOrDefault(join => join.Due == due && FillsDueTime(join.Suffix))?.Suffix ?? ""
             : "";
 
     private static Join? FindJoin(ImmutableArray<Join> joins, DateTimeOffset due, string suffix)
@@ -78,10 +78,7 @@ public sealed record DependencyInbox(
             inbox = inbox with { Missed = Missed.Remove(missed) };
             var updated = missed.WithResult(e);
             return e.Revives
-                ? inbox
-                    .WithoutMissedJoins(due, suffix)
-                    .WithJoin(updated with { Settled = false, Again = true }, parents)
-                    .EvictOldestJoins()
+                ? inbox.WithJoin(updated with { Settled = false, Again = true }, parents).EvictOldestJoins()
                 : inbox.WithMissedJoin(updated, parents);
         }
 
@@ -97,6 +94,7 @@ public sealed record DependencyInbox(
     internal DependencyInbox RecordPlanned(ExecutionId id, ImmutableArray<JobId> parents)
     {
         var inbox = FindJoin(id.Due, id.Suffix) is { } join ? WithJoin(join with { Settled = true }, parents) : this;
+        inbox = inbox.CloseMissedJoins(id.Due, id.Suffix ?? "", parents);
         return id.Due > PlannedThrough ? inbox with { PlannedThrough = id.Due } : inbox;
     }
 
@@ -124,7 +122,9 @@ public sealed record DependencyInbox(
         if (parents.IsEmpty || (join is null && due <= Floor))
             return this;
         join ??= new Join(due, suffix, at, Settled: true, []);
-        return WithoutMissedJoins(due, suffix).WithJoin(join with { Settled = true }, parents).EvictOldestJoins();
+        return CloseMissedJoins(due, suffix, parents)
+            .WithJoin(join with { Settled = true }, parents)
+            .EvictOldestJoins();
     }
 
     // Due times that ran or waited under the previous upstream jobs must not run again under the new ones.
@@ -141,12 +141,19 @@ public sealed record DependencyInbox(
         return this with { Joins = isObsolete ? others : InsertInOrder(others, join) };
     }
 
-    // A run of the scheduled due time also stands for its backfills, which a later rerun must not reopen.
-    private DependencyInbox WithoutMissedJoins(DateTimeOffset due, string suffix) =>
-        this with
-        {
-            Missed = Missed.RemoveAll(join => join.Matches(due, suffix) || (suffix is "" && join.IsBackfillOf(due))),
-        };
+    // A scheduled due time and its backfills are the same work. Once the job runs for one, no rerun may reopen any.
+    private DependencyInbox CloseMissedJoins(DateTimeOffset due, string suffix, ImmutableArray<JobId> parents)
+    {
+        var inbox = this;
+        foreach (var join in Missed)
+            if (join.Due == due && (join.Suffix == suffix || (FillsDueTime(join.Suffix) && FillsDueTime(suffix))))
+                inbox = (inbox with { Missed = inbox.Missed.Remove(join) }).WithJoin(join, parents).EvictOldestJoins();
+        return inbox;
+    }
+
+    // Whether a workflow is that of the schedule or of a backfill, rather than of a manual run.
+    private static bool FillsDueTime(string suffix) =>
+        suffix is "" || suffix.StartsWith(Backfill.IdPrefix, StringComparison.Ordinal);
 
     private DependencyInbox WithMissedJoin(Join join, ImmutableArray<JobId> parents)
     {
@@ -233,9 +240,6 @@ public sealed record Join(
     public DateTimeOffset ReadyAt => Instants.Later(At, Due);
 
     public bool Matches(DateTimeOffset due, string suffix) => Due == due && Suffix == suffix;
-
-    internal bool IsBackfillOf(DateTimeOffset due) =>
-        Due == due && Suffix.StartsWith(Backfill.IdPrefix, StringComparison.Ordinal);
 
     /// <summary>Defines the order in which joins are stored and evicted.</summary>
     public bool IsBefore(DateTimeOffset due, string suffix) =>

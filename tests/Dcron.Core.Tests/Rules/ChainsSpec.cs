@@ -293,7 +293,7 @@ public sealed class ChainsSpec
     [InlineData(60, "")]
     public void The_rerun_of_a_failed_backfill_continues_the_chain_once(int due, string suffix)
     {
-        var chain = CreatePipelineWithFailedBackfill(due);
+        var chain = CreatePipelineWithBackfill(due, Outcome.Failed);
 
         foreach (var outcome in (Outcome[])[Outcome.Failed, Outcome.Succeeded, Outcome.Succeeded])
         {
@@ -313,9 +313,10 @@ public sealed class ChainsSpec
     [InlineData(-60, "")]
     [InlineData(-60, "b1")]
     [InlineData(60, "")]
+    [InlineData(60, "b1")]
     public void The_rerun_of_a_failed_backfill_leaves_a_dependent_job_that_was_run_manually(int due, string suffix)
     {
-        var chain = CreatePipelineWithFailedBackfill(due);
+        var chain = CreatePipelineWithBackfill(due, Outcome.Failed);
         chain.Rerun(chain.Id("transform", due, suffix));
         chain.FinishAll("transform");
 
@@ -323,6 +324,29 @@ public sealed class ChainsSpec
         chain.FinishAll("extract");
 
         Assert.Equal(["load"], GetTriggeredRuns(chain).Select(id => id.Job.Value));
+    }
+
+    [Theory]
+    [InlineData(Outcome.Succeeded)]
+    [InlineData(Outcome.Failed)]
+    public void A_rerun_does_not_repeat_a_dependent_job_that_a_backfill_ran_or_that_was_marked(Outcome backfilled)
+    {
+        var chain = CreatePipelineWithBackfill(60, backfilled);
+        chain.FinishAll("transform");
+        if (backfilled == Outcome.Failed)
+            chain.Ask(
+                new JobCommand.MarkSucceeded(chain.Id("transform", 60, "b1"), "s1", "done by hand")
+                {
+                    LatestCheckedResultAt = chain.Now,
+                }
+            );
+        var before = GetTriggeredRuns(chain).ToList();
+
+        chain.Rerun(chain.Id("extract", 60));
+        chain.FinishAll("extract");
+
+        Assert.Contains(chain.Id("load", 60, "b1"), before);
+        Assert.Equal(before, GetTriggeredRuns(chain));
     }
 
     [Fact]
@@ -412,13 +436,13 @@ public sealed class ChainsSpec
     private static string ConditionName(AfterOn on) => on.ToString().ToLowerInvariant();
 
     // The due time at second 60 is skipped first. Earlier ones are from before the jobs existed.
-    private static Chain CreatePipelineWithFailedBackfill(int second)
+    private static Chain CreatePipelineWithBackfill(int second, Outcome outcome)
     {
         var chain = Chain.CreateFourStepPipeline().At(60);
         chain.FinishAll("extract", Outcome.Skipped);
         var id = chain.Id("extract", second);
         chain.Ask(new JobCommand.Backfill(id.Job, "b1", 1, id.Due, id.Due, [id.Due], 1));
-        chain.FinishAll("extract", Outcome.Failed);
+        chain.FinishAll("extract", outcome);
         return chain;
     }
 
