@@ -24,7 +24,7 @@ internal static class AbsentNodes
                 continue;
             if (IsNamedRunInTheWay(job, context, open))
             {
-                var reason = NodeGroups.WhyNoEligibleNode(job, context, open);
+                var reason = $"{NodeGroups.WhyNoEligibleNode(job, context, open)}, and the next run is due";
                 foreach (var attempt in open.Attempts.Unplaced)
                     PendingPlacement.Skip(decision, attempt.Id, reason);
                 continue;
@@ -160,7 +160,10 @@ internal static class AbsentNodes
     // A run that waits for its named nodes must not hold back the runs that other nodes could take.
     private static bool IsNamedRunInTheWay(JobState job, PlanningContext context, OpenExecution open)
     {
-        if (open is not { Overrides.Nodes.IsEmpty: false, Attempts: { PlacedCount: 0, HasBegun: false } })
+        if (open is not { Overrides.Nodes.IsEmpty: false, Attempts.HasBegun: false })
+            return false;
+        // Behind a placed run, the later ones would wait anyway.
+        if (job.Open.Any(other => other.Attempts.PlacedCount > 0))
             return false;
         if (job.Definition.Target.Independent || HasEligibleNode(open.Overrides))
             return false;

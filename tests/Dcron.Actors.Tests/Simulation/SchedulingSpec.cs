@@ -95,6 +95,22 @@ public sealed class SchedulingSpec
     }
 
     [Fact]
+    public void A_run_on_a_stopping_named_node_gives_way_to_the_next_run()
+    {
+        Step[] scenario =
+        [
+            new(506, 6, 5, 18),
+            new(756, 17, 3, 13),
+            new(2271, 4, 6, 9),
+            new(1518, 7, 2, 17),
+            new(1315, 25, 4, 8),
+            new(757, 9, 3, 11),
+            new(1118, 15, 6, 22),
+        ];
+        Run(scenario, dependents: false);
+    }
+
+    [Fact]
     public void Follows_a_calendar_that_changes_while_a_drained_node_is_lost() =>
         RunWithAdoption([
             new(172, 53, 4, 18),

@@ -329,7 +329,7 @@ internal sealed class World
         shutdownDeadlines[executor] = Now + ShutdownTime;
         // The scheduler can wait only for a node whose ledger it has received.
         if (link.IsUp && drains.Find(executor.Node.Name) is null)
-            Guarantees.Shutdowns.RecordShutdown(executor.Node.Incarnation, Now + ShutdownTime);
+            Guarantees.Shutdowns.RecordShutdown(executor.Node, Now + ShutdownTime);
         scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
     }
 

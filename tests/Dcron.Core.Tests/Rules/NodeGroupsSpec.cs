@@ -18,6 +18,8 @@ public sealed class NodeGroupsSpec
     private const string NamedNodeIsUnavailable =
         "no eligible node: the named nodes are down, drained or outside the target (c)";
 
+    private const string GaveWay = $"{NamedNodeIsUnavailable}, and the next run is due";
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -281,7 +283,7 @@ public sealed class NodeGroupsSpec
 
             story.At(60).Plan().GrantSlots().Plan().GrantSlots();
 
-            Assert.Equal(ends ? [NamedNodeIsUnavailable] : [], story.EndedExecutions.Select(ended => ended.Reason));
+            Assert.Equal(ends ? [GaveWay] : [], story.EndedExecutions.Select(ended => ended.Reason));
             Assert.Contains("60", story.Armed());
         }
     }
@@ -315,7 +317,7 @@ public sealed class NodeGroupsSpec
 
         story.At(60).Plan();
 
-        Assert.Equal(returns ? [] : [NamedNodeIsUnavailable], story.EndedExecutions.Select(ended => ended.Reason));
+        Assert.Equal(returns ? [] : [GaveWay], story.EndedExecutions.Select(ended => ended.Reason));
         Assert.Equal(armedOnC, string.Join(' ', story.Armed().Split(' ').Where(attempt => attempt[0] == 'c')));
         Assert.EndsWith("60", story.Armed());
     }

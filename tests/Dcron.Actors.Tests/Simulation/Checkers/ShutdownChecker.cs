@@ -9,10 +9,10 @@ namespace Dcron.Actors.Tests.Simulation.Checkers;
 internal sealed class ShutdownChecker(JournalReader journal)
 {
     // The graceful shutdowns and their periods. The From field is null until the scheduler has learned of the shutdown.
-    private readonly List<(Incarnation On, DateTimeOffset? From, DateTimeOffset Until)> shutdowns = [];
+    private readonly List<(NodeInfo Node, DateTimeOffset? From, DateTimeOffset Until)> shutdowns = [];
 
     /// <summary>Records that a working node begins a graceful shutdown, which ends by the given time.</summary>
-    public void RecordShutdown(Incarnation on, DateTimeOffset until) => shutdowns.Add((on, null, until));
+    public void RecordShutdown(NodeInfo node, DateTimeOffset until) => shutdowns.Add((node, null, until));
 
     /// <summary>Records that the scheduler has processed its inbox, and so knows of all shutdowns.</summary>
     public void RecordShutdownsSeen(DateTimeOffset now)
@@ -25,7 +25,7 @@ internal sealed class ShutdownChecker(JournalReader journal)
     public void RecordNodeLeft(Incarnation on, DateTimeOffset now)
     {
         for (var i = 0; i < shutdowns.Count; i++)
-            if (shutdowns[i].On == on && now < shutdowns[i].Until)
+            if (shutdowns[i].Node.Incarnation == on && now < shutdowns[i].Until)
                 shutdowns[i] = shutdowns[i] with { Until = now };
     }
 
@@ -47,19 +47,27 @@ internal sealed class ShutdownChecker(JournalReader journal)
                     );
                     break;
                 case JobEvent.AttemptFinished { Result: { Outcome: Outcome.Skipped } result } x:
-                    CheckSkip(x, result.Reason);
+                    CheckSkip(x, result.Reason, GetNamedNodes(x.Attempt.Execution));
                     break;
                 case JobEvent.DueTimesSkipped x:
-                    CheckSkip(x, x.Reason);
+                    CheckSkip(x, x.Reason, named: []);
                     break;
             }
         }
     }
 
-    private void CheckSkip(JobEvent e, string reason) =>
+    private IReadOnlyList<string> GetNamedNodes(ExecutionId id) =>
+        journal.Events.OfType<JobEvent.ExecutionPlanned>().FirstOrDefault(e => e.Execution == id)?.Overrides?.Nodes
+        ?? [];
+
+    // A run on named nodes waits only for those, and gives way to the next run whether they crashed or are stopping.
+    private void CheckSkip(JobEvent e, string reason, IReadOnlyList<string> named) =>
         Require(
             !reason.StartsWith("no eligible node", StringComparison.Ordinal)
-                || !shutdowns.Any(s => s.From < e.At && e.At < s.Until),
+                || (named.Count > 0 && reason.EndsWith("the next run is due", StringComparison.Ordinal))
+                || !shutdowns.Any(s =>
+                    s.From < e.At && e.At < s.Until && (named.Count == 0 || named.Contains(s.Node.Name))
+                ),
             $"Skipped while the node that is missed did its last work: {e}"
         );
 }
