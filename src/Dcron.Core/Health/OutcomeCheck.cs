@@ -148,7 +148,7 @@ public static class OutcomeCheck
         // If a later run has already started, this attempt cannot just be waiting in a queue.
         var isOvertaken =
             attempt.Phase != AttemptPhase.Unplaced
-            && (job.StartedThrough > placed || HasLaterRunStarted(job, open, attempt, context));
+            && (HasRunStartedSince(job, placed, context) || HasLaterRunStarted(job, open, attempt, context));
         LastOutcomeList before =
         [
             .. job.Last.Where(end => end.Execution.Due <= open.Due || !string.IsNullOrEmpty(end.Execution.Suffix)),
@@ -179,6 +179,15 @@ public static class OutcomeCheck
             Since = ready,
         };
     }
+
+    // Giving up an unanswered revocation also advances StartedThrough, although the run may then be queued again.
+    private static bool HasRunStartedSince(JobState job, DateTimeOffset placed, IOutcomeContext context) =>
+        job.StartedThrough > placed
+        && (
+            job.FindOpenExecution(ExecutionId.Scheduled(job.Name, job.StartedThrough)) is not { } latest
+            || latest.Attempts.Any(attempt => attempt.Result is not null)
+            || IsRunning(latest.Attempts, context)
+        );
 
     // Complements JobState.StartedThrough, which covers only the due times of the job's own schedule. This check relies
     // on executors receiving orders in the order in which they were planned.

@@ -70,6 +70,39 @@ public sealed class OutcomeCheckSpec
         Assert.Equal(lateSince, (problem?.Since - Story.Noon)?.TotalSeconds);
     }
 
+    [Theory]
+    [InlineData(true, null)]
+    [InlineData(false, MissReason.NotStarted)]
+    public void A_run_that_is_only_presumed_started_has_not_overtaken_the_queue(
+        bool isStillQueued,
+        MissReason? expected
+    )
+    {
+        var job = Story.Create(Story.Definition("* * * * *") with { Overlap = OverlapPolicy.Queue }).At(50).Plan().Job;
+        var queued = Assert.Single(job.Open);
+        var first = queued.Attempts[0];
+        var later = queued.Id with { Due = queued.Due.AddMinutes(1) };
+        var presumed = queued with
+        {
+            Id = later,
+            Attempts = [first with { Id = new(later, first.Id.Node, 1), StartAt = later.Due }],
+        };
+        job = job with
+        {
+            Open = isStillQueued ? [queued, presumed] : [queued],
+            StartedThrough = later.Due,
+            Last = [new(queued.Id with { Due = Story.Noon }, Outcome.Succeeded, "", Story.Noon.AddSeconds(145))],
+        };
+
+        var problem = OutcomeCheck.FindProblem(
+            job,
+            new Context(Story.Noon.AddSeconds(150), IsQueued: false),
+            late: TimeSpan.FromSeconds(15)
+        );
+
+        Assert.Equal(expected, problem?.Reason);
+    }
+
     private sealed record Context(DateTimeOffset Now, bool IsQueued) : IOutcomeContext
     {
         public DateTimeOffset PlanningHorizon => Now;
