@@ -41,7 +41,9 @@ public static class NodeGroups
     internal static string WhyNoEligibleNode(JobState job, PlanningContext context, OpenExecution open) =>
         open.Overrides is { Nodes: [_, ..] named }
             ? $"no eligible node: the named nodes are down, drained or outside the target ({NameList.Summarize(named)})"
-            : Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
+        : Targeting.GetEligibleNodes(job.Definition.EffectiveTarget, context.Nodes).Count > 0
+            ? "no eligible node: every matching node already has an attempt of this execution"
+        : Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
 
     internal static IEnumerable<NodeInfo> GetAbsentNodes(JobState job, PlanningContext context)
     {

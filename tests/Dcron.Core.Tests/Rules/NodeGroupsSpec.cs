@@ -168,6 +168,16 @@ public sealed class NodeGroupsSpec
     }
 
     [Fact]
+    public void An_attempt_that_finds_no_second_node_does_not_claim_that_none_is_up()
+    {
+        var story = Start(OnAll with { Target = OnAll.Target with { Nodes = 2 } }, nodeCount: 2);
+        story.At(50).Plan().DrainNode("b");
+        story.DisarmAll();
+
+        Assert.Equal("b60", story.At(70).Plan().Skipped("every matching node already has an attempt"));
+    }
+
+    [Fact]
     public void A_manual_run_uses_only_the_named_nodes()
     {
         var story = Start(OnAll);
