@@ -492,6 +492,8 @@ internal sealed class World
         // A node cannot have two processes, so crash the previous one if it is still alive.
         latestExecutors.TryGetValue(name, out var before);
         before?.Crash(Now);
+        if (before is not null)
+            Guarantees.Shutdowns.RecordNodeLeft(before.Node.Incarnation, Now);
         var node = new NodeInfo(
             name,
             new Incarnation(++lastIncarnation),

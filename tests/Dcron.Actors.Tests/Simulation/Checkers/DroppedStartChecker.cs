@@ -66,9 +66,11 @@ internal sealed class DroppedStartChecker(World world)
                 open.Due < droppedAttempt.Id.Execution.Due
                 || open.Attempts.Any(one => !one.IsFinished && one.StartAt < droppedAttempt.StartAt)
             );
+            var backlog = ahead.Count(open => open.Due < world.Now - Times.LateThreshold);
+            // An edit to another overlap policy leaves the existing queue in place.
             if (
-                job.Definition.Overlap == OverlapPolicy.Queue
-                && ahead.Any(open => open.Due < world.Now - Times.LateThreshold)
+                job.Definition.Overlap != OverlapPolicy.Allow
+                && backlog >= (job.Definition.Overlap == OverlapPolicy.Queue ? 1 : 3)
             )
                 return false;
             until = expectedStart + TimeSpan.FromMinutes(1);

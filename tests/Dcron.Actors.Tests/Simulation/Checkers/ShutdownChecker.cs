@@ -21,7 +21,7 @@ internal sealed class ShutdownChecker(JournalReader journal)
             shutdowns[i] = shutdowns[i] with { From = shutdowns[i].From ?? now };
     }
 
-    /// <summary>Records that a node has stopped or was downed.</summary>
+    /// <summary>Records that a node has stopped, was downed or was replaced by a new process.</summary>
     public void RecordNodeLeft(Incarnation on, DateTimeOffset now)
     {
         for (var i = 0; i < shutdowns.Count; i++)
