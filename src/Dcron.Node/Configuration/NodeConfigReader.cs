@@ -247,7 +247,8 @@ internal sealed partial class NodeConfigReader(
         const string example = "dcron.limits.labels { \"pool=db\" = 4 }";
         foreach (var (label, setting) in RootReader.ReadEntries("dcron.limits.labels"))
         {
-            if (!JobLabel.TryParse(label, out _))
+            // A dot outside the quotes opens a section, which the scheduler does not read as part of the label.
+            if (!JobLabel.TryParse(label, out _) || HoconPath.Split(setting.Path).Last() != label)
                 RootReader.ReportInvalid(setting.Path, "a label as name=value, in quotes", example);
             else
                 RootReader.ReadValidated(setting.Path, ValueConstraint.Between(1, 1_000_000), "");

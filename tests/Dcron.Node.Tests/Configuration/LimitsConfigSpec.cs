@@ -55,6 +55,7 @@ public sealed class LimitsConfigSpec : IDisposable
 
     [Theory]
     [InlineData("dcron.limits.labels.pool = 4", "expected a label as name=value, in quotes")]
+    [InlineData("dcron.limits.labels.team { \"pool=db\" = 4 }", "expected a label as name=value, in quotes")]
     [InlineData("dcron.limits.labels { \"pool=db\" = none }", "expected a whole number from 1 to 1000000")]
     [InlineData("dcron.limits.labels { \"pool=db\" = 0 }", "expected a whole number from 1 to 1000000")]
     [InlineData("dcron.limits.cluster = -1", "expected a whole number from 0 to 1000000")]
@@ -63,4 +64,18 @@ public sealed class LimitsConfigSpec : IDisposable
         Assert.Contains(loading.WithFile("a.conf", text).Problems(), p =>
             p.Contains(expected, StringComparison.Ordinal)
         );
+
+    [Fact]
+    public void A_quoted_label_may_contain_dots()
+    {
+        var config = loading
+            .WithConfig("single.conf")
+            .WithFile("a.conf", "dcron.limits.labels { \"team.pool=db.1\" = 4 }")
+            .Load();
+
+        Assert.Contains(
+            "team.pool=db.1",
+            config.Hocon.GetConfig("dcron.limits.labels").Root.GetObject().Items.Keys.Select(key => key.Trim('"'))
+        );
+    }
 }
