@@ -115,6 +115,7 @@ public sealed class QueuesSpec : IDisposable
                 .Health.GetFinding(job, world.Now)
                 ?.Cause.StartsWith("later runs wait for the retry", StringComparison.Ordinal) == true
         );
+        Assert.Equal(alerts, world.Health.GetFinding(job, world.Now)?.Remedy.Contains("retry.delay") == true);
     }
 
     private static JobDefinition InPool(JobDefinition job) => job with { Labels = job.Labels.Add("pool", "narrow") };
