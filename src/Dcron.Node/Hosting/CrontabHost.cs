@@ -62,6 +62,7 @@ internal sealed class CrontabHost : IAsyncDisposable
             .AddSingleton(reloader.ProcessConfig)
             .AddAkka("crontabs", (akka, services) =>
                 akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
+                    .WithAwaitedTerminationCallbacks()
                     .WithNodeLog(log, services)
                     .WithConfigReloads(config, services)
                     .WithLocalJobs(config.ActorSettings, crontabs, folder, CreateWatcher, clock)

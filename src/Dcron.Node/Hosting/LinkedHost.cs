@@ -69,6 +69,7 @@ internal static class LinkedHost
             .AddSingleton(TimeProvider.System)
             .AddAkka("dcron", (akka, services) =>
                 akka.AddHocon(config.Hocon, HoconAddMode.Prepend)
+                    .WithAwaitedTerminationCallbacks()
                     .WithNodeLog(log, services)
                     .WithConfigReloads(config, services)
                     .WithLink(settings, CreateExecutor(), TimeProvider.System)

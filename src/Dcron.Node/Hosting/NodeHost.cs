@@ -204,6 +204,7 @@ internal static class NodeHost
             .AddHocon("akka.persistence.journal.etcd.forbid-gaps = on", HoconAddMode.Append)
             .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
             .AddSetup(new EtcdPersistenceSetup().With(EtcdStoreOptions.Section, config.Etcd?.Settings.Client ?? new()))
+            .WithAwaitedTerminationCallbacks()
             .WithPostgreSqlPools(config.Storage)
             .WithNodeLog(log, services)
             .WithConfigReloads(config, services)
