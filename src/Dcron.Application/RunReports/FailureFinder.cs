@@ -10,14 +10,19 @@ internal sealed class FailureFinder(IDcronClient client, WorkflowReader workflow
         var scheduled = await workflows.FindLatestResultAsync(job, cancel);
         if (
             scheduled is { Fate: Fate.Open }
-            || (scheduled is { IsFailure: true } or { HasMissedNodes: true } && !HasManualSuccessSince(scheduled))
+            || (
+                scheduled is { IsFailure: true } or { HasMissedNodes: true }
+                && !await HasManualSuccessSinceAsync(scheduled, cancel)
+            )
         )
             return scheduled;
         var other = LatestFailure.Find(job) is { } id ? await FindOriginalAsync(id, cancel) : null;
         // A repeated request must not move on to a manual run that failed before the rerun.
         if (scheduled is { IsRerun: true } && scheduled.Entry.StartedAt >= other?.Due)
             return scheduled;
-        return other ?? scheduled;
+        if (other is not null || scheduled is { CanRunAgain: true })
+            return other ?? scheduled;
+        return await FindLatestUpstreamSkipAsync(cancel) ?? scheduled;
     }
 
     /// <summary>The state of the execution, or of the one that it has rerun.</summary>
@@ -30,10 +35,32 @@ internal sealed class FailureFinder(IDcronClient client, WorkflowReader workflow
         return await workflows.GetDueTimeStateAsync(job, run?.InPlaceOf ?? id, cancel);
     }
 
-    public bool HasManualSuccessSince(DueFate failure) =>
-        job.LastOutcomes.Any(last =>
+    public async Task<bool> HasManualSuccessSinceAsync(DueFate failure, CancellationToken cancel)
+    {
+        var successes = job.LastOutcomes.Where(last =>
             last is { Outcome: Outcome.Succeeded, Execution.Suffix.Length: > 0 }
             && last.Execution.Due > failure.Due
             && !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason)
         );
+        foreach (var last in successes)
+        {
+            // A backfill or rerun of a later due time did that due time's work. A trimmed run may have been manual.
+            var run = await client.FindExecutionAsync(last.Execution, cancel, OutputScope.ForJob(job.Definition));
+            if (run is null || !FillsDueTime(run))
+                return true;
+        }
+
+        return false;
+    }
+
+    private static bool FillsDueTime(ExecutionView run) =>
+        run is { Trigger: Trigger.Backfill, InPlaceOf: null }
+        || DependencyInbox.FillsDueTime((run.InPlaceOf ?? run.Id).Suffix);
+
+    // A skip in the workflow of a backfill or a manual run is no due time of this job's own.
+    private async Task<DueFate?> FindLatestUpstreamSkipAsync(CancellationToken cancel) =>
+        job.LastOutcomes is [{ Outcome: Outcome.Skipped } last, ..]
+        && await workflows.GetDueTimeStateAsync(job, last.Execution, cancel) is { IsBlockedByUpstream: true } skip
+            ? skip
+            : null;
 }

@@ -70,7 +70,7 @@ public sealed class RerunService(
             return new(name, due?.RerunTarget, refusal, []);
 
         List<string> warnings = [];
-        if (finder.HasManualSuccessSince(due!))
+        if (await finder.HasManualSuccessSinceAsync(due!, cancel))
             warnings.Add("A manual run has succeeded since, so the work may already be done.");
         if (
             due!.Entry.Outcome == DueTimeOutcome.Lost

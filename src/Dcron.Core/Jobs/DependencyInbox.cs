@@ -151,8 +151,8 @@ public sealed record DependencyInbox(
         return inbox;
     }
 
-    // Whether a workflow is that of the schedule or of a backfill, rather than of a manual run.
-    private static bool FillsDueTime(string suffix) =>
+    /// <summary>Whether a workflow is that of the schedule or of a backfill, rather than of a manual run.</summary>
+    public static bool FillsDueTime(string suffix) =>
         suffix is "" || suffix.StartsWith(Backfill.IdPrefix, StringComparison.Ordinal);
 
     private DependencyInbox WithMissedJoin(Join join, ImmutableArray<JobId> parents)

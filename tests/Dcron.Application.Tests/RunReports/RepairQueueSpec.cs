@@ -46,12 +46,56 @@ public sealed class RepairQueueSpec
     public async Task A_later_manual_success_warns_before_a_rerun_but_a_later_mark_does_not(bool isMark, int warnings)
     {
         var reason = isMark ? StoredReason.FormatMarkedSucceeded("ada", "loaded by hand") : "";
-        history.FinishExecution(FakeRunHistory.Id("head", 3) with { Suffix = "m1" }, Succeeded, reason: reason);
+        var manual = FakeRunHistory.Id("head", 3) with { Suffix = "m1" };
+        history.FinishExecution(manual, Succeeded, Trigger.Manual, reason: reason);
         var failed = FakeRunHistory.Id("head", 2);
 
         var preview = await history.Repair.PreviewAsync(failed.Job, failed, default);
 
         Assert.Equal((null, warnings), (preview.RejectionReason, preview.Warnings.Count));
+    }
+
+    [Theory]
+    [InlineData("r1", Trigger.Backfill, "", 0)]
+    [InlineData("m1", Trigger.Backfill, "", 0)]
+    [InlineData("b1", Trigger.Backfill, null, 0)]
+    [InlineData("r1", Trigger.Backfill, null, 0)]
+    [InlineData("b1", Trigger.After, null, 0)]
+    [InlineData("r1", Trigger.Backfill, "b1", 0)]
+    [InlineData("r1", Trigger.Backfill, "m1", 1)]
+    [InlineData("m1", Trigger.After, null, 1)]
+    [InlineData("k1", Trigger.Manual, null, 1)]
+    public async Task The_repair_of_a_later_due_time_is_no_manual_success(
+        string suffix,
+        Trigger trigger,
+        string? inPlaceOf,
+        int warnings
+    )
+    {
+        history.FinishExecution(FakeRunHistory.Id("head", 3) with { Suffix = suffix }, Succeeded, trigger, inPlaceOf);
+        var failed = FakeRunHistory.Id("head", 2);
+
+        var preview = await history.Repair.PreviewAsync(failed.Job, failed, default);
+
+        Assert.Equal((null, warnings), (preview.RejectionReason, preview.Warnings.Count));
+    }
+
+    [Theory]
+    [InlineData("b1", false)]
+    [InlineData("b1", true)]
+    [InlineData("m1", false)]
+    public async Task A_job_that_was_skipped_outside_its_schedule_names_its_upstream_job(string suffix, bool hasRun)
+    {
+        var skipped = FakeRunHistory.Id("new", 2) with { Suffix = suffix };
+        var reason = $"after: {Cause.FromUpstreamOutcome(JobId.Parse("head"), Failed).Text}, so 'new' did not run";
+        history.AddJob("new", "after head");
+        if (hasRun)
+            history.AddRun("new", Succeeded);
+        history.FinishExecution(skipped, Skipped, Trigger.After, reason: reason);
+
+        var preview = await history.Repair.PreviewAsync(skipped.Job, null, default);
+
+        Assert.EndsWith("rerun from that job: dcron rerun head", preview.RejectionReason);
     }
 
     [Fact]
