@@ -207,7 +207,7 @@ public static class AttemptResultRules
         // together, once none is left on this one.
         NodeInfo? node = null;
         if (job.Definition.Overlap == OverlapPolicy.Allow && !NodeGroups.RunsOnGroup(job, open))
-            node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
+            node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(job, open, attempt.Id));
         MoveAttempt(decision, attempt, node);
     }
 
@@ -295,7 +295,7 @@ public static class AttemptResultRules
             return null;
         if (NodeGroups.IsBoundToNode(job, open, next))
             return NodeGroups.FindEligibleNode(job, context, next.Node);
-        var taken = GetExcludedNodes(open, next);
+        var taken = GetExcludedNodes(job, open, next);
         if (place.RequiredNode is { } only)
             return taken.Contains(only.Name) ? null : only;
         var same =
@@ -345,9 +345,9 @@ public static class AttemptResultRules
     private const int MaxLostAttemptReruns = 3;
 
     /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even
-    /// an unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy
-    /// forbids it.</summary>
-    internal static IReadOnlyCollection<string> GetExcludedNodes(OpenExecution open, AttemptId moving) =>
+    /// an unplaced one, because IDs must be unique), those still running an earlier attempt, those whose own result is
+    /// final, and those whose policy forbids it.</summary>
+    internal static IReadOnlyCollection<string> GetExcludedNodes(JobState job, OpenExecution open, AttemptId moving) =>
         [
             .. from a in open.Attempts
             where
@@ -355,10 +355,19 @@ public static class AttemptResultRules
                 && (
                     a.Id.Number >= moving.Number
                     || a is { IsFinished: false, Phase: not AttemptPhase.Unplaced }
+                    || (a.Id.Node != moving.Node && a.Result is { } result && IsFinal(job.Definition, result))
                     || NotAllowedResults.IsNotAllowedResult(a.Result)
                 )
             select a.Id.Node,
         ];
+
+    private static bool IsFinal(JobDefinition job, AttemptResult result) =>
+        result.Outcome switch
+        {
+            Outcome.Skipped => false,
+            Outcome.Lost => job.OnLost != OnLost.Rerun,
+            _ => !IsRetryable(job.Work, result),
+        };
 
     // Places a revoked attempt again after an edit, a drain, a tag change or rebalancing. The execution remains and
     // uses the current definition.
@@ -376,7 +385,7 @@ public static class AttemptResultRules
             : Rebalancing.FindNewNode(job, decision.Context, open, attempt)
                 ?? NodeGroups.FindEligibleNode(job, decision.Context, attempt.Id.Node);
         if (node is null && !waits && !NodeGroups.RunsOnGroup(job, open))
-            node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
+            node = Placement.ChooseUnusedNode(job, decision.Context, open.Id, GetExcludedNodes(job, open, attempt.Id));
         MoveAttempt(decision, attempt, node);
     }
 

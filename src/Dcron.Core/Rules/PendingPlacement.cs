@@ -142,7 +142,7 @@ public static class PendingPlacement
             return;
         if (place.RequiredNode is { } only)
         {
-            var isExcluded = AttemptResultRules.GetExcludedNodes(still, attempt.Id).Contains(only.Name);
+            var isExcluded = AttemptResultRules.GetExcludedNodes(job, still, attempt.Id).Contains(only.Name);
             if (isExcluded || WaitsForSlot(job, context, still, attempt))
                 return;
             var to = new PlannedAttempt(only.Name, only.Incarnation, attempt.Id.Number, attempt.StartAt);
@@ -294,7 +294,7 @@ public static class PendingPlacement
             return [own];
         if (isBound)
             return [];
-        var taken = AttemptResultRules.GetExcludedNodes(open, attempt.Id);
+        var taken = AttemptResultRules.GetExcludedNodes(job, open, attempt.Id);
         return Placement.ChooseUnusedNode(job, context, open.Id, taken) is { } other ? [other] : [];
     }
 

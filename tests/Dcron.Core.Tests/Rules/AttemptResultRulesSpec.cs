@@ -204,7 +204,7 @@ public sealed class AttemptResultRulesSpec
     }
 
     [Fact]
-    public void A_rerun_of_a_lost_attempt_avoids_nodes_with_an_active_attempt_or_the_same_attempt_number()
+    public void A_rerun_of_a_lost_attempt_avoids_nodes_that_run_it_or_have_succeeded()
     {
         var story = CreateArmedStory(
             EveryMinute with
@@ -221,7 +221,9 @@ public sealed class AttemptResultRulesSpec
         var waits = Assert.Single(story.Job.Open[0].Attempts, a => a.Id.Number == 2);
         Assert.Equal(AttemptPhase.Unplaced, waits.Phase);
         story.Finish(story.FirstAttempt(60, "b"), Outcome.Succeeded);
-        Assert.Equal("b", Assert.Single(story.Job.Open[0].Attempts, a => a.Id.Number == 2).Id.Node);
+        Assert.Equal(waits, Assert.Single(story.Job.Open[0].Attempts, a => a.Id.Number == 2));
+        story.Return("d");
+        Assert.Equal("d", Assert.Single(story.Job.Open[0].Attempts, a => a.Id.Number == 2).Id.Node);
     }
 
     [Fact]

@@ -177,6 +177,29 @@ public sealed class NodeGroupsSpec
         Assert.Equal("b60", story.At(70).Plan().Skipped("every matching node already has an attempt"));
     }
 
+    [Theory]
+    [InlineData(Outcome.Succeeded, false)]
+    [InlineData(Outcome.Succeeded, true)]
+    [InlineData(Outcome.Lost, false)]
+    [InlineData(Outcome.Cancelled, true)]
+    public void A_retry_does_not_move_to_a_node_whose_own_result_is_final(Outcome final, bool otherNode)
+    {
+        var job = OnAll with
+        {
+            Target = OnAll.Target with { Nodes = 2 },
+            Retry = OneRetry with { OtherNode = otherNode },
+        };
+        var story = Start(job, nodeCount: 2);
+        story.At(60).End("a", final);
+        story.End("b", Outcome.Failed);
+        Assert.Equal("b60", story.Armed());
+
+        story.At(62).RemoveNode("b");
+
+        Assert.Equal("", story.At(80).Plan().Armed());
+        Assert.Equal(Outcome.Failed, story.At(91).Plan().EndedExecutions.Single().Outcome);
+    }
+
     [Fact]
     public void A_manual_run_uses_only_the_named_nodes()
     {

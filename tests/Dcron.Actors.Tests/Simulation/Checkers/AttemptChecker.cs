@@ -20,6 +20,12 @@ internal sealed class AttemptChecker(JournalReader journal)
         var execution = id.Execution;
         Require(id.Node == node.Name, $"{id} started on {node.Name}");
         Require(startedOn.TryAdd(id, node), $"{id} started twice: on {startedOn.GetValueOrDefault(id)} and on {node}");
+        if (id.Number > 1)
+            Require(
+                !GetFinishedAttempts(execution)
+                    .Any(f => f.Attempt.Node == id.Node && f.Result.Outcome == Outcome.Succeeded),
+                $"{id} started after a success on its node:\n{journal.DescribeEvents(execution)}"
+            );
 
         if (journal.GetDefinitionsSincePlanning(execution).Any(d => d.OnLost == OnLost.Rerun || d.Target.Nodes != 1))
             return;
