@@ -142,9 +142,13 @@ public static class ExecutionSummaries
         var ran = placed[false].ToDictionary(a => (a.Id.Node, a.Id.Number));
 
         // Like a success, an unfinished attempt cannot have been replaced.
-        var last = Outcomes.GetLastAttempts([
-            .. ran.Values.Select(a => (a.Id.Node, a.Id.Number, a.Result?.Outcome ?? Outcome.Succeeded)),
-        ]);
+        var last = Outcomes
+            .GetLastAttempts([
+                .. ran
+                    .Values.Concat(placed[true])
+                    .Select(a => (a.Id.Node, a.Id.Number, a.Result?.Outcome ?? Outcome.Succeeded)),
+            ])
+            .Where(a => a.Outcome != Outcome.Skipped);
 
         // A skipped retry leaves the earlier result in place, and a declined attempt moves to another node.
         var skipped = placed[true]

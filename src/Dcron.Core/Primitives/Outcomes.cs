@@ -50,12 +50,17 @@ public static class Outcomes
 
         var last = new List<(string Node, int Number, Outcome Outcome)>();
         var indexByNode = new Dictionary<string, int>();
+        var rounds = all.ToLookup(a => a.Number);
         foreach (var round in counted.GroupBy(a => a.Number).OrderBy(g => g.Key))
         {
+            // A retry that its node declined lies between the failure and the attempt that replaces it.
+            var replaced = round.Key - 1;
+            while (rounds.Contains(replaced) && rounds[replaced].All(a => a.Outcome == Outcome.Skipped))
+                replaced--;
             var nodes = round.Select(a => a.Node).ToHashSet();
             var replaceable = new Queue<int>(
                 from one in last.Index()
-                where one.Item.Number == round.Key - 1 && one.Item.Outcome != Outcome.Succeeded
+                where one.Item.Number == replaced && one.Item.Outcome != Outcome.Succeeded
                 where !nodes.Contains(one.Item.Node)
                 orderby one.Item.Outcome != Outcome.Lost
                 select one.Index

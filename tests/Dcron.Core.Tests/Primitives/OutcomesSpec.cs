@@ -19,6 +19,8 @@ public sealed class OutcomesSpec
     [InlineData("a/1 Skipped, b/1 Succeeded", Outcome.Succeeded)]
     [InlineData("a/1 Failed, a/2 Skipped", Outcome.Failed)]
     [InlineData("a/1 Failed, a/2 Skipped, b/2 Succeeded", Outcome.Succeeded)]
+    [InlineData("a/1 Failed, a/2 Skipped, b/3 Succeeded", Outcome.Succeeded)]
+    [InlineData("a/1 Failed, b/3 Succeeded", Outcome.Failed)]
     [InlineData("a/1 Lost, b/2 Succeeded", Outcome.Succeeded)]
     [InlineData("a/1 Lost, b/1 Succeeded", Outcome.Lost)]
     [InlineData("a/1 Lost, b/1 Failed, b/2 Succeeded, c/2 Succeeded", Outcome.Succeeded)]
