@@ -22,7 +22,7 @@ internal sealed class FailureFinder(IDcronClient client, WorkflowReader workflow
             return scheduled;
         if (other is not null || scheduled is { CanRunAgain: true })
             return other ?? scheduled;
-        return await FindLatestUpstreamSkipAsync(cancel) ?? scheduled;
+        return await FindUnscheduledSkipAsync(cancel) ?? scheduled;
     }
 
     /// <summary>The state of the execution, or of the one that it has rerun.</summary>
@@ -57,10 +57,14 @@ internal sealed class FailureFinder(IDcronClient client, WorkflowReader workflow
         run is { Trigger: Trigger.Backfill, InPlaceOf: null }
         || DependencyInbox.FillsDueTime((run.InPlaceOf ?? run.Id).Suffix);
 
-    // A skip in the workflow of a backfill or a manual run is no due time of this job's own.
-    private async Task<DueFate?> FindLatestUpstreamSkipAsync(CancellationToken cancel) =>
-        job.LastOutcomes is [{ Outcome: Outcome.Skipped } last, ..]
-        && await workflows.GetDueTimeStateAsync(job, last.Execution, cancel) is { IsBlockedByUpstream: true } skip
-            ? skip
+    // A skipped manual run, or a skip in the workflow of one or of a backfill, is no due time of this job's own.
+    private async Task<DueFate?> FindUnscheduledSkipAsync(CancellationToken cancel) =>
+        job
+            .LastOutcomes.TakeWhile(last =>
+                last.Outcome == Outcome.Skipped && !StoredReason.IsMarkedSucceeded(last.Outcome, last.Reason)
+            )
+            .FirstOrDefault(last => !StoredReason.Classify(last.Reason).IsIntended())
+            is { Execution: { Suffix.Length: > 0 } skipped }
+            ? await FindOriginalAsync(skipped, cancel)
             : null;
 }

@@ -98,6 +98,22 @@ public sealed class RepairQueueSpec
         Assert.EndsWith("rerun from that job: dcron rerun head", preview.RejectionReason);
     }
 
+    [Theory]
+    [InlineData("no eligible node: no executor is up", null)]
+    [InlineData("overlap: nightly.20251020T030000Z was still open", "it already succeeded")]
+    public async Task A_manual_run_that_was_skipped_unintentionally_is_rerun(string reason, string? rejection)
+    {
+        var manual = FakeRunHistory.Id("nightly", 4) with { Suffix = "m1" };
+        history
+            .AddJob("nightly")
+            .AddRun("nightly", Succeeded)
+            .FinishExecution(manual, Skipped, Trigger.Manual, reason: reason);
+
+        var preview = await history.Repair.PreviewAsync(manual.Job, null, default);
+
+        Assert.Equal((rejection, rejection is null), (preview.RejectionReason, preview.DueTime == manual));
+    }
+
     [Fact]
     public async Task Each_rerun_starts_after_the_previous_workflow_run_has_finished()
     {
