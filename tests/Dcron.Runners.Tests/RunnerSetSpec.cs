@@ -71,10 +71,12 @@ public sealed class RunnerSetSpec
         var runners = RunnerSet.CreateWithAllRunners();
         var run = Runs.Create(new NoopWork());
         Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++)
-            Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+        var allocated = Allocations.Measure(() =>
+        {
+            for (var i = 0; i < 1000; i++)
+                Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
+        });
+        Assert.Equal(0, allocated);
     }
 
     [Fact]

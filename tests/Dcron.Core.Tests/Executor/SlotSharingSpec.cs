@@ -168,10 +168,11 @@ public sealed class SlotSharingSpec
         for (var i = 0; i < 100; i++)
             story.Ledger.StartNextDue(story.Now);
 
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++)
-            story.Ledger.StartNextDue(story.Now);
-        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+        var allocated = Allocations.Measure(() =>
+        {
+            for (var i = 0; i < 1000; i++)
+                story.Ledger.StartNextDue(story.Now);
+        });
 
         Assert.Equal(160 + 1100, story.Ledger.RunningCount);
         Assert.InRange(allocated, 0, 999);

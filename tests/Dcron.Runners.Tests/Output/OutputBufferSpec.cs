@@ -121,10 +121,12 @@ public sealed class OutputBufferSpec
         var chunk = new byte[64 * 1024];
         buffer.Append(chunk);
         buffer.Append(chunk);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++)
-            buffer.Append(chunk);
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+        var allocated = Allocations.Measure(() =>
+        {
+            for (var i = 0; i < 1000; i++)
+                buffer.Append(chunk);
+        });
+        Assert.Equal(0, allocated);
     }
 
     [Fact]
