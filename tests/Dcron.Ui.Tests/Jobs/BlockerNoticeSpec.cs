@@ -34,6 +34,7 @@ public sealed class BlockerNoticeSpec
         );
 
         Assert.Contains("2026-11-24 13:00:00", html, StringComparison.Ordinal);
+        Assert.Equal(reason == MissReason.Hung, html.Contains("shorter retry delay", StringComparison.Ordinal));
         Assert.DoesNotContain("dcron ", html, StringComparison.Ordinal);
     }
 }
