@@ -42,7 +42,7 @@ public static class NodeGroups
         open.Overrides is { Nodes: [_, ..] named }
             ? $"no eligible node: the named nodes are down, drained or outside the target ({NameList.Summarize(named)})"
         : Targeting.GetEligibleNodes(job.Definition.EffectiveTarget, context.Nodes).Count > 0
-            ? "no eligible node: every matching node already has an attempt of this execution"
+            ? "no eligible node: every matching node is down, is drained or already has an attempt of this execution"
         : Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, context.Nodes);
 
     internal static IEnumerable<NodeInfo> GetAbsentNodes(JobState job, PlanningContext context)

@@ -174,7 +174,10 @@ public sealed class NodeGroupsSpec
         story.At(50).Plan().DrainNode("b");
         story.DisarmAll();
 
-        Assert.Equal("b60", story.At(70).Plan().Skipped("every matching node already has an attempt"));
+        Assert.Equal(
+            "b60",
+            story.At(70).Plan().Skipped("every matching node is down, is drained or already has an attempt")
+        );
     }
 
     [Theory]
