@@ -111,6 +111,36 @@ public sealed class SchedulingSpec
     }
 
     [Fact]
+    public void A_kill_in_a_deleted_job_does_not_stop_a_new_job_of_the_same_name()
+    {
+        Step[] scenario =
+        [
+            new(1632, 7, 1, 46),
+            new(1456, 7, 6, 33),
+            new(2063, 27, 2, 43),
+            new(335, 21, 0, 37),
+            new(1300, 3, 6, 20),
+            new(2402, 16, 0, 25),
+            new(147, 17, 1, 11),
+            new(463, 17, 1, 21),
+            new(2182, 28, 6, 6),
+            new(811, 21, 0, 43),
+            new(567, 16, 5, 31),
+            new(551, 15, 4, 19),
+            new(2130, 3, 4, 15),
+            new(1338, 10, 0, 5),
+            new(1994, 13, 4, 37),
+        ];
+
+        var events = Run(scenario, dependents: false).Journal.Events;
+
+        var kill = events.SkipWhile(e => e is not JobEvent.Deleted).OfType<JobEvent.ExecutionKilled>().First();
+        Assert.Contains(events, e =>
+            e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded } ended && ended.Execution == kill.Execution
+        );
+    }
+
+    [Fact]
     public void Follows_a_calendar_that_changes_while_a_drained_node_is_lost() =>
         RunWithAdoption([
             new(172, 53, 4, 18),

@@ -53,7 +53,8 @@ internal sealed class AttemptChecker(JournalReader journal)
     public void CheckKills()
     {
         var killed = new HashSet<(ExecutionId Execution, string Node)>();
-        var killedInDeletedJob = new HashSet<ExecutionId>();
+        var planned = new HashSet<ExecutionId>();
+        var ofDeletedJob = new HashSet<ExecutionId>();
         bool IsKilled(ExecutionId id, string node) => killed.Contains((id, "")) || killed.Contains((id, node));
         foreach (var e in journal.Events)
         {
@@ -63,11 +64,14 @@ internal sealed class AttemptChecker(JournalReader journal)
                     killed.Add((x.Execution, x.Node));
                     break;
                 case JobEvent.Deleted x:
-                    killedInDeletedJob.UnionWith(killed.Select(kill => kill.Execution).Where(id => id.Job == x.Job));
+                    ofDeletedJob.UnionWith(planned.Where(id => id.Job == x.Job));
                     break;
-                // A new job with the same name may run a due time that the deleted job never started.
-                case JobEvent.ExecutionPlanned x when killedInDeletedJob.Remove(x.Execution):
-                    killed.RemoveWhere(kill => kill.Execution == x.Execution);
+                case JobEvent.ExecutionPlanned x:
+                    planned.Add(x.Execution);
+                    // A new job with the same name may run a due time that the deleted job never started, whether the
+                    // kill came before or after the deletion.
+                    if (ofDeletedJob.Remove(x.Execution))
+                        killed.RemoveWhere(kill => kill.Execution == x.Execution);
                     break;
                 case JobEvent.AttemptPlanned x:
                     Require(
