@@ -141,6 +141,55 @@ public sealed class SchedulingSpec
     }
 
     [Fact]
+    public void A_retry_stops_waiting_for_a_node_that_has_been_leaving_for_too_long()
+    {
+        Step[] scenario =
+        [
+            new(34, 53, 2, 4),
+            new(23, 40, 3, 10),
+            new(1074, 22, 1, 28),
+            new(2436, 16, 2, 20),
+            new(2231, 8, 6, 11),
+            new(1828, 8, 5, 4),
+            new(886, 30, 3, 7),
+            new(1951, 38, 2, 18),
+            new(1125, 50, 4, 1),
+            new(2420, 21, 6, 22),
+            new(263, 38, 4, 46),
+            new(785, 3, 0, 12),
+            new(155, 50, 0, 43),
+            new(1975, 18, 0, 1),
+            new(899, 25, 0, 24),
+            new(1346, 25, 6, 11),
+            new(1930, 57, 6, 38),
+            new(966, 9, 2, 45),
+            new(476, 53, 4, 21),
+            new(2102, 18, 0, 14),
+            new(200, 35, 0, 45),
+            new(1126, 38, 1, 3),
+            new(1656, 26, 4, 5),
+            new(673, 23, 0, 16),
+            new(1699, 3, 1, 5),
+            new(2233, 49, 2, 30),
+            new(113, 4, 1, 17),
+            new(2283, 56, 4, 30),
+            new(2464, 6, 4, 9),
+        ];
+
+        var events = Run(scenario, dependents: false, ReturnGraces).Journal.Events;
+
+        Assert.Contains(events, e =>
+            e
+                is JobEvent.AttemptFinished
+                {
+                    Attempt: { Node: "n1", Number: 2 },
+                    Result: { Outcome: Outcome.Skipped } result
+                }
+            && result.Reason.StartsWith("no eligible node", StringComparison.Ordinal)
+        );
+    }
+
+    [Fact]
     public void Follows_a_calendar_that_changes_while_a_drained_node_is_lost() =>
         RunWithAdoption([
             new(172, 53, 4, 18),

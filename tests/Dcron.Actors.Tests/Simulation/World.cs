@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Executor;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
@@ -40,7 +41,7 @@ internal sealed class World
     private readonly Dictionary<string, SimulatedExecutor> latestExecutors = [];
     private readonly Dictionary<string, TimeSpan> returnGraces = [];
     private readonly HashSet<SimulatedExecutor> restartingExecutors = [];
-    private readonly HashSet<SimulatedExecutor> leavingExecutors = [];
+    private readonly Dictionary<SimulatedExecutor, DateTimeOffset> leavingSince = [];
     private readonly Dictionary<SimulatedExecutor, DateTimeOffset> shutdownDeadlines = [];
     private readonly TimeSpan[] clockErrors;
     private readonly DependencyGraph dependencies;
@@ -327,9 +328,12 @@ internal sealed class World
             return;
         executor.Stop();
         shutdownDeadlines[executor] = Now + ShutdownTime;
+        // The scheduler's wait for a leaving node is limited, and begins with the first announcement.
+        var awaitedUntil =
+            leavingSince.GetValueOrDefault(executor, Now) + ShutdownDrain.GetMaxDuration(SimulatedScheduler.Settings);
         // The scheduler can wait only for a node whose ledger it has received.
         if (link.IsUp && drains.Find(executor.Node.Name) is null)
-            Guarantees.Shutdowns.RecordShutdown(executor.Node, Now + ShutdownTime);
+            Guarantees.Shutdowns.RecordShutdown(executor.Node, Instants.Earlier(Now + ShutdownTime, awaitedUntil));
         scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
     }
 
@@ -370,7 +374,7 @@ internal sealed class World
     {
         if (PickLink(selector) is not { } link)
             return;
-        leavingExecutors.Add(link.Executor);
+        leavingSince.TryAdd(link.Executor, Now);
         scheduler.Tell(new NodeLeaving(link.Executor.Node.Incarnation));
     }
 
@@ -418,7 +422,7 @@ internal sealed class World
         drains = Drains.None;
         scheduler.Tell(drains);
         // A leaving node is absent until it restarts, and independent nodes are awaited for the whole misfire window.
-        foreach (var link in links.Where(link => leavingExecutors.Contains(link.Executor)))
+        foreach (var link in links.Where(link => leavingSince.ContainsKey(link.Executor)))
             StopExecutor(link);
         foreach (var name in (string[])["n0", "n1", "n2"])
             RestartIfRemoved(name, hasStartLedger: true);
