@@ -14,6 +14,9 @@ public sealed class CrontabSimulationSpec
     [Fact]
     public void Keeps_the_guarantees_in_sixty_scenarios() => RunSeeds(1, TestDepth.Scale(60));
 
+    [Fact]
+    public void Settles_after_a_machine_has_lost_replies_in_a_row() => RunSeeds(601656695, 1);
+
     /// <summary>Uses new seeds on each run. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
     public void Keeps_the_guarantees_with_new_seeds() => RunSeeds(Random.Shared.Next(1_000_000_000), 1000);
@@ -151,11 +154,16 @@ public sealed class CrontabSimulationSpec
         foreach (var machine in world.Machines)
         {
             machine.CrashesAfterSaving = false;
+            machine.LosesNextAnswer = false;
             machine.SetOnline(true);
             machine.Start();
         }
 
+        var healedAt = world.Now;
         world.Run(30);
+        // After several lost replies in a row, a machine waits up to a minute before it reports again.
+        while (world.Now < healedAt.AddMinutes(1) && world.Machines.Any(machine => machine.UnansweredSince <= healedAt))
+            world.Run(1);
         foreach (var job in world.Scheduler.Partition.Jobs.Snapshot())
             world.SendCommand(new JobCommand.Resume(job.Name));
         world.Health = new HealthObserver(world.Now);

@@ -103,6 +103,8 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public IReadOnlyList<string> Problems => process?.Sync.SchedulerReportedProblems ?? [];
 
+    public DateTimeOffset? UnansweredSince => process?.Sync.FailingSince;
+
     public void Tell(object message) => inbox.Add(message);
 
     public void WriteCrontab(params Line[] lines)
