@@ -20,6 +20,7 @@ internal sealed class LocalPlanner
     // Lines that the scheduler does not know yet. The scheduler's orders must not clear the pauses that these lines
     // inherited in a rename, or regained when they were put back.
     private readonly HashSet<JobId> jobsUnknownToScheduler = [];
+    private readonly HashSet<ExecutionId> acceptedManualRuns;
     private ImmutableArray<DeclaredLine> onceLines;
 
     // Attempts that were open in an outdated saved state. The start ledger may be outdated too, so it cannot prove that
@@ -52,6 +53,7 @@ internal sealed class LocalPlanner
         savedBootId = saved?.Boot ?? boot;
         DuplicateLines = saved?.Duplicates ?? [];
         onceLines = saved?.OnceLines ?? [];
+        acceptedManualRuns = [.. saved?.ManualRuns ?? []];
         Now = Instants.Later(clock, saved?.Cursor ?? clock);
         partition = new Partition(own, log);
         partition.Recover(new PartitionSnapshot(saved?.Jobs ?? [], [], []) { DeletedJobs = saved?.Removed ?? [] });
@@ -91,6 +93,7 @@ internal sealed class LocalPlanner
         )
         {
             OnceLines = onceLines,
+            ManualRuns = [.. acceptedManualRuns],
         };
 
     public ImmutableArray<JobId> PausedJobs =>
@@ -288,13 +291,25 @@ internal sealed class LocalPlanner
         [
             .. onceLines.Select(line => jobsUnknownToScheduler.Contains(line.Job.Name) ? line : WithPause(line)),
         ];
+        acceptedManualRuns.RemoveWhere(id =>
+            Now - id.Due > MisfirePolicy.MisfireThreshold && !orders.Executions.Any(wanted => wanted.Id == id)
+        );
         // Apply kill orders immediately, but ignore requests to run until the executor is ready. The scheduler resends
         // them.
         foreach (var wanted in orders.Executions)
             if (wanted.KillReason is not null || partition.Nodes.EligibleNodes.Count > 0)
-                round.ApplyRuleToJob(wanted.Id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
+                SyncExecution(round, wanted);
         if (!orders.IsProvisional)
             DuplicateLines = orders.Duplicates;
+    }
+
+    private void SyncExecution(PartitionRound round, OpenExecution wanted)
+    {
+        var id = wanted.Id;
+        if (wanted.IsManual && partition.Jobs.Find(id.Job) is { Deleted: false } && acceptedManualRuns.Add(id))
+            round.ApplyRuleToJob(id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
+        else
+            round.ApplyRuleToJob(id.Job, decision => LocalJobs.SyncKill(decision, wanted));
     }
 
     // An earlier process that is not among the executor's predecessors ran before a reboot. It is unknown which

@@ -19,4 +19,8 @@ internal sealed record LocalState(
     /// <summary>The <c>once</c> lines with their pauses, so that a paused line stays paused when an edit gives it a new
     /// job name.</summary>
     public ImmutableArray<DeclaredLine> OnceLines { get; init; } = [];
+
+    /// <summary>Accepted manual runs that the scheduler may still ask for. They are kept apart from the jobs, because
+    /// a line that is removed and put back is a new job.</summary>
+    public ImmutableArray<ExecutionId> ManualRuns { get; init; } = [];
 }

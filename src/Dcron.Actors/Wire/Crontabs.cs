@@ -59,6 +59,7 @@ internal static partial class WireMapper
         )
         {
             OnceLines = state.OnceLines.ToCoreItems(ToCore),
+            ManualRuns = state.ManualRuns.ToCoreItems(ToCore),
         };
 
     private static CrontabDeclaration ToCore(Proto.CrontabDeclaration declared) =>

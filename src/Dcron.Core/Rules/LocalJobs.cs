@@ -92,8 +92,14 @@ public static class LocalJobs
             }
         }
 
+        SyncKill(decision, wanted);
+    }
+
+    /// <summary>Applies only a kill from the job's mirror, and never starts the execution.</summary>
+    public static void SyncKill(Decision decision, OpenExecution wanted)
+    {
         if (wanted.KillReason is { } reason)
-            Kills.Kill(decision, id, reason);
+            Kills.Kill(decision, wanted.Id, reason);
     }
 
     private static bool HasFixedTimesOfDay(Schedule schedule) =>

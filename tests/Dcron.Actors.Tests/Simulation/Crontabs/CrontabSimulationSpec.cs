@@ -17,6 +17,9 @@ public sealed class CrontabSimulationSpec
     [Fact]
     public void Settles_after_a_machine_has_lost_replies_in_a_row() => RunSeeds(601656695, 1);
 
+    [Fact]
+    public void Runs_a_manual_run_once_while_its_line_comes_and_goes() => RunSeeds(644330227, 1);
+
     /// <summary>Uses new seeds on each run. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
     public void Keeps_the_guarantees_with_new_seeds() => RunSeeds(Random.Shared.Next(1_000_000_000), 1000);

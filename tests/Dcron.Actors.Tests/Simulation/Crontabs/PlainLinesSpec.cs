@@ -228,6 +228,46 @@ public sealed class PlainLinesSpec : IDisposable
         Assert.Equal(Outcome.Lost, Assert.Single(world.FindJob(Id)!.Last).Outcome);
     }
 
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(20, true)]
+    [InlineData(30, false)]
+    [InlineData(30, true)]
+    public void A_manual_run_is_not_repeated_when_its_line_is_removed_and_put_back(int removedAfter, bool restarts)
+    {
+        var daily = Tick with { Schedule = "@daily", Command = "slow" };
+        var busy = new Line("busy", "* * * * * *");
+        var a = world.AddMachine("a", daily, busy);
+        world.Run(2);
+        world.Ask(new JobCommand.Run(Id, "m1"));
+        world.Run(1);
+
+        // The result waits behind those of the busy line, so the scheduler asks for the run again.
+        a.SetOnline(false);
+        world.Run(removedAfter);
+        a.WriteCrontab(busy);
+        world.Run(31 - removedAfter);
+        if (restarts)
+        {
+            a.Crash();
+            a.Start();
+        }
+        a.WriteCrontab(daily, busy);
+        world.Run(1);
+        a.SetOnline(true);
+        world.Run(5);
+
+        Assert.Single(world.GetStartedSeconds(Id));
+        Assert.Equal(Outcome.Succeeded, Assert.Single(world.FindJob(Id)!.Last).Outcome);
+
+        world.Run(60);
+        var next = Assert.IsType<JobReply.RunAccepted>(world.Ask(new JobCommand.Run(Id, "m2"))).Execution;
+        world.Run(2);
+
+        Assert.Equal(2, world.GetStartedSeconds(Id).Length);
+        Assert.Equal([next], a.SavedState!.ManualRuns);
+    }
+
     [Fact]
     public void Clients_cannot_change_what_a_line_runs()
     {
