@@ -344,8 +344,8 @@ public static class AttemptResultRules
     // Limits at-least-once reruns, so that a job that crashes its node cannot take down the whole cluster.
     private const int MaxLostAttemptReruns = 3;
 
-    /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even
-    /// an unplaced one, because IDs must be unique), those still running an earlier attempt, those whose own result is
+    /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number
+    /// (because IDs must be unique), those with an earlier attempt that still runs or waits, those whose own result is
     /// final, and those whose policy forbids it.</summary>
     internal static IReadOnlyCollection<string> GetExcludedNodes(JobState job, OpenExecution open, AttemptId moving) =>
         [
@@ -354,7 +354,7 @@ public static class AttemptResultRules
                 a.Id != moving
                 && (
                     a.Id.Number >= moving.Number
-                    || a is { IsFinished: false, Phase: not AttemptPhase.Unplaced }
+                    || !a.IsFinished
                     || (a.Id.Node != moving.Node && a.Result is { } result && IsFinal(job.Definition, result))
                     || NotAllowedResults.IsNotAllowedResult(a.Result)
                 )

@@ -190,6 +190,33 @@ public sealed class SchedulingSpec
     }
 
     [Fact]
+    public void A_rerun_leaves_a_node_to_its_waiting_attempt_after_an_edit_ends_the_group()
+    {
+        Step[] scenario =
+        [
+            new(357, 11, 2, 17),
+            new(1847, 3, 6, 19),
+            new(2400, 7, 4, 42),
+            new(2195, 21, 5, 25),
+            new(2301, 7, 1, 26),
+            new(2480, 30, 0, 45),
+            new(1582, 25, 1, 46),
+            new(1858, 24, 1, 35),
+            new(880, 2, 0, 46),
+            new(2406, 8, 3, 10),
+            new(366, 30, 1, 38),
+            new(2461, 9, 5, 39),
+            new(1273, 19, 4, 10),
+            new(1963, 5, 0, 7),
+            new(289, 3, 0, 7),
+            new(1828, 1, 5, 0),
+            new(482, 4, 2, 20),
+            new(257, 6, 4, 19),
+        ];
+        Run(scenario, dependents: false);
+    }
+
+    [Fact]
     public void Follows_a_calendar_that_changes_while_a_drained_node_is_lost() =>
         RunWithAdoption([
             new(172, 53, 4, 18),

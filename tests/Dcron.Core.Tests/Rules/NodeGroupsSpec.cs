@@ -203,6 +203,31 @@ public sealed class NodeGroupsSpec
         Assert.Equal(Outcome.Failed, story.At(91).Plan().EndedExecutions.Single().Outcome);
     }
 
+    [Theory]
+    [InlineData(Outcome.Failed)]
+    [InlineData(Outcome.Lost)]
+    public void A_retry_does_not_move_to_a_node_that_waits_for_its_turn(Outcome outcome)
+    {
+        var job = Story.Definition("@every 24h") with
+        {
+            Target = Target.AnyOneNode with { Nodes = 2 },
+            Retry = OneRetry with { OtherNode = true },
+            OnLost = OnLost.Rerun,
+        };
+        var story = Start(job, limit: 1, nodeCount: 2);
+        story.Now = story.Job.NextDue!.Value;
+        List<AttemptId> ran = [];
+        for (var turn = 0; turn < 3; turn++)
+        {
+            ran.Add(Assert.Single(story.Plan().GrantSlots().ArmedAttempts()));
+            story.Finish(ran[^1], turn == 0 ? outcome : Outcome.Succeeded);
+            story.Now += OneRetry.Delay;
+        }
+
+        Assert.Equal(ran[0].Node, Assert.Single(ran, attempt => attempt.Number == 2).Node);
+        Assert.Equal(Outcome.Succeeded, story.EndedExecutions.Single().Outcome);
+    }
+
     [Fact]
     public void A_manual_run_uses_only_the_named_nodes()
     {
