@@ -123,11 +123,11 @@ internal sealed record SlotsReported(
 /// <see cref="SlotsReported"/> for all of its jobs.</summary>
 internal sealed record LimitsChanged(SlotLimits Limits);
 
-/// <summary>Scheduler to partition: these attempts have been granted a slot. Answered by
+/// <summary>Scheduler to partition: these requests for slots have been granted. Answered by
 /// <see cref="SlotsReported"/>.</summary>
 /// <param name="StartSequenceNr">As the partition last reported it. If it has restarted since, the slots may have gone to other
 /// attempts.</param>
-internal sealed record SlotsGranted(long StartSequenceNr, long LastGrantNumber, ImmutableArray<AttemptId> Attempts);
+internal sealed record SlotsGranted(long StartSequenceNr, long LastGrantNumber, ImmutableArray<SlotRequest> Requests);
 
 /// <summary>Partition to scheduler, with each heartbeat: its journal statistics.</summary>
 internal sealed record JournalReported(int PartitionIndex, JournalView Statistics);

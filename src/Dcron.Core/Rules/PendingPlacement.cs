@@ -232,11 +232,10 @@ public static class PendingPlacement
     }
 
     /// <summary>Whether an unplaced attempt must first wait for a slot. Its grace period for a node does not elapse
-    /// meanwhile.</summary>
+    /// meanwhile. A grant is too small if more nodes would start together than when it was requested.</summary>
     private static bool WaitsForSlot(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
         context.Slots.HasConcurrencyLimit(job.Definition)
-        && !context.Slots.IsGranted(attempt.Id)
-        && CountSlotsNeeded(job, context, open, attempt) > 0
+        && CountSlotsNeeded(job, context, open, attempt) > context.Slots.CountGrantedSlots(attempt.Id)
         && !(job.Definition.Target.Independent && IsFirstPlacement(open, attempt));
 
     private static bool WaitsForGroup(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>

@@ -10,7 +10,7 @@ public sealed class SlotState(SlotLimits limits)
     // A job's requests are computed and reported after each result, so only the next nodes of a rolling run ask.
     private const int MaxNodeRequests = 32;
 
-    private readonly HashSet<AttemptId> grantedAttempts = [];
+    private readonly Dictionary<AttemptId, int> grantedSlotCounts = [];
     private readonly Dictionary<AttemptId, DateTimeOffset> lastRequestTimes = [];
     private readonly Dictionary<JobId, JobSlots> reportedUsageByJob = [];
 
@@ -29,18 +29,18 @@ public sealed class SlotState(SlotLimits limits)
 
     public ImmutableArray<string> GetLimitNames(JobDefinition job) => Limits.GetLimitNames(job);
 
-    internal IEnumerable<AttemptId> GrantedAttempts => grantedAttempts;
+    internal IEnumerable<AttemptId> GrantedAttempts => grantedSlotCounts.Keys;
 
-    public bool IsGranted(AttemptId attempt) => grantedAttempts.Contains(attempt);
+    internal int CountGrantedSlots(AttemptId attempt) => grantedSlotCounts.GetValueOrDefault(attempt);
 
     /// <summary>When the attempt last had an eligible node and waited only for a slot, if ever.</summary>
     public DateTimeOffset? GetLastRequestTime(AttemptId attempt) =>
         lastRequestTimes.TryGetValue(attempt, out var at) ? at : null;
 
-    public void GrantSlot(AttemptId attempt) => grantedAttempts.Add(attempt);
+    public void GrantSlot(AttemptId attempt, int count = 1) => grantedSlotCounts[attempt] = count;
 
     /// <summary>Grants last for one planning round. An attempt that was not placed requests a slot again.</summary>
-    public void ClearGrants() => grantedAttempts.Clear();
+    public void ClearGrants() => grantedSlotCounts.Clear();
 
     /// <summary>Records and returns the job's slot usage. Returns null if it equals the last report.</summary>
     /// <param name="after">The job's current state, or null if it no longer exists.</param>

@@ -22,13 +22,13 @@ public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest
         await AdvanceToAsync(partition, Due);
         var waiting = (SlotsReported)
             await Owner.FishForMessageAsync(m => m is SlotsReported { JobSlotUsage.IsEmpty: false });
-        var attempt = Assert.Single(Assert.Single(waiting.JobSlotUsage).WaitingRequests).Attempt;
+        var request = Assert.Single(Assert.Single(waiting.JobSlotUsage).WaitingRequests);
 
-        partition.Tell(new SlotsGranted(first.StartSequenceNr!.Value - 1, 1, [attempt]));
+        partition.Tell(new SlotsGranted(first.StartSequenceNr!.Value - 1, 1, [request]));
         await DrainMailboxAsync(partition);
         await AssertNoMessageAsync(Link1);
 
-        partition.Tell(new SlotsGranted(first.StartSequenceNr.Value, 2, [attempt]));
-        Assert.Equal(attempt.Execution, (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
+        partition.Tell(new SlotsGranted(first.StartSequenceNr.Value, 2, [request]));
+        Assert.Equal(request.Attempt.Execution, (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
     }
 }

@@ -278,6 +278,26 @@ public sealed class SchedulingSpec
             };
     }
 
+    /// <summary>In these scenarios, a fixed number of nodes take turns under a concurrency limit, and retry.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Keeps_the_guarantees_on_nodes_that_take_turns(bool adopts)
+    {
+        RunMany(adopts ? AdoptionScenarios : Scenarios, 400, scenario =>
+            Run(scenario, dependents: false, TakingTurns, adopts ? ReturnGraces : [])
+        );
+
+        static JobDefinition TakingTurns(string name, int variant) =>
+            Definition(name, variant) with
+            {
+                Target = Target.AnyOneNode with { Nodes = SimulatedScheduler.Slots + 1 },
+                Labels = Labels(name, variant: name == "a" ? 8 : 0),
+                Retry = RetryPolicy.None with { Attempts = 2, OtherNode = variant % 3 > 0 },
+                OnLost = variant % 7 > 3 ? OnLost.Rerun : OnLost.Mark,
+            };
+    }
+
     /// <summary>In these scenarios, job edits add, change and remove cooldowns.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_cooldowns()

@@ -82,7 +82,7 @@ internal static class GroupStory
             if (queue.GrantFreeSlots(story.Now) is not { IsEmpty: false } grants)
                 return story;
             foreach (var grant in grants)
-                story.Slots.GrantSlot(grant.Entry.Request.Attempt);
+                story.Slots.GrantSlot(grant.Entry.Request.Attempt, grant.Entry.Request.SlotCount);
             var before = story.Events.Count;
             story.Plan().Slots.ClearGrants();
             Assert.NotEqual(before, story.Events.Count);

@@ -144,6 +144,20 @@ public sealed class NodeGroupsSpec
     }
 
     [Fact]
+    public void A_grant_for_one_node_does_not_start_two()
+    {
+        var story = Start(OnAll with { Target = OnAll.Target with { Nodes = 2 } }, limit: 2, nodeCount: 1);
+        var waiting = story.At(60).Plan().Job.Open.Single().Attempts.Single();
+        story.Return("b");
+
+        story.Slots.GrantSlot(waiting.Id, count: 1);
+        Assert.Equal("", story.Plan().Armed());
+        story.Slots.ClearGrants();
+
+        Assert.Equal(2, story.GrantSlots().ArmedAttempts().Count);
+    }
+
+    [Fact]
     public void A_node_keeps_its_turn_through_a_restart_and_a_failover()
     {
         var story = Start(OnAll, limit: 1);

@@ -48,9 +48,9 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
     public void HandleSlotsGranted(PartitionRound round, SlotsGranted granted)
     {
         lastAppliedGrantNumber = granted.LastGrantNumber;
-        foreach (var attempt in granted.Attempts)
-            State.GrantSlot(attempt);
-        round.PlanDueJobs(granted.Attempts.Select(a => a.Execution.Job).Distinct().ToList());
+        foreach (var request in granted.Requests)
+            State.GrantSlot(request.Attempt, request.SlotCount);
+        round.PlanDueJobs(granted.Requests.Select(request => request.Attempt.Execution.Job).Distinct().ToList());
         State.ClearGrants();
     }
 
