@@ -184,7 +184,9 @@ internal sealed class CrashDetector : UntypedActor
         Context.System.EventStream.Publish(died);
     }
 
-    private bool IsScheduler(Incarnation node) => GetSchedulerMembers().Any(m => IncarnationOf(m) == node);
+    // Includes joining members, which may be up and in the membership table before gossip tells this node.
+    private bool IsScheduler(Incarnation node) =>
+        cluster.State.Members.Any(m => IncarnationOf(m) == node && m.HasRole(NodeRoles.Scheduler));
 
     private IEnumerable<Member> GetSchedulerMembers() => GetActiveMembers().Where(m => m.HasRole(NodeRoles.Scheduler));
 
