@@ -26,7 +26,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
     [Fact]
     public async Task Removes_a_node_with_a_closed_port_and_publishes_and_records_the_crash()
     {
-        var watch = await StartAsync(new FakePortProbe(refused: true));
+        var watch = await StartAsync(new FakePortProbe(refusedSince: Noon));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
 
         // The last heartbeat showed the node's clock a minute ahead, with a 3 ms round trip.
@@ -50,7 +50,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
     [Fact]
     public async Task Delayed_heartbeats_do_not_make_the_reported_crash_time_earlier()
     {
-        await StartAsync(new FakePortProbe(refused: true));
+        await StartAsync(new FakePortProbe(refusedSince: Noon));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
 
         Sys.EventStream.Publish(new ClockOffsetMeasured(OtherIncarnation, TimeSpan.FromSeconds(-9), RoundTrip: null));
@@ -65,7 +65,7 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
     [Fact]
     public async Task Keeps_a_node_whose_port_does_not_refuse_connections()
     {
-        var probe = new FakePortProbe(refused: false);
+        var probe = new FakePortProbe(refusedSince: null);
         var watch = await StartAsync(probe);
 
         PublishDisassociation();
@@ -105,17 +105,4 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output)
         Sys.EventStream.Publish(
             new DisassociatedEvent(Cluster.Get(Sys).SelfAddress, Cluster.Get(other).SelfAddress, false)
         );
-
-    private sealed class FakePortProbe(bool refused) : IPortProbe
-    {
-        private readonly TaskCompletionSource asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public Task Probed => asked.Task;
-
-        public Task<DateTimeOffset?> ProbeForRefusalTimeAsync(string host, int port)
-        {
-            asked.TrySetResult();
-            return Task.FromResult<DateTimeOffset?>(refused ? Noon : null);
-        }
-    }
 }
