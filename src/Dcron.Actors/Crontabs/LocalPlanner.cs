@@ -21,6 +21,7 @@ internal sealed class LocalPlanner
     // inherited in a rename, or regained when they were put back.
     private readonly HashSet<JobId> jobsUnknownToScheduler = [];
     private readonly HashSet<ExecutionId> acceptedManualRuns;
+    private readonly DateTimeOffset? startedWithoutStateAt;
     private ImmutableArray<DeclaredLine> onceLines;
 
     // Attempts that were open in an outdated saved state. The start ledger may be outdated too, so it cannot prove that
@@ -54,6 +55,8 @@ internal sealed class LocalPlanner
         DuplicateLines = saved?.Duplicates ?? [];
         onceLines = saved?.OnceLines ?? [];
         acceptedManualRuns = [.. saved?.ManualRuns ?? []];
+        if (saved is null or { Boot: LocalState.OutdatedBootId })
+            startedWithoutStateAt = clock;
         Now = Instants.Later(clock, saved?.Cursor ?? clock);
         partition = new Partition(own, log);
         partition.Recover(new PartitionSnapshot(saved?.Jobs ?? [], [], []) { DeletedJobs = saved?.Removed ?? [] });
@@ -306,11 +309,19 @@ internal sealed class LocalPlanner
     private void SyncExecution(PartitionRound round, OpenExecution wanted)
     {
         var id = wanted.Id;
-        if (wanted.IsManual && partition.Jobs.Find(id.Job) is { Deleted: false } && acceptedManualRuns.Add(id))
+        var hasLine = partition.Jobs.Find(id.Job) is { Deleted: false };
+        if (wanted.IsManual && hasLine && acceptedManualRuns.Add(id) && !MayHaveRunInEarlierProcess(id))
             round.ApplyRuleToJob(id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
         else
             round.ApplyRuleToJob(id.Job, decision => LocalJobs.SyncKill(decision, wanted));
     }
+
+    // An ID's time is rounded down to the second. The scheduler asks for a run only until it is a misfire, so the doubt
+    // ends then, even if this node's clock is far ahead.
+    private bool MayHaveRunInEarlierProcess(ExecutionId manualRun) =>
+        startedWithoutStateAt is { } start
+        && manualRun.Due.AddSeconds(1) <= start
+        && (Now - start).Duration() <= MisfirePolicy.MisfireThreshold;
 
     // An earlier process that is not among the executor's predecessors ran before a reboot. It is unknown which
     // attempts that process started, regardless of their due times.

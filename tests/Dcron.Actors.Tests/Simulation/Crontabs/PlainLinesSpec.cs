@@ -268,6 +268,44 @@ public sealed class PlainLinesSpec : IDisposable
         Assert.Equal([next], a.SavedState!.ManualRuns);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_manual_run_is_not_repeated_when_its_node_loses_its_state(bool restoresOutdatedState)
+    {
+        var a = world.AddMachine("a", Tick with { Schedule = "@daily", Command = "hang" });
+        world.Run(2);
+        var outdated = a.SavedState! with { Boot = LocalState.OutdatedBootId };
+        world.Ask(new JobCommand.Run(Id, "m1"));
+        world.Run(3);
+
+        a.LosePower();
+        a.SavedState = restoresOutdatedState ? outdated : null;
+        a.Start();
+        world.Run(5);
+        var next = Assert.IsType<JobReply.RunAccepted>(world.Ask(new JobCommand.Run(Id, "m2"))).Execution;
+        world.Run(70);
+
+        Assert.Equal(["m1", "m2"], world.Starts.Select(start => start.Id.Execution.Suffix));
+        Assert.Equal(Outcome.Lost, Assert.Single(world.FindJob(Id)!.Last).Outcome);
+        Assert.Equal(next, Assert.Single(world.FindJob(Id)!.Open).Id);
+    }
+
+    [Fact]
+    public void A_node_that_starts_without_state_and_with_a_fast_clock_takes_manual_runs_after_a_minute()
+    {
+        var a = world.AddMachine("a", Tick with { Schedule = "@daily" });
+        a.LosePower();
+        (a.SavedState, a.ClockError) = (null, TimeSpan.FromMinutes(10));
+        a.Start();
+        world.Run(61);
+
+        world.Ask(new JobCommand.Run(Id, "m1"));
+        world.Run(3);
+
+        Assert.Equal("m1", Assert.Single(world.Starts).Id.Execution.Suffix);
+    }
+
     [Fact]
     public void Clients_cannot_change_what_a_line_runs()
     {
