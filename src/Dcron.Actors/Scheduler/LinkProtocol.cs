@@ -127,7 +127,11 @@ internal sealed record LimitsChanged(SlotLimits Limits);
 /// <see cref="SlotsReported"/>.</summary>
 /// <param name="StartSequenceNr">As the partition last reported it. If it has restarted since, the slots may have gone to other
 /// attempts.</param>
-internal sealed record SlotsGranted(long StartSequenceNr, long LastGrantNumber, ImmutableArray<SlotRequest> Requests);
+internal sealed record SlotsGranted(
+    long StartSequenceNr,
+    long LastGrantNumber,
+    ImmutableArray<SlotQueue.QueueEntry> Entries
+);
 
 /// <summary>Partition to scheduler, with each heartbeat: its journal statistics.</summary>
 internal sealed record JournalReported(int PartitionIndex, JournalView Statistics);

@@ -33,7 +33,7 @@ internal sealed class SlotGrants(SlotLimits limits, int partitionCount)
             new SlotsGranted(
                 startSequenceNrByPartition[part.Key],
                 part.Max(g => g.Number),
-                [.. part.Select(g => g.Entry.Request)]
+                [.. part.Select(g => g.Entry)]
             )
         );
 

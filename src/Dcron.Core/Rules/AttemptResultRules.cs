@@ -50,6 +50,14 @@ public static class AttemptResultRules
     public static void HandleNodeLeaving(Decision decision, Incarnation on) =>
         RevokeUnstartedAttempts(decision, on, "its node is drained");
 
+    /// <summary>Revokes the job's unstarted attempts if an edit or a reload has put it under another concurrency limit.
+    /// They hold no slot under that limit, so they could exceed it.</summary>
+    public static void HandleLimitsChanged(Decision decision, ImmutableArray<string> earlierLimitNames)
+    {
+        if (decision.Context.Slots.GetLimitNames(decision.Job.Definition).Except(earlierLimitNames).Any())
+            RevokeUnstartedAttempts(decision, on: null, "a new concurrency limit applies to it");
+    }
+
     /// <summary>Revokes armed, unstarted attempts. Each is placed again once its executor confirms.</summary>
     /// <param name="on">Restricts the revocation to this process. Null revokes on all processes.</param>
     public static void RevokeUnstartedAttempts(Decision decision, Incarnation? on, string reason)

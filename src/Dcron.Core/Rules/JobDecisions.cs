@@ -134,7 +134,9 @@ public static class JobDecisions
         if (!job.Definition.Schedule.Equals(definition.Schedule))
             Joins.SkipAllWaitingJoins(decision, "the job was edited while it waited for its parents");
         decision.Emit(new JobEvent.Put(job.Name, decision.Now, definition, job.Revision + 1));
-        if (!hasSameLaunches)
+        if (hasSameLaunches)
+            AttemptResultRules.HandleLimitsChanged(decision, decision.Context.Slots.GetLimitNames(job.Definition));
+        else
             RevokeExecutions(decision, _ => true, "the job was edited");
         Pauses.ApplyRequestedPause(decision, put.Paused);
         Pauses.ApplyPauseRules(decision);

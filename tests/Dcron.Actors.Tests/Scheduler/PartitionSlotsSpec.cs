@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.Scheduler;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
 using Dcron.Core.Rules;
 
@@ -14,21 +15,55 @@ public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest
     public async Task Ignores_a_slot_granted_before_the_partition_started()
     {
         Settings = Settings with { ConcurrencyLimits = new SlotLimits(1, []) };
+        var (partition, start) = await StartWithDueJobAsync(Job("a"));
+        var entry = await ExpectQueueEntryAsync();
+
+        partition.Tell(new SlotsGranted(start - 1, 1, [entry]));
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(Link1);
+
+        partition.Tell(new SlotsGranted(start, 2, [entry]));
+        await ExpectArmedAsync(entry);
+    }
+
+    [Fact]
+    public async Task Ignores_a_slot_granted_before_an_edit_put_the_job_under_another_limit()
+    {
+        Settings = Settings with { ConcurrencyLimits = new SlotLimits(5, [(new JobLabel("pool", "db"), 1)]) };
+        var job = Job("a");
+        var (partition, start) = await StartWithDueJobAsync(job);
+        var outdated = await ExpectQueueEntryAsync();
+        await PutAsync(partition, job with { Labels = job.Labels.Add("pool", "db") });
+        var current = await ExpectQueueEntryAsync();
+        Assert.Equal(["cluster", "pool=db"], current.LimitNames);
+
+        partition.Tell(new SlotsGranted(start, 1, [outdated]));
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(Link1);
+
+        partition.Tell(new SlotsGranted(start, 2, [current]));
+        await ExpectArmedAsync(current);
+    }
+
+    private async Task<(IActorRef Partition, long StartSequenceNr)> StartWithDueJobAsync(JobDefinition job)
+    {
         var partition = Sys.ActorOf(PartitionProps(1));
         var first = (SlotsReported)await Owner.FishForMessageAsync(m => m is SlotsReported);
         await ExpectPartitionUpAsync();
         ConnectNode1(partition);
-        await PutAsync(partition, Job("a"));
+        await PutAsync(partition, job);
         await AdvanceToAsync(partition, Due);
-        var waiting = (SlotsReported)
-            await Owner.FishForMessageAsync(m => m is SlotsReported { JobSlotUsage.IsEmpty: false });
-        var request = Assert.Single(Assert.Single(waiting.JobSlotUsage).WaitingRequests);
-
-        partition.Tell(new SlotsGranted(first.StartSequenceNr!.Value - 1, 1, [request]));
-        await DrainMailboxAsync(partition);
-        await AssertNoMessageAsync(Link1);
-
-        partition.Tell(new SlotsGranted(first.StartSequenceNr.Value, 2, [request]));
-        Assert.Equal(request.Attempt.Execution, (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
+        return (partition, first.StartSequenceNr!.Value);
     }
+
+    private async Task<SlotQueue.QueueEntry> ExpectQueueEntryAsync()
+    {
+        var report = (SlotsReported)
+            await Owner.FishForMessageAsync(m => m is SlotsReported { JobSlotUsage.IsEmpty: false });
+        var usage = Assert.Single(report.JobSlotUsage);
+        return new(usage.Priority, Assert.Single(usage.WaitingRequests), usage.LimitNames);
+    }
+
+    private async Task ExpectArmedAsync(SlotQueue.QueueEntry entry) =>
+        Assert.Equal(entry.Request.Attempt.Execution, (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
 }

@@ -44,7 +44,7 @@ public sealed class SlotGrantsSpec
         slots.ApplyReport(new SlotsReported(0, 12, 0, [WaitingJob(0)]));
 
         var again = Assert.Single(slots.TakeGrants(Noon)).Grants;
-        Assert.Equal((12, first.Requests.Single()), (again.StartSequenceNr, again.Requests.Single()));
+        Assert.Equal((12, first.Entries.Single().Request), (again.StartSequenceNr, again.Entries.Single().Request));
         Assert.True(again.LastGrantNumber > first.LastGrantNumber);
     }
 

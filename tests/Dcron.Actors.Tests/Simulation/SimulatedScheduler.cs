@@ -135,7 +135,7 @@ internal sealed class SimulatedScheduler
     {
         queue.ApplyReport(0, lastGrantSeen, jobs);
         if (queue.GrantFreeSlots(now) is { IsEmpty: false } grants)
-            Tell(new SlotsGranted(0, grants[^1].Number, [.. grants.Select(g => g.Entry.Request)]));
+            Tell(new SlotsGranted(0, grants[^1].Number, [.. grants.Select(g => g.Entry)]));
     }
 
     /// <summary>The state of all jobs as text, for comparison with another partition.</summary>

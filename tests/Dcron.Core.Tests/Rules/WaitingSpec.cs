@@ -29,17 +29,25 @@ public sealed class WaitingSpec
         Assert.Equal((Outcome.Skipped, "no eligible node: none of 1 executors has dc=eu"), (end.Outcome, end.Reason));
     }
 
-    [Fact]
-    public void Waits_for_a_slot_if_an_edit_adds_a_limit_after_arming()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Waits_for_a_slot_if_an_edit_adds_a_limit_after_arming(bool changesTimeout)
     {
         var story = new Story { Slots = new SlotState(new SlotLimits(0, [(new JobLabel("pool", "x"), 1)])) };
         var job = Story.Definition("@every 5s");
         story.Put(job);
         Assert.Equal([5.0, 10, 15], story.OpenDueTimes);
 
-        story.Put(job with { Labels = job.Labels.Add("pool", "x"), Timeout = TimeSpan.FromSeconds(9) });
+        job = job with { Labels = job.Labels.Add("team", "a") };
+        story.Put(job);
+        Assert.All(story.Job.Open.SelectMany(o => o.Attempts), a => Assert.Equal(AttemptPhase.Armed, a.Phase));
+
+        job = job with { Labels = job.Labels.Add("pool", "x") };
+        story.Put(changesTimeout ? job with { Timeout = TimeSpan.FromSeconds(9) } : job);
         story.DisarmAll();
 
+        Assert.Equal([5.0, 10, 15], story.At(15).Plan().OpenDueTimes);
         Assert.All(story.Job.Open.SelectMany(o => o.Attempts), a => Assert.Equal(AttemptPhase.Unplaced, a.Phase));
     }
 

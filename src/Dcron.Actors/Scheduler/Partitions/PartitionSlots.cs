@@ -48,11 +48,17 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
     public void HandleSlotsGranted(PartitionRound round, SlotsGranted granted)
     {
         lastAppliedGrantNumber = granted.LastGrantNumber;
-        foreach (var request in granted.Requests)
+        var requests = granted.Entries.Where(CoversCurrentLimits).Select(entry => entry.Request).ToList();
+        foreach (var request in requests)
             State.GrantSlot(request.Attempt, request.SlotCount);
-        round.PlanDueJobs(granted.Requests.Select(request => request.Attempt.Execution.Job).Distinct().ToList());
+        round.PlanDueJobs(requests.Select(request => request.Attempt.Execution.Job).Distinct().ToList());
         State.ClearGrants();
     }
+
+    // An edit may have changed the job's labels since it requested the slot.
+    private bool CoversCurrentLimits(SlotQueue.QueueEntry entry) =>
+        jobs.Find(entry.Request.Attempt.Execution.Job) is { } job
+        && State.GetLimitNames(job.Definition).All(entry.LimitNames.Contains);
 
     public void HandleLimitsChanged(PartitionRound round, LimitsChanged changed)
     {
@@ -71,18 +77,8 @@ internal sealed class PartitionSlots(SlotLimits limits, JobTable jobs, Quarantin
         {
             jobs.LeaveFastPath(job.Name);
             feed.MarkChanged(job.Name);
-            // Revoke the job's armed attempts if a new limit applies to it. They hold no slot under that limit, so they
-            // could exceed it.
-            var isNewlyLimited = after.GetLimitNames(job.Definition).Except(before.GetLimitNames(job.Definition)).Any();
-            round.ApplyRuleToJob(job.Name, decision =>
-            {
-                if (isNewlyLimited)
-                    AttemptResultRules.RevokeUnstartedAttempts(
-                        decision,
-                        on: null,
-                        "a new concurrency limit applies to it"
-                    );
-            });
+            var earlierNames = before.GetLimitNames(job.Definition);
+            round.ApplyRuleToJob(job.Name, decision => AttemptResultRules.HandleLimitsChanged(decision, earlierNames));
         }
     }
 }
