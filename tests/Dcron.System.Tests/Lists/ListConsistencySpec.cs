@@ -178,6 +178,8 @@ public sealed class ListConsistencySpec : IAsyncLifetime
         );
     }
 
+    // Waits for the scheduler's own response. During a failover the node serves its read model, marked as stale, and the
+    // lists cannot be checked against that.
     private async Task<JsonElement?> FindJobAsync(string job)
     {
         JsonElement? found = null;
@@ -186,6 +188,8 @@ public sealed class ListConsistencySpec : IAsyncLifetime
             async () =>
             {
                 using var answer = await node.Http.GetAsync($"/api/jobs/{job}");
+                if (answer.Headers.Contains("X-Dcron-Stale-Seconds"))
+                    return false;
                 if (answer.IsSuccessStatusCode)
                     found = await answer.Content.ReadFromJsonAsync<JsonElement>();
                 return answer.IsSuccessStatusCode || answer.StatusCode == HttpStatusCode.NotFound;
