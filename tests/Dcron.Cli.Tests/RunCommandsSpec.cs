@@ -155,6 +155,24 @@ public sealed class RunCommandsSpec
     }
 
     [Fact]
+    public async Task Lists_the_times_of_a_group_run_whose_last_node_was_skipped()
+    {
+        await using var server = await FakeServer.StartAsync(_ =>
+            (
+                200,
+                """
+                {"items":[{"id":"backup.20261124T070000Z","outcome":"Succeeded","reason":"","attempts":[
+                    {"node":"n1","state":"ended","outcome":"Succeeded","reason":"",
+                     "startedAt":"2026-11-24T07:00:01Z","finishedAt":"2026-11-24T07:00:04Z"},
+                    {"node":"n2","state":"ended","outcome":"Skipped","reason":"left the target"}]}]}
+                """
+            )
+        );
+
+        Assert.Matches(@"2026-11-24T07:00:01Z +3s ", (await server.RunAsync("execution", "list")).Out);
+    }
+
+    [Fact]
     public async Task Follow_prints_why_a_run_was_never_assigned_to_a_node()
     {
         await using var server = await FakeServer.StartAsync(request =>

@@ -119,13 +119,15 @@ internal static class ExecutionList
                 continue;
             }
 
+            // In a group, the last attempt may be that of a node that was skipped.
+            var timed = attempts.LastOrDefault(attempt => attempt.Outcome != nameof(Outcome.Skipped)) ?? last;
             grid.AddRow(
                 execution.Id,
                 execution.Outcome ?? AttemptText.FormatOutcomeOrState(last),
                 string.Join(',', attempts.Select(attempt => attempt.Node).Distinct()),
                 attempts.Count,
-                AttemptText.FormatStartTime(last),
-                AttemptText.FormatDuration(last),
+                AttemptText.FormatStartTime(timed),
+                AttemptText.FormatDuration(timed),
                 FormatReason(execution, last)
             );
         }
