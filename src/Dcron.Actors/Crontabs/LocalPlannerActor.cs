@@ -1,6 +1,7 @@
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Settings;
 
@@ -11,8 +12,8 @@ namespace Dcron.Actors.Crontabs;
 /// on disk. After a failure, the actor restarts from the saved state.</summary>
 internal sealed class LocalPlannerActor : UntypedActor
 {
-    /// <summary>How long a node without saved state waits for the scheduler to send its pauses and its list of
-    /// duplicate lines. Lines that are due meanwhile start late.</summary>
+    /// <summary>How long a node without a current saved state waits for the scheduler to send its pauses and its list
+    /// of duplicate lines. Lines that are due meanwhile start late.</summary>
     private static readonly TimeSpan FirstSyncTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan SyncProblemThreshold = TimeSpan.FromMinutes(1);
@@ -53,7 +54,7 @@ internal sealed class LocalPlannerActor : UntypedActor
         planner = new LocalPlanner(settings, saved, boot, now, log);
         schedulerSync = new CrontabSync(Dns.GetHostName(), clock.GetTimestamp(), Random.Shared);
         timer = new WakeTimer(clock, Self);
-        firstSyncDeadline = saved is null ? now + FirstSyncTimeout : now;
+        firstSyncDeadline = saved is null or { Boot: LocalState.OutdatedBootId } ? now + FirstSyncTimeout : now;
     }
 
     protected override void PostRestart(Exception reason)

@@ -9,6 +9,8 @@ namespace Dcron.Actors.Crontabs;
 internal sealed class LocalStore : IDisposable
 {
     private const string OutboxFolderName = "outbox";
+    private const string StateFileName = "state";
+    private const string OutdatedSuffix = ".outdated";
 
     /// <summary>A container has 64 MiB of shared memory by default.</summary>
     private const long MaxFallbackOutboxBytes = 16L * 1024 * 1024;
@@ -25,7 +27,7 @@ internal sealed class LocalStore : IDisposable
     /// created.</exception>
     public LocalStore(string folder, FallbackFolder fallback, Action<string> warn)
     {
-        StateFile = Path.Combine(folder, "state");
+        StateFile = Path.Combine(folder, StateFileName);
         this.fallbackFolder = fallback;
         logWarning = warn;
         PrivateFile.CreateFolder(folder);
@@ -69,10 +71,19 @@ internal sealed class LocalStore : IDisposable
         }
     }
 
-    private string OutdatedStateFile => StateFile + ".outdated";
+    private string OutdatedStateFile => StateFile + OutdatedSuffix;
 
     /// <exception cref="IOException">Another process of this node is running.</exception>
     public static FileStream AcquireLock(string folder) => FallbackFolder.AcquireLock(Path.Combine(folder, "lock"));
+
+    /// <summary>Tells the next process that lines may have run since the state was saved. It is a rename, so it needs
+    /// no free space.</summary>
+    public static void MarkOutdated(string folder)
+    {
+        var file = Path.Combine(folder, StateFileName);
+        if (File.Exists(file))
+            File.Move(file, file + OutdatedSuffix, overwrite: true);
+    }
 
     /// <summary>Runs a file operation. Returns the error message, or null on success.</summary>
     public static string? TryFileOperation(Action operation)
@@ -142,10 +153,8 @@ internal sealed class LocalStore : IDisposable
             return;
         }
 
-        // Rename the outdated state file, or a process without the fallback copy would load it and repeat a due time. A
-        // rename needs no free space.
-        void MarkOutdated() => File.Move(StateFile, OutdatedStateFile, overwrite: true);
-        if (File.Exists(StateFile) && TryFileOperation(MarkOutdated) is not null)
+        // A process without the fallback copy would otherwise trust the state file and repeat a due time.
+        if (TryFileOperation(() => MarkOutdated(Path.GetDirectoryName(StateFile)!)) is not null)
             TryFileOperation(() => File.Delete(StateFile));
         var effect =
             failure is null ? "Lines still run, but a reboot would lose new pauses and unreported results"

@@ -56,7 +56,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
                 RestoreNodeFileAsync
             ),
             WithAction(
-                new("mark-restored", "Record that this stopped node's store was restored with the database's own tools")
+                new("mark-restored", "Record that this stopped node's store or data directory was restored from a copy")
                 {
                     pauseJobsOption,
                     catchUpOption,
@@ -167,9 +167,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
 
     private Task MarkRestoredAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
     {
-        var restore = GetRestoreOptions(parsed);
-        restore.WriteRollbackNotice(config.Storage, clock.GetUtcNow());
-        var message = $"{restore.Description}\nStart {config.Name} before the other scheduler nodes.";
+        var message = RestoredNode.Mark(config, GetRestoreOptions(parsed), clock.GetUtcNow());
         return GetOutputWriter(parsed).WriteLineAsync(message.AsMemory(), cancel);
     }
 

@@ -147,6 +147,20 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
         );
     }
 
+    [Theory]
+    [InlineData("--paused", "state.outdated")]
+    [InlineData("--catch-up", "state")]
+    public async Task The_mark_restored_command_covers_the_crontab_lines_of_a_scheduler_node(string option, string file)
+    {
+        AssertSucceeded(await machine.InitAsync());
+        var crontabs = Directory.CreateDirectory((await machine.LoadAsync()).CrontabStateFolder);
+        await File.WriteAllTextAsync(Path.Combine(crontabs.FullName, "state"), "");
+
+        AssertSucceeded(await machine.DcrondAsync("store", "mark-restored", "--data-dir", machine.Data, option));
+
+        Assert.Equal(file, Assert.Single(crontabs.GetFiles()).Name);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await machine.StopAsync();

@@ -1,8 +1,12 @@
+using System.Collections;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Node;
 using Dcron.Testing.Processes;
+using InvocationConfiguration = System.CommandLine.InvocationConfiguration;
 
 namespace Dcron.SystemTests.EndToEnd;
 
@@ -74,6 +78,8 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         await UntilAsync("the new once line runs", () => ReadRuns("shared", "v2").Count > 0);
         await UntilAsync("x is linked again", async () => (await RunCliAsync($"run {plain} --wait")).ExitCode == 0);
 
+        await RestoreCrontabStateAsync(x, plain);
+
         File.Delete(GetCrontabPath("a"));
         await UntilAsync("the linked executor runs the once line", () => ReadRuns("shared", "x v2").Count > 0);
 
@@ -105,6 +111,53 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
             await node.DisposeAsync();
         systemd.Dispose();
         await Folders.DeleteAsync(folder);
+    }
+
+    /// <summary>The scenario's last assertion finds any due time that the restored node repeats.</summary>
+    private async Task RestoreCrontabStateAsync(TestNode node, string line)
+    {
+        var data = Path.Combine(folder, node.Name);
+        var stateFile = Path.Combine(data, $"{node.Name}.crontabs", "state");
+        var copy = await File.ReadAllBytesAsync(stateFile);
+        var runs = ReadRuns(line).Count;
+        await UntilAsync("the line runs after the copy", () => ReadRuns(line).Count >= runs + 2);
+        TestMachine.AssertSucceeded(await RunCliAsync($"job pause {line}"));
+        var pausedAt = TimeProvider.System.GetUtcNow();
+        await node.KillAsync();
+        await File.WriteAllBytesAsync(stateFile, copy);
+
+        Assert.StartsWith("78 dcrond: x is not a scheduler node", await MarkRestoredAsync(node.Name, data, "--paused"));
+        Assert.StartsWith($"78 dcrond: {data} has no files", await MarkRestoredAsync("misspelt", data));
+        Assert.True(File.Exists(Path.Combine(data, $"{node.Name}.starts")));
+        Assert.StartsWith("0 x will not repeat", await MarkRestoredAsync(node.Name, data));
+        Assert.False(File.Exists(Path.Combine(data, $"{node.Name}.starts")));
+
+        var record = $"{Environment.UserName} echo $DCRON_EXECUTION_ID x >>{folder}/runs";
+        DeployCrontab(node.Name, "v2", $"# dcron: name=added\n@every 1s {record}\n");
+        node.Restart();
+        await UntilAsync("the restored node runs a new line", () => ReadRuns("added").Count > 0);
+        Assert.All(ReadRuns(line), run => Assert.True(ExecutionId.Parse(run).Due <= pausedAt, run));
+
+        runs = ReadRuns(line).Count;
+        TestMachine.AssertSucceeded(await RunCliAsync($"job resume {line}"));
+        await UntilAsync("the restored node runs the line", () => ReadRuns(line).Count > runs);
+    }
+
+    /// <returns>The exit code and the message.</returns>
+    private async Task<string> MarkRestoredAsync(string executor, string data, params string[] options)
+    {
+        using var text = new StringWriter();
+        var console = new InvocationConfiguration
+        {
+            Output = text,
+            Error = text,
+            ProcessTerminationTimeout = null,
+        };
+        var seeds = $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{Scheduler.Port}";
+        string[] node = ["--config", TestNode.ConfigPath("executor.conf"), "--set", $"dcron.node.name={executor}"];
+        string[] arguments = ["store", "mark-restored", "--data-dir", data, .. node, "--set", seeds, .. options];
+        var result = await NodeCommandLine.RunAsync(arguments, new Hashtable(), console, TimeProvider.System);
+        return $"{(int?)result.ExitCode} {text}";
     }
 
     private async Task StopDisposableNodeDuringRunAsync(TestNode node)
