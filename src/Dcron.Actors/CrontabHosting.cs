@@ -68,9 +68,6 @@ public static class CrontabHosting
         return released > 0;
     }
 
-    /// <summary>Makes the node's next process skip whatever may have run since its files were copied.</summary>
-    public static void MarkRestored(string folder) => LocalStore.MarkOutdated(folder);
-
     private static DcronSettings WithLocalPaths(DcronSettings settings, string folder) =>
         settings with
         {

@@ -22,6 +22,7 @@ internal sealed class LocalPlanner
     private readonly HashSet<JobId> jobsUnknownToScheduler = [];
     private readonly HashSet<ExecutionId> acceptedManualRuns;
     private readonly DateTimeOffset? startedWithoutStateAt;
+    private readonly HashSet<ExecutionId> openInOutdatedState;
     private ImmutableArray<DeclaredLine> onceLines;
 
     // Attempts that were open in an outdated saved state. The start ledger may be outdated too, so it cannot prove that
@@ -66,6 +67,7 @@ internal sealed class LocalPlanner
             [
                 .. saved!.Jobs.SelectMany(job => job.Open).SelectMany(o => o.Attempts).Select(a => a.Id),
             ];
+        openInOutdatedState = [.. inDoubtAttempts.Select(id => id.Execution)];
     }
 
     /// <summary>The time of the last <see cref="RunRound"/>. It does not follow the clock backwards, except on a clock
@@ -109,7 +111,8 @@ internal sealed class LocalPlanner
                 open,
                 partition.AttemptStartTimes.TryGetValue(open.Attempts[^1].Id, out var at) ? at : null,
                 FinalOutcome: null
-            ));
+            ))
+            .Select(MarkIfOutdated);
 
     public ImmutableArray<AttemptView> UnfinishedAttempts =>
         [
@@ -365,8 +368,18 @@ internal sealed class LocalPlanner
                 StartedAt: null,
                 new LastOutcome(end.Execution, end.Outcome, end.Reason, GetUniqueTimestamp(end))
             );
-        return new LocalResults([.. runs], skips.ToImmutable(), []);
+        return new LocalResults([.. runs.Select(MarkIfOutdated)], skips.ToImmutable(), []);
     }
+
+    // A running command or a real result is news, whatever the state's age.
+    private LocalRun MarkIfOutdated(LocalRun run) =>
+        openInOutdatedState.Contains(run.Execution.Id)
+        && run is { StartedAt: null, FinalOutcome: null or { Outcome: Outcome.Lost } }
+            ? run with
+            {
+                MayHaveEndedEarlier = true,
+            }
+            : run;
 
     // The scheduler's mirror job detects duplicate results by timestamp, so each result of a job needs a distinct
     // timestamp.

@@ -87,6 +87,7 @@ internal static partial class WireMapper
         {
             Execution = ToProtoWithJobName(run.Execution),
             End = run.FinalOutcome?.ToProto(default),
+            MayHaveEndedEarlier = run.MayHaveEndedEarlier,
         };
         if (run.StartedAt is { } at)
             proto.StartedAt = ToMillis(at);
@@ -94,5 +95,8 @@ internal static partial class WireMapper
     }
 
     private static LocalRun ToCore(Proto.LocalRun run) =>
-        new(ToProtoWithJobName(run.Execution), ToInstant(run.HasStartedAt, run.StartedAt), run.End?.ToCore(default));
+        new(ToProtoWithJobName(run.Execution), ToInstant(run.HasStartedAt, run.StartedAt), run.End?.ToCore(default))
+        {
+            MayHaveEndedEarlier = run.MayHaveEndedEarlier,
+        };
 }

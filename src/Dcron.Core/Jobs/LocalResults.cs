@@ -8,6 +8,10 @@ namespace Dcron.Core.Jobs;
 public sealed record LocalRun(OpenExecution Execution, DateTimeOffset? StartedAt, LastOutcome? FinalOutcome)
 {
     public JobId Job => Execution.Id.Job;
+
+    /// <summary>The node knows the execution only from an outdated state, so an earlier process may have reported its
+    /// result.</summary>
+    public bool MayHaveEndedEarlier { get; init; }
 }
 
 /// <summary>The results of a node's per-node crontab lines, oldest first. Delivery is idempotent.</summary>

@@ -22,7 +22,7 @@ public static class MirrorJobRules
             return;
         if (job.FindOpenExecution(id) is null)
         {
-            if (job.Deleted || IsResultAlreadyRecorded(job, run, nodeClock))
+            if (job.Deleted || IsResultAlreadyRecorded(job, run, nodeClock) || HasEndedEarlier(job, run))
                 return;
             var first = ToPlannedAttempt(job, reported.Attempts[0]);
             var planned = new JobEvent.ExecutionPlanned(id.Job, first.StartAt, id, reported.Trigger, [first]);
@@ -128,6 +128,9 @@ public static class MirrorJobRules
     {
         if (decision.State is not { Deleted: false } job || through <= job.Cursor)
             return;
+        // A node with an outdated state also skips due times that it has reported, and the rest may hold none.
+        if (after < job.Cursor && !(job.Definition.NextDue(job.Cursor) <= through))
+            return;
         if (
             decision.Context.LatestStoreRollback is { } rollback
             && reason == StoredReason.FormatUnrecorded(GetNodeName(job))
@@ -146,6 +149,11 @@ public static class MirrorJobRules
             && run.FinalOutcome?.At < latest.At
             && latest.At <= nodeClock + MisfirePolicy.MisfireThreshold
         );
+
+    // A manual run begins on the scheduler, so one that is not open there has ended.
+    private static bool HasEndedEarlier(JobState job, LocalRun run) =>
+        run.MayHaveEndedEarlier
+        && (run.Execution.IsScheduled ? run.Execution.Due <= job.Cursor : run.Execution.IsManual);
 
     private static PlannedAttempt ToPlannedAttempt(JobState job, OpenAttempt attempt) =>
         new(GetNodeName(job), Incarnation.LocalPlanner, attempt.Id.Number, attempt.StartAt);

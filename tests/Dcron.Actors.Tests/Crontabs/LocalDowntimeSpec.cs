@@ -6,6 +6,7 @@ using Dcron.Actors.Tests.Simulation;
 using Dcron.Actors.Tests.Simulation.Crontabs;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -41,6 +42,55 @@ public sealed class LocalDowntimeSpec : IDisposable
 
         Assert.Equal([10, 20, 40], world.GetStartedSeconds(Tick.IdOn("a")));
         Assert.Equal(["node a has no record of this due time; it may have run"], SkipReasons);
+    }
+
+    [Theory]
+    [InlineData(10.25, 12, false)]
+    [InlineData(10.25, 82, false)]
+    [InlineData(10.25, 82, true)]
+    [InlineData(15, 7, true)]
+    public void A_restored_state_does_not_turn_recorded_successes_into_failures(
+        double copiedAt,
+        double secondsUntilRestore,
+        bool reboots
+    )
+    {
+        var a = world.AddMachine("a", Tick);
+        world.Run(copiedAt);
+        var outdated = a.SavedState! with { Boot = LocalState.OutdatedBootId };
+        world.Run(secondsUntilRestore);
+        if (reboots)
+            a.LosePower();
+        else
+            a.Crash();
+        a.SavedState = outdated;
+        a.Start();
+        world.Run(12);
+
+        Assert.Empty(SkipReasons);
+        Assert.Equal(
+            world.Starts.Select(start => (start.Id.Execution, Outcome.Succeeded)),
+            world.Events.OfType<JobEvent.ExecutionEnded>().Select(end => (end.Execution, end.Outcome))
+        );
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_run_of_a_restored_state_is_lost_if_the_scheduler_has_no_result(bool wasOnline)
+    {
+        var a = world.AddMachine("a", Tick with { Command = "hang" });
+        world.Run(5);
+        a.SetOnline(wasOnline);
+        world.Run(7);
+        a.LosePower();
+        a.SavedState = a.SavedState! with { Boot = LocalState.OutdatedBootId };
+        a.SetOnline(true);
+        a.Start();
+        world.Run(5);
+
+        var end = Assert.Single(world.Events.OfType<JobEvent.ExecutionEnded>());
+        Assert.Equal((Assert.Single(world.Starts).Id.Execution, Outcome.Lost), (end.Execution, end.Outcome));
     }
 
     [Fact]
