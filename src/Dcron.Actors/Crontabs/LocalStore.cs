@@ -74,7 +74,9 @@ internal sealed class LocalStore : IDisposable
     private string OutdatedStateFile => StateFile + OutdatedSuffix;
 
     /// <exception cref="IOException">Another process of this node is running.</exception>
-    public static FileStream AcquireLock(string folder) => FallbackFolder.AcquireLock(Path.Combine(folder, "lock"));
+    public static FileStream AcquireLock(string folder) => FallbackFolder.AcquireLock(GetLockPath(folder));
+
+    public static string GetLockPath(string folder) => Path.Combine(folder, "lock");
 
     /// <summary>Tells the next process that lines may have run since the state was saved. It is a rename, so it needs
     /// no free space.</summary>

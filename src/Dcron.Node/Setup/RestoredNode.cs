@@ -7,16 +7,16 @@ namespace Dcron.Node.Setup;
 internal static class RestoredNode
 {
     /// <returns>The message for the operator.</returns>
-    /// <exception cref="StartException">The directory or the options do not fit the node.</exception>
+    /// <exception cref="StartException">The node is running, or the directory or the options do not fit it.</exception>
     public static string Mark(NodeConfig config, RestoreOptions restore, DateTimeOffset now) =>
         config.Storage.IsScheduler ? MarkScheduler(config, restore, now) : MarkExecutor(config, restore);
 
     // The start ledger stays, because the scheduler does not repeat the attempts of the missing window.
     private static string MarkScheduler(NodeConfig config, RestoreOptions restore, DateTimeOffset now)
     {
-        restore.WriteRollbackNotice(config.Storage, now);
         if (!restore.CatchUpMissedRuns)
-            CrontabHosting.MarkRestored(config.CrontabStateFolder);
+            RestoredFiles.MarkCrontabState(config.CrontabStateFolder);
+        restore.WriteRollbackNotice(config.Storage, now);
         return $"{restore.Description}\nStart {config.Name} before the other scheduler nodes.";
     }
 
@@ -35,10 +35,9 @@ internal static class RestoredNode
                 NodeExitCode.ConfigurationError,
                 $"{config.DataDir} has no files of the node {config.Name}. Check --data-dir and the node's name."
             );
-        CrontabHosting.MarkRestored(config.CrontabStateFolder);
-        // Without a ledger, the attempts of the earlier process are in doubt, as after a reboot.
+        RestoredFiles.MarkCrontabState(config.CrontabStateFolder);
         if (config.ActorSettings.StartLedgerPath is { } ledger)
-            File.Delete(ledger);
+            RestoredFiles.DeleteStartLedger(ledger);
         return $"{config.Name} will not repeat work that may have run since its data directory was copied. "
             + "If the store was restored too, also run this command on a scheduler node.";
     }

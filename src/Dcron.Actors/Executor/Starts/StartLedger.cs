@@ -64,6 +64,8 @@ internal sealed class StartLedger : IDisposable
         return ledger;
     }
 
+    public static string GetLockPath(string path) => path + ".lock";
+
     /// <summary>Earlier processes of this node. Any of their attempts that is not in
     /// <see cref="InheritedUnsettledAttempts"/> was either settled or never started.</summary>
     public ImmutableArray<Incarnation> Predecessors { get; private set; } = [];
@@ -184,7 +186,7 @@ internal sealed class StartLedger : IDisposable
         try
         {
             PrivateFile.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(at))!);
-            lockFile = FallbackFolder.AcquireLock(at + ".lock");
+            lockFile = FallbackFolder.AcquireLock(GetLockPath(at));
             LoadEarlierProcessEntries(Read(fallback?.GetLatestPath(at) ?? at));
             ReplaceFile();
         }
