@@ -124,11 +124,11 @@ public sealed class LimitsSpec(ITestOutputHelper output) : SingleNodeTest(output
 
     private static double AveragePriority(IEnumerable<string> names) => names.Average(n => n[1] - '0');
 
-    private static JobDefinition Job(string name) =>
+    private JobDefinition Job(string name) =>
         new()
         {
             Name = JobId.Parse(name),
-            Schedule = ScheduleParser.Parse("0 * * * * *", null, JobId.Parse(name)),
+            Schedule = ScheduleParser.Parse(DueOnce(), null, JobId.Parse(name)),
             Work = new ShellWork { Command = "true" },
         };
 }

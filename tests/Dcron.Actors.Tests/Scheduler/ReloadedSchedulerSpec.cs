@@ -22,7 +22,7 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNode
         Settings = Settings with { ConcurrencyLimits = new SlotLimits(1, []) };
         var scheduler = await StartAsync();
         for (var i = 0; i < 5; i++)
-            await PutAsync(scheduler, Job($"a{i}", "0 * * * * *"));
+            await PutAsync(scheduler, Job($"a{i}", DueOnce()));
         await UntilLimitAsync(scheduler, new LimitView("cluster", 1, 1, 4));
 
         Reloaded.ConcurrencyLimits.Set(new SlotLimits(3, []));

@@ -22,7 +22,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
     public async Task Runs_a_due_job_and_records_its_outcome()
     {
         var scheduler = await StartAllAsync();
-        await PutAsync(scheduler, Job("a", "@every 10s"));
+        await PutAsync(scheduler, Job("a", DueOnce()));
 
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
         var run = await Runner.WaitForStartAsync();
@@ -93,7 +93,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTes
     public async Task Adopts_running_attempts_after_a_failover()
     {
         var scheduler = await StartAllAsync();
-        await PutAsync(scheduler, Job("a", "@every 10s"));
+        await PutAsync(scheduler, Job("a", DueOnce()));
         await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
         var run = await Runner.WaitForStartAsync();
         await StopAsync(scheduler);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
@@ -153,6 +154,11 @@ public abstract class SingleNodeTest : TestKit
 
     private protected static Task<JobReply> PutAsync(IActorRef scheduler, JobDefinition job) =>
         scheduler.Ask<JobReply>(new JobCommand.Put(job), Patience);
+
+    /// <summary>A schedule that is due in ten seconds, and then not for a year. Tests that count starts need it,
+    /// because the clock can pass several due times of a frequent job while one thread is delayed.</summary>
+    private protected string DueOnce() =>
+        Clock.GetUtcNow().AddSeconds(10).ToString("s m H d M '*'", CultureInfo.InvariantCulture);
 
     /// <summary>Advances the clock in steps until the condition holds. The simulated time that passes varies, because
     /// members join in real time.</summary>
