@@ -3,38 +3,36 @@ using Dcron.Actors.Executor.Starts;
 
 namespace Dcron.Actors;
 
-/// <summary>Keeps a node's next process from trusting files that were restored from a copy. Each method throws a
-/// <see cref="StartException"/> if the node is running, because it has then read the files already.</summary>
-public static class RestoredFiles
+/// <summary>Keeps a node's next process from trusting files that were restored from a copy.</summary>
+public sealed class RestoredFiles(string crontabFolder, string? startLedger)
 {
+    /// <summary>Whether the node is running. It has then read the files already, and would overwrite any mark.</summary>
+    public bool AreInUse() =>
+        IsLocked(LocalStore.GetLockPath(crontabFolder))
+        || (startLedger is not null && IsLocked(StartLedger.GetLockPath(startLedger)));
+
     /// <summary>The per-node lines then skip whatever may have run since the copy was made.</summary>
-    public static void MarkCrontabState(string folder)
-    {
-        using var held = Lock(LocalStore.GetLockPath(folder));
-        LocalStore.MarkOutdated(folder);
-    }
+    public void MarkCrontabState() => LocalStore.MarkOutdated(crontabFolder);
 
     /// <summary>The attempts of the earlier process are then in doubt, as after a reboot.</summary>
-    public static void DeleteStartLedger(string path)
+    public void DeleteStartLedger()
     {
-        using var held = Lock(StartLedger.GetLockPath(path));
-        File.Delete(path);
+        if (startLedger is not null)
+            File.Delete(startLedger);
     }
 
-    // Creates no lock file, because one that belongs to root would keep the node from starting.
-    private static FileStream? Lock(string path)
+    private static bool IsLocked(string path)
     {
         try
         {
-            return File.Exists(path) ? FallbackFolder.AcquireLock(path) : null;
+            // Creates no lock file, because one that belongs to root would keep the node from starting.
+            if (File.Exists(path))
+                FallbackFolder.AcquireLock(path).Dispose();
+            return false;
         }
-        catch (IOException e)
+        catch (IOException)
         {
-            throw new StartException(
-                NodeExitCode.StoreUnavailable,
-                $"Cannot lock {path}: {e.Message} If the node is running, stop it first.",
-                e
-            );
+            return true;
         }
     }
 }

@@ -7,20 +7,35 @@ namespace Dcron.Node.Setup;
 internal static class RestoredNode
 {
     /// <returns>The message for the operator.</returns>
-    /// <exception cref="StartException">The node is running, or the directory or the options do not fit it.</exception>
-    public static string Mark(NodeConfig config, RestoreOptions restore, DateTimeOffset now) =>
-        config.Storage.IsScheduler ? MarkScheduler(config, restore, now) : MarkExecutor(config, restore);
-
-    // The start ledger stays, because the scheduler does not repeat the attempts of the missing window.
-    private static string MarkScheduler(NodeConfig config, RestoreOptions restore, DateTimeOffset now)
+    /// <exception cref="StartException">An executor is running, or the directory or the options do not fit the node.</exception>
+    public static string Mark(NodeConfig config, RestoreOptions restore, DateTimeOffset now)
     {
-        if (!restore.CatchUpMissedRuns)
-            RestoredFiles.MarkCrontabState(config.CrontabStateFolder);
-        restore.WriteRollbackNotice(config.Storage, now);
-        return $"{restore.Description}\nStart {config.Name} before the other scheduler nodes.";
+        var files = new RestoredFiles(config.CrontabStateFolder, config.ActorSettings.StartLedgerPath);
+        return config.Storage.IsScheduler
+            ? MarkScheduler(config, files, restore, now)
+            : MarkExecutor(config, files, restore);
     }
 
-    private static string MarkExecutor(NodeConfig config, RestoreOptions restore)
+    // The start ledger stays, because the scheduler does not repeat the attempts of the missing window.
+    private static string MarkScheduler(
+        NodeConfig config,
+        RestoredFiles files,
+        RestoreOptions restore,
+        DateTimeOffset now
+    )
+    {
+        // A running node is not refused, because scripts may mark it and then restart it.
+        restore.WriteRollbackNotice(config.Storage, now);
+        if (files.AreInUse())
+            return $"{config.Name} is running, so the mark protects and pauses nothing until its next start. "
+                + "Stop it now, run this command again, and start it before the other scheduler nodes.";
+        if (!restore.CatchUpMissedRuns)
+            files.MarkCrontabState();
+        // A node that is not also an executor holds no lock, so it may be running.
+        return $"{restore.Description}\nStart {config.Name} before the other scheduler nodes. If it is running, restart it now.";
+    }
+
+    private static string MarkExecutor(NodeConfig config, RestoredFiles files, RestoreOptions restore)
     {
         if (restore.StartPaused || restore.CatchUpMissedRuns)
             throw new StartException(
@@ -35,9 +50,13 @@ internal static class RestoredNode
                 NodeExitCode.ConfigurationError,
                 $"{config.DataDir} has no files of the node {config.Name}. Check --data-dir and the node's name."
             );
-        RestoredFiles.MarkCrontabState(config.CrontabStateFolder);
-        if (config.ActorSettings.StartLedgerPath is { } ledger)
-            RestoredFiles.DeleteStartLedger(ledger);
+        if (files.AreInUse())
+            throw new StartException(
+                NodeExitCode.StoreUnavailable,
+                $"{config.Name} is running, so nothing was changed. Stop it, and run this command again."
+            );
+        files.MarkCrontabState();
+        files.DeleteStartLedger();
         return $"{config.Name} will not repeat work that may have run since its data directory was copied. "
             + "If the store was restored too, also run this command on a scheduler node.";
     }

@@ -140,6 +140,8 @@ public sealed class StoreAccidentsSpec(SharedPostgres postgres) : IAsyncDisposab
         Assert.Equal((int)NodeExitCode.StoreUnavailable, refused.ExitCode);
         Assert.Contains("dcrond join", refused.Error);
         Assert.Contains("production is running", (await staging.InitAsync([.. InitOptions, "--adopt-store"])).Error);
+        string[] mark = ["store", "mark-restored", "--data-dir", production.Data];
+        Assert.StartsWith("production is running", AssertSucceeded(await production.DcrondAsync(mark)));
 
         await production.StopAsync();
         AssertSucceeded(await staging.InitAsync([.. InitOptions, "--adopt-store"]));
@@ -148,7 +150,7 @@ public sealed class StoreAccidentsSpec(SharedPostgres postgres) : IAsyncDisposab
         AssertSucceeded(await staging.DcronAsync("alert silence delete adopted"));
         await staging.StopAsync();
 
-        AssertSucceeded(await production.DcrondAsync("store", "mark-restored", "--data-dir", production.Data));
+        Assert.StartsWith("At-most-once jobs will skip", AssertSucceeded(await production.DcrondAsync(mark)));
         await using var locked = new InProcessNode(await production.LoadAsync());
         Assert.Equal((int)NodeExitCode.StoreUnavailable, (await locked.WaitForExitAsync()).ExitCode);
         Assert.Contains("belongs to another cluster", locked.CombinedOutput);

@@ -123,7 +123,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         await UntilAsync("the line runs after the copy", () => ReadRuns(line).Count >= runs + 2);
         TestMachine.AssertSucceeded(await RunCliAsync($"job pause {line}"));
         var pausedAt = TimeProvider.System.GetUtcNow();
-        Assert.Matches("^73 .*stop it first", await MarkRestoredAsync(node.Name, data));
+        Assert.StartsWith("73 dcrond: x is running", await MarkRestoredAsync(node.Name, data));
         await node.KillAsync();
         await File.WriteAllBytesAsync(stateFile, copy);
 
