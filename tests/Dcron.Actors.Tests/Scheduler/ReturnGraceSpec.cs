@@ -217,6 +217,7 @@ public sealed class ReturnGraceSpec
 
         story.ConnectProcess(B, 60);
 
+        Assert.StartsWith("an earlier process of node n1 is offline", story.View.Reason, StringComparison.Ordinal);
         AssertLostAt(story, 60);
     }
 

@@ -163,7 +163,12 @@ internal static class JobViews
         string GetReason()
         {
             if (awaited is { } until)
-                return $"node {attempt.Id.Node} is offline; waiting for it to return until {Instants.Format(until)}";
+            {
+                var isReplaced = Targeting.FindNode(partition.Nodes.EligibleNodes, attempt.Id.Node) is not null;
+                var absent = $"{(isReplaced ? "an earlier process of " : "")}node {attempt.Id.Node}";
+                return $"{absent} is offline; waiting for it to return until {Instants.Format(until)}";
+            }
+
             if (waits is not null)
                 return waits;
             if (attempt.Phase == AttemptPhase.Unplaced)
