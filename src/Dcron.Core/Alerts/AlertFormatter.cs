@@ -35,6 +35,7 @@ public static class AlertFormatter
             (AlertKind.Lost, false) => $"{job} {were} lost",
             (AlertKind.NoNode, false) => $"{job} {have} no eligible node",
             (AlertKind.Skipped, false) when alert.IsOngoing => $"{job} {are} not running",
+            (AlertKind.Skipped, false) when alert.Reason == MissReason.NoRecord => $"{job} may not have run",
             (AlertKind.Skipped, false) => $"{job} did not run",
             (AlertKind.Paused, false) => $"{job} {were} paused automatically",
             (AlertKind.Paused, true) => $"{job} {were} resumed",

@@ -163,7 +163,7 @@ public sealed class FindingCode
             {
                 StatusText = reason switch
                 {
-                    MissReason.MayHaveRun => "may have run",
+                    MissReason.MayHaveRun or MissReason.NoRecord => "may have run",
                     MissReason.NodesSkipped => "skipped nodes",
                     _ => StatusWords.DidNotRun,
                 },

@@ -149,7 +149,8 @@ public static class JobFindings
         {
             // The line or node is available again, or the job would be blocked. Only the missed run is left to fix.
             _ when reason is MissReason.LineInactive or MissReason.NoNode => MissReason.Misfire.GetRemedy(job.Value),
-            _ when reason == MissReason.MayHaveRun => reason.GetRemedy(job.Value),
+            _ when reason == MissReason.MayHaveRun || StoredReason.IsUnrecorded(cause) =>
+                MissReason.MayHaveRun.GetRemedy(job.Value),
             AlertKind.Skipped
                 when reason == MissReason.Upstream
                     && (StoredReason.FindUpstreamJob(cause) ?? StoredReason.FindUpstreamJobInCause(cause))

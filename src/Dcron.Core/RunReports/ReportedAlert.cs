@@ -22,7 +22,9 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             _ => AlertFormatter.FormatHeadline(
                 new Alert(Kind, "", default, "")
                 {
-                    Reason = StoredReason.HasSkippedNodes(Cause) ? MissReason.NodesSkipped : default,
+                    Reason = StoredReason.HasSkippedNodes(Cause)
+                        ? MissReason.NodesSkipped
+                        : StoredReason.Classify(Cause),
                 },
                 RunReportFormatter.FormatJobNames(Jobs),
                 isPlural: Jobs.Length > 1

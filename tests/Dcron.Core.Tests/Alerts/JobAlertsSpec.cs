@@ -4,6 +4,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.Findings;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
+using Dcron.Core.RunReports;
 using Dcron.Core.Schedules;
 using Dcron.Core.Tests.Rules;
 
@@ -100,6 +101,35 @@ public sealed class JobAlertsSpec
         Evaluate(job with { LastOutcomes = [skip] }, skip.At);
 
         Assert.Empty(raised);
+    }
+
+    [Theory]
+    [InlineData(Outcome.Skipped, false, "j may not have run")]
+    [InlineData(Outcome.Lost, false, "j was lost")]
+    [InlineData(Outcome.Skipped, true, "j may have run before a store rollback")]
+    [InlineData(Outcome.Lost, true, "j may have run before a store rollback")]
+    public void A_run_in_doubt_is_not_called_missed_and_is_checked_before_a_rerun(
+        Outcome outcome,
+        bool isRollback,
+        string headline
+    )
+    {
+        var job = JobWithSla("@manually", Expectations.None);
+        var cause = isRollback ? StoredReason.RolledBack : StoredReason.FormatUnrecorded("a");
+        LastOutcome doubt = new(new ExecutionId(job.Name, Noon, ""), outcome, cause, Noon.AddHours(1));
+
+        Evaluate(job with { LastOutcomes = [doubt] }, doubt.At);
+
+        var alert = Assert.Single(raised);
+        Assert.Equal(headline, AlertFormatter.FormatHeadline(alert));
+        Assert.StartsWith(
+            $"Firing: `j`{headline[1..]} (",
+            new ReportedAlert(alert.Kind, [job.Name], alert.Cause, IsFiring: true).SummaryText
+        );
+        Assert.StartsWith(
+            "Check its effects",
+            JobFindings.FromRuns(job.Name, alert.Kind, alert.Cause, alert.At, alert.Reason).Remedy
+        );
     }
 
     [Fact]
