@@ -149,8 +149,7 @@ public static class JobFindings
         {
             // The line or node is available again, or the job would be blocked. Only the missed run is left to fix.
             _ when reason is MissReason.LineInactive or MissReason.NoNode => MissReason.Misfire.GetRemedy(job.Value),
-            _ when reason == MissReason.MayHaveRun || StoredReason.IsUnrecorded(cause) =>
-                MissReason.MayHaveRun.GetRemedy(job.Value),
+            _ when reason is MissReason.MayHaveRun or MissReason.NoRecord => MissReason.MayHaveRun.GetRemedy(job.Value),
             AlertKind.Skipped
                 when reason == MissReason.Upstream
                     && (StoredReason.FindUpstreamJob(cause) ?? StoredReason.FindUpstreamJobInCause(cause))
@@ -158,6 +157,8 @@ public static class JobFindings
             AlertKind.Skipped when StoredReason.HasSkippedNodes(cause) && !StoredReason.HasNodesToRerun(cause) =>
                 $"Read 'dcron logs {job}'. If it hangs on those nodes, run 'dcron job kill {job}'.",
             AlertKind.Skipped => reason.GetRemedy(job.Value),
+            AlertKind.Lost =>
+                $"Check its effects and 'dcron logs {job}', because it may have run. If it is still needed, run 'dcron rerun {job}'.",
             AlertKind.Paused => $"Correct the cause, then run 'dcron job resume {job}'.",
             AlertKind.Late => $"Run 'dcron why {job}' for its start delays.",
             AlertKind.Overdue => $"Run 'dcron why {job}' for its latest due times.",
