@@ -27,12 +27,13 @@ internal static class RestoredNode
         // A running node is not refused, because scripts may mark it and then restart it.
         restore.WriteRollbackNotice(config.Storage, now);
         if (files.AreInUse())
-            return $"{config.Name} is running, so the mark protects and pauses nothing until its next start. "
+            return $"{config.Name} is running, so the mark protects and pauses nothing until its next start. Due times may already have run twice. "
                 + "Stop it now, run this command again, and start it before the other scheduler nodes.";
         if (!restore.CatchUpMissedRuns)
             files.MarkCrontabState();
         // A node that is not also an executor holds no lock, so it may be running.
-        return $"{restore.Description}\nStart {config.Name} before the other scheduler nodes. If it is running, restart it now.";
+        return $"The mark applies from the next start of {config.Name}.\n{restore.Description}\n"
+            + $"Start {config.Name} before the other scheduler nodes. If it is running, restart it now.";
     }
 
     private static string MarkExecutor(NodeConfig config, RestoredFiles files, RestoreOptions restore)

@@ -150,7 +150,7 @@ public sealed class StoreAccidentsSpec(SharedPostgres postgres) : IAsyncDisposab
         AssertSucceeded(await staging.DcronAsync("alert silence delete adopted"));
         await staging.StopAsync();
 
-        Assert.StartsWith("At-most-once jobs will skip", AssertSucceeded(await production.DcrondAsync(mark)));
+        Assert.StartsWith("The mark applies from the next start", AssertSucceeded(await production.DcrondAsync(mark)));
         await using var locked = new InProcessNode(await production.LoadAsync());
         Assert.Equal((int)NodeExitCode.StoreUnavailable, (await locked.WaitForExitAsync()).ExitCode);
         Assert.Contains("belongs to another cluster", locked.CombinedOutput);
