@@ -41,7 +41,15 @@ public static class AttemptResultRules
     /// <summary>Handles a revoked attempt that had already started. It keeps running.</summary>
     public static void HandleRevocationRefused(Decision decision, AttemptId id)
     {
-        if (FindAttempt(decision.State, id) is { Phase: AttemptPhase.Revoking })
+        if (FindAttempt(decision.State, id) is not { Phase: AttemptPhase.Revoking })
+            return;
+        // An executor also refuses for an attempt that was killed in advance, whose result is on its way. Counting that
+        // as a start would keep an edit from applying to the due times before it.
+        var isKilledInAdvance =
+            id.Execution.Due > decision.Now
+            && decision.Job.FindOpenExecution(id.Execution)!.GetKillReason(id.Node) is not null
+            && !decision.Context.HasAttemptStarted(id);
+        if (!isKilledInAdvance)
             decision.Emit(new JobEvent.RevocationRefused(id.Execution.Job, decision.Now, id));
     }
 

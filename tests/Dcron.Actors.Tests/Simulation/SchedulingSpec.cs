@@ -95,6 +95,36 @@ public sealed class SchedulingSpec
     }
 
     [Fact]
+    public void A_run_that_was_killed_in_advance_does_not_delay_an_edit()
+    {
+        Step[] scenario =
+        [
+            new(2431, 4, 6, 26),
+            new(1721, 11, 0, 0),
+            new(149, 6, 5, 39),
+            new(1625, 5, 0, 36),
+            new(2327, 25, 0, 29),
+            new(2251, 7, 5, 22),
+            new(2212, 19, 4, 12),
+            new(499, 5, 0, 46),
+            new(1103, 2, 1, 41),
+            new(100, 17, 0, 47),
+            new(650, 21, 3, 42),
+            new(1763, 28, 6, 16),
+            new(21, 6, 6, 7),
+            new(0, 13, 0, 11),
+            new(1332, 9, 1, 40),
+            new(561, 28, 2, 20),
+            new(921, 19, 6, 24),
+            new(1582, 17, 3, 15),
+            new(1762, 0, 5, 11),
+            new(364, 11, 4, 36),
+            new(1039, 27, 0, 16),
+        ];
+        Run(scenario, dependents: false);
+    }
+
+    [Fact]
     public void A_run_on_a_stopping_named_node_gives_way_to_the_next_run()
     {
         Step[] scenario =

@@ -1,4 +1,5 @@
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -75,6 +76,23 @@ public sealed class DecisionsSpec
 
         Assert.Single(story.Planned, p => p.Execution.Due == Story.Noon.AddSeconds(10));
         Assert.Single(story.EndedExecutions);
+    }
+
+    [Fact]
+    public void An_edit_applies_to_the_due_times_before_a_run_that_was_killed_in_advance()
+    {
+        var story = Story.Create(EveryTen);
+        var killed = story.FirstAttempt(10);
+        story.At(1).Send(new JobCommand.Kill(killed.Execution, "killed"));
+        story.At(1).Put(OtherWork);
+        story.RefuseRevocation(killed);
+        story.FinishWith(killed, new AttemptResult(Outcome.Cancelled, null, "killed", null, story.Now));
+        story.At(5).Plan();
+
+        story.At(5.5).Put(Story.Definition("*/7 * * * * *"));
+        story.DisarmAll();
+
+        Assert.Equal([7.0, 14], story.OpenDueTimes);
     }
 
     [Fact]
