@@ -77,6 +77,7 @@ internal sealed class GossipReader
             }
         )
         {
+            IsExecutor = member.HasRole(NodeRoles.Executor),
             LeaseDuration = NodeRoles.DecodeLeaseDuration(member.Roles),
         };
 }

@@ -49,6 +49,8 @@ public sealed record GossipMember(
     GossipMemberStatus Status
 )
 {
+    public bool IsExecutor { get; init; }
+
     /// <summary>The duration of its execution lease, or null if it advertises none.</summary>
     public TimeSpan? LeaseDuration { get; init; }
 }

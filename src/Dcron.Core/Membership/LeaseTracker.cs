@@ -48,8 +48,11 @@ internal sealed class LeaseTracker
     {
         var holder = RecordSighting(executor, now);
         holder.ConfirmedAt = now;
+        holder.WasConfirmed = true;
         holder.ClockLead = clockLead > TimeSpan.Zero ? clockLead : TimeSpan.Zero;
     }
+
+    public bool HasConfirmed(Incarnation executor) => holders.GetValueOrDefault(executor) is { WasConfirmed: true };
 
     public LeaseTrace CreateTrace(MemberList table, TimeSpan now)
     {
@@ -140,6 +143,7 @@ internal sealed class LeaseTracker
         public TimeSpan? LeaseDuration { get; set; }
         public TimeSpan SeenAt { get; set; }
         public TimeSpan ConfirmedAt { get; set; }
+        public bool WasConfirmed { get; set; }
 
         /// <summary>How far its wall clock was last measured to be ahead of this node's.</summary>
         public TimeSpan ClockLead { get; set; }

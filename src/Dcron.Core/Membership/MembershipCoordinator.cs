@@ -330,8 +330,16 @@ public sealed class MembershipCoordinator(
     private MemberList WithDownedNodes(MemberList list, string why, ImmutableArray<ListedNode> nodes, DateTimeOffset at)
     {
         var change = CreateChange(ListChangeKind.TakenOut, why, nodes, at);
-        return list.WithChange(change with { Free = gossip.Find(self.Process) is { Status: GossipMemberStatus.Up } });
+        var isKnownToAll =
+            gossip.Find(self.Process) is { Status: GossipMemberStatus.Up }
+            && !nodes.Any(node => MayNotKnowThisNode(node.Process));
+        return list.WithChange(change with { Free = isKnownToAll });
     }
+
+    // Only a lease request proves that an executor knows this node. If its welcome was lost, it may have joined a former
+    // scheduler node instead, which then renews its lease alone.
+    private bool MayNotKnowThisNode(Incarnation member) =>
+        gossip.Find(member) is { IsExecutor: true } && !leases.HasConfirmed(member);
 
     // A member never seen in gossip may be on the other side of a split. It has left only if another process has its
     // address, or if its heartbeat has stopped while the cluster is otherwise healthy.

@@ -96,6 +96,25 @@ public sealed class MembershipSpec
             faultsResetGap: true
         );
 
+    [Fact]
+    public void An_executor_that_lost_its_welcome_may_hold_a_lease_of_a_former_scheduler() =>
+        Run(
+            [
+                new(64, 7, 43, 187),
+                new(83, 10, 21, 248),
+                new(55, 11, 61, 97),
+                new(125, 8, 10, 212),
+                new(121, 6, 51, 156),
+                new(94, 9, 58, 100),
+                new(70, 10, 1, 69),
+                new(136, 8, 49, 32),
+                new(123, 8, 30, 122),
+                new(9, 2, 43, 23),
+                new(25, 4, 27, 63),
+            ],
+            faultsResetGap: true
+        );
+
     /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
     [Fact(Explicit = true)]
     public void Keeps_the_guarantees_with_new_seeds() =>

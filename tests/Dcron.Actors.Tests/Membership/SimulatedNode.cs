@@ -224,6 +224,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
                 }
             )
             {
+                IsExecutor = true,
                 LeaseDuration = SimulatedWorld.Lease,
             }),
         ];
