@@ -133,6 +133,20 @@ public sealed class JobAlertsSpec
     }
 
     [Fact]
+    public void A_due_time_without_a_record_has_the_status_may_have_run()
+    {
+        var job = JobWithSla("@manually", Expectations.None);
+        var cause = StoredReason.FormatUnrecorded("a");
+        LastOutcome doubt = new(new ExecutionId(job.Name, Noon, ""), Outcome.Skipped, cause, Noon.AddHours(1));
+
+        Evaluate(job with { LastOutcomes = [doubt] }, doubt.At);
+
+        var alert = Assert.Single(raised);
+        var finding = JobFindings.FromRuns(job.Name, alert.Kind, alert.Cause, alert.At, alert.Reason);
+        Assert.Equal("may have run", finding.Code.StatusText);
+    }
+
+    [Fact]
     public void Alerts_for_skipped_dependent_jobs_but_not_for_unneeded_failure_handlers()
     {
         var chain = new Chain();
