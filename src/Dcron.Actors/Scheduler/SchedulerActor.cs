@@ -189,6 +189,20 @@ internal sealed class SchedulerActor : JournaledActor
         SaveIncident(null, () => asker.Tell(accepted));
     }
 
+    // After a split in gossip, the side that stops may have begun the later term, and no remaining node may know of it.
+    // The restart is safe only while the membership table decides who may begin a term.
+    private void RestartIfSuperseded(StreamEndRead stored)
+    {
+        if (stored.SequenceNr > LastSequenceNr && executors.MembershipTable is { MayBeRunningLegacyRelease: false })
+            RestartToCheckStore("another scheduler has begun a later term");
+    }
+
+    private void RestartToCheckStore(string why)
+    {
+        log.Warning("The scheduler is restarting to check its store: {0}.", why);
+        Context.Stop(Self);
+    }
+
     private void OnTermBegan()
     {
         log.Info("Term {0} began on node {1}.", state.Term, settings.NodeName);
@@ -268,8 +282,7 @@ internal sealed class SchedulerActor : JournaledActor
         switch (message)
         {
             case StoreInDoubt m:
-                log.Warning("The scheduler is restarting to check its store: {0}.", m.Why);
-                Context.Stop(Self);
+                RestartToCheckStore(m.Why);
                 break;
             case var _ when Guard is not null:
                 Dispatch(message);
@@ -406,6 +419,10 @@ internal sealed class SchedulerActor : JournaledActor
             // About the store.
             case AcceptStore:
                 AcceptIncident(Sender);
+                break;
+            case StreamEndRead m:
+                // Deferred, because the store may show this actor's own write before it acknowledges it.
+                DeferAsync(m, RestartIfSuperseded);
                 break;
             case RollbackAffects m:
                 SaveIncident(state.Store!.Incident?.WithAffectedJobs(m.Jobs, m.Stream, m.LastEventAt));

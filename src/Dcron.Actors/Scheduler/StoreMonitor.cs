@@ -5,10 +5,15 @@ using Dcron.Core.Health;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Finds a store rollback while no actor writes; one child of the scheduler per term. A store loses its latest
-/// writes first, so each check reads the stream written last, and one other in rotation. It has no stored state.</summary>
+/// <summary>To the scheduler: the last entry of its own stream, as the store has it.</summary>
+internal sealed record StreamEndRead(long SequenceNr) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+/// <summary>Finds a store rollback or a later term while no actor writes; one child of the scheduler per term. A store
+/// loses its latest writes first, so each check reads the stream written last and one other in rotation, and also the
+/// scheduler's stream, where terms begin. It has no stored state.</summary>
 /// <param name="forbidGaps">Makes the journal fail a write that follows a gap, which reveals a rollback at once.</param>
-internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, TimeProvider clock) : UntypedActor
+internal sealed class StoreMonitor(IActorRef scheduler, TimeSpan interval, Func<Task> forbidGaps, TimeProvider clock)
+    : UntypedActor
 {
     private static readonly TimeSpan SharedStoreInterval = TimeSpan.FromSeconds(2),
         LongInterval = TimeSpan.FromMinutes(1);
@@ -25,7 +30,7 @@ internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, Tim
         {
             // SQLite does not fail over, and an idle node should not wake for it.
             var interval = term.Settings.UsesMembershipTable ? SharedStoreInterval : LongInterval;
-            return Props.Create(() => new StoreMonitor(interval, forbidGaps, term.Clock));
+            return Props.Create(() => new StoreMonitor(term.Scheduler, interval, forbidGaps, term.Clock));
         });
 
     protected override void PreStart() => timer.WakeAfter(interval);
@@ -43,6 +48,8 @@ internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, Tim
             case PositionsRead m:
                 foreach (var (stream, stored) in m.Positions)
                     memory.Guard!.VerifyPosition(stream, m.Witness!.GetPosition(stream), stored);
+                if (m.Positions.TryGetValue(StoredStreams.Scheduler, out var end))
+                    scheduler.Tell(new StreamEndRead(end));
                 timer.WakeAfter(interval);
                 break;
             default:
@@ -55,7 +62,10 @@ internal sealed class StoreMonitor(TimeSpan interval, Func<Task> forbidGaps, Tim
     private void ReadPositions(StoreWitness seen)
     {
         rotation = (rotation + 1) % Math.Max(1, seen.Positions.Length);
-        var streams = seen.Positions.Where((one, i) => i == rotation || one.Stream == memory.Guard!.LastWrittenStream);
+        var streams = seen.Positions.Where(
+            (one, i) =>
+                i == rotation || one.Stream == StoredStreams.Scheduler || one.Stream == memory.Guard!.LastWrittenStream
+        );
         _ = reader
             .ReadPositionsAsync(streams)
             .PipeTo(Self, success: read => new PositionsRead(seen, read), failure: _ => new PositionsRead(seen, []));

@@ -40,7 +40,7 @@ public sealed record MemberList(
     /// <summary>Whether the cluster may still be running a release without a membership table, which writes no
     /// heartbeats. That is possible if such nodes were members at the last write, or if all nodes have stopped for the
     /// first time since the upgrade.</summary>
-    internal bool MayBeRunningLegacyRelease =>
+    public bool MayBeRunningLegacyRelease =>
         Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == MixedReleasesReason
         || (Members.IsEmpty && LastFoundingChange?.Why is CreatedAfterUpgradeReason or MixedReleasesReason);
 

@@ -115,6 +115,22 @@ public sealed class MembershipSpec
             faultsResetGap: true
         );
 
+    [Fact]
+    public void A_scheduler_begins_a_new_term_if_the_node_that_superseded_it_is_gone() =>
+        Run(
+            [
+                new(71, 0, 12, 143),
+                new(75, 10, 61, 116),
+                new(12, 4, 62, 157),
+                new(61, 4, 47, 115),
+                new(123, 11, 13, 161),
+                new(50, 9, 15, 160),
+                new(135, 10, 42, 121),
+                new(90, 0, 47, 57),
+            ],
+            faultsResetGap: true
+        );
+
     /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
     [Fact(Explicit = true)]
     public void Keeps_the_guarantees_with_new_seeds() =>

@@ -8,6 +8,7 @@ namespace Dcron.Actors.Tests.Membership;
 internal sealed class SimulatedSingleton(SimulatedWorld world)
 {
     private static readonly TimeSpan MaxTimeWithoutScheduler = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan StoreCheckInterval = TimeSpan.FromSeconds(2);
 
     private readonly HashSet<(string Name, Incarnation Process)> reassignedNodes = [];
     private readonly Dictionary<Incarnation, TimeSpan> provenLeaseEnds = [];
@@ -50,6 +51,8 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
                 node.Term = null;
             else if (node.Term is null)
                 BeginTerm(node);
+            else if (FindsLaterTerm(node, node.Term))
+                node.Term = null;
             else
                 ReassignLostWork(node, node.Term);
         }
@@ -103,6 +106,12 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
     private bool HasOnlyMemberJustReturned(List<SimulatedNode> schedulers) =>
         schedulers.Where(p => p.IsMember && p.HealthySince < world.Now).Min(p => (TimeSpan?)p.HealthySince)
         == world.Now - SimulatedWorld.Tick;
+
+    // The store monitor's check, which SupersededSchedulerSpec tests on the real actors.
+    private bool FindsLaterTerm(SimulatedNode node, Term nodeTerm) =>
+        nodeTerm.Number < latestTerm
+        && !world.IsCutOffFromStore(node.Host)
+        && (world.Now - nodeTerm.Since).Ticks % StoreCheckInterval.Ticks == 0;
 
     // The node recovers the journal, checks its own membership, and only then writes its new term.
     private void BeginTerm(SimulatedNode node)
