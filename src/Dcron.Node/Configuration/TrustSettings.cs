@@ -58,7 +58,8 @@ internal sealed class TrustSettings(SettingsReader reader)
         catch (TrustException e)
         {
             const string remedy =
-                "Start dcrond as the user who ran init or join. If the file is lost, join again with an empty data directory and --replace";
+                "Start dcrond as the user who ran init or join. If the data directory was moved, correct dcron.data-dir. "
+                + "If the file is lost, join again with an empty data directory and --replace";
             reader.ReportProblem(issued ? ClusterIdKey : CertificateKey, issued ? $"{e.Message}. {remedy}" : e.Message);
             return null;
         }

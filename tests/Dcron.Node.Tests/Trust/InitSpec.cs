@@ -101,7 +101,10 @@ public sealed class InitSpec : IAsyncDisposable
         await File.WriteAllTextAsync(machine.TrustFile("cluster.json"), "{}");
         Assert.Matches("cluster.json cannot be used", await GetLoadErrorAsync());
         Directory.Delete(machine.TrustFile(""), recursive: true);
-        Assert.Matches("node.pem is missing", await GetLoadErrorAsync("--data-dir", machine.Data));
+        Assert.Matches(
+            "node.pem is missing.*was moved, correct dcron.data-dir",
+            await GetLoadErrorAsync("--data-dir", machine.Data)
+        );
     }
 
     [Theory]
