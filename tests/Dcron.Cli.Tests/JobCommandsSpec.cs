@@ -83,6 +83,41 @@ public sealed class JobCommandsSpec
         );
     }
 
+    [Theory]
+    [InlineData(true, "true")]
+    [InlineData(false, "True")]
+    public async Task Shows_a_boolean_as_in_a_job_file_unless_a_script_reads_it(bool isTerminal, string expected)
+    {
+        await using var server = await FakeServer.StartAsync(_ =>
+            (200, Job.Replace("\"novelty\":1", "\"novelty\":true"))
+        );
+
+        var run = await server.RunAsync("", ["job", "show", "backup"], terminal =>
+            terminal with
+            {
+                OutIsTerminal = isTerminal,
+            }
+        );
+
+        Assert.Matches($"novelty.* {expected}", run.Out);
+    }
+
+    [Theory]
+    [InlineData("backup", true)]
+    [InlineData("backup.20261124T020000Z", false)]
+    public async Task A_refused_rerun_suggests_a_period_only_for_a_job_name(string name, bool suggestsPeriod)
+    {
+        await using var server = await FakeServer.StartAsync(_ =>
+            (200, """{"job":"backup","refusal":"it succeeded"}""")
+        );
+
+        var run = await server.RunAsync("rerun", name);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("backup: it succeeded", run.Error);
+        Assert.Equal(suggestsPeriod, run.Error.Contains("--period 1d", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Applies_every_document_and_says_what_changed()
     {

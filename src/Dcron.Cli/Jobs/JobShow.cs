@@ -87,7 +87,7 @@ internal static class JobShow
         // Filter inline instead of extracting the document: starting a JSON writer would slow down the command.
         foreach (var member in json.EnumerateObject())
             if (!ServerOwnedFields.Contains(member.Name))
-                AddFlattenedJson(facts, member.Name, member.Value);
+                AddFlattenedJson(terminal, facts, member.Name, member.Value);
 
         facts.Add("state", JobList.FormatState(job));
         facts.Add("fault", job.Fault);
@@ -137,13 +137,16 @@ internal static class JobShow
     }
 
     // Flattens nested objects to dotted names such as "work.kind", as validation errors do.
-    public static void AddFlattenedJson(KeyValueList facts, string name, JsonElement value)
+    public static void AddFlattenedJson(Terminal terminal, KeyValueList facts, string name, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Object)
             foreach (var member in value.EnumerateObject())
-                AddFlattenedJson(facts, $"{name}.{member.Name}", member.Value);
+                AddFlattenedJson(terminal, facts, $"{name}.{member.Name}", member.Value);
         else if (value.ValueKind == JsonValueKind.String && value.ToString() is "")
             facts.Add(name, "\"\"");
+        // Redirected output keeps the released spelling, True and False, because scripts read it.
+        else if (value.ValueKind is JsonValueKind.True or JsonValueKind.False && terminal.OutIsTerminal)
+            facts.Add(name, value.GetRawText());
         else
             facts.Add(name, value.ToString());
     }

@@ -83,7 +83,7 @@ internal static class RunPreview
     {
         var facts = new KeyValueList();
         foreach (var member in preview.EnumerateObject().Where(member => member.Name != "dryRun"))
-            JobShow.AddFlattenedJson(facts, member.Name, member.Value);
+            JobShow.AddFlattenedJson(terminal, facts, member.Name, member.Value);
         facts.Print(terminal);
     }
 

@@ -54,10 +54,12 @@ internal static class RerunVerb
                     .. previews.Except(possible).Select(one => $"{one.DueTime ?? one.Job}: {one.Refusal}"),
                 ];
                 if (possible.Count == 0)
-                    throw Failure.CreateRefused(
-                        "nothing was rerun",
-                        [.. refusals, "For an earlier failed or missed due time, add --period 1d."]
-                    );
+                {
+                    if (named.Exists(name => !ExecutionId.TryParse(name, out _)))
+                        refusals.Add("For an earlier failed or missed due time, add --period 1d.");
+                    throw Failure.CreateRefused("nothing was rerun", refusals);
+                }
+
                 if (previews.Count > named.Count || possible.Exists(one => one.Warnings.Count > 0))
                 {
                     foreach (var one in possible)

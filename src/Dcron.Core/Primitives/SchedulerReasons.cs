@@ -139,6 +139,7 @@ internal static class SchedulerReasons
             "no eligible node: no node with this line is up and undrained ({nodes})"
         ),
         new("no eligible node: {why!}", "no eligible node: {why}"),
+        new("waiting for a node: no eligible node: {why!}", "waiting for an eligible node: {why}"),
         new(
             "none of {count} executors has {tags*}; install dcron-connectors beside dcrond, or name its folder in "
                 + "dcron.executor.connectors, and restart the node",
