@@ -39,6 +39,7 @@ internal sealed class SchedulerActor : JournaledActor
     private WitnessWait? witnessWait;
     private ImmutableDictionary<string, NodeRecord>? nodeRecords;
     private TimeSpan? termWriteDuration;
+    private int unacknowledgedWrites;
 
     public SchedulerActor(
         DcronSettings settings,
@@ -193,7 +194,9 @@ internal sealed class SchedulerActor : JournaledActor
     // The restart is safe only while the membership table decides who may begin a term.
     private void RestartIfSuperseded(StreamEndRead stored)
     {
-        if (stored.SequenceNr > LastSequenceNr && executors.MembershipTable is { MayBeRunningLegacyRelease: false })
+        // The store may already show pending writes. DeferAsync would send an empty batch, which a SQL journal fails.
+        var isAhead = stored.SequenceNr > LastSequenceNr + unacknowledgedWrites;
+        if (isAhead && executors.MembershipTable is { MayBeRunningLegacyRelease: false })
             RestartToCheckStore("another scheduler has begun a later term");
     }
 
@@ -421,8 +424,7 @@ internal sealed class SchedulerActor : JournaledActor
                 AcceptIncident(Sender);
                 break;
             case StreamEndRead m:
-                // Deferred, because the store may show this actor's own write before it acknowledges it.
-                DeferAsync(m, RestartIfSuperseded);
+                RestartIfSuperseded(m);
                 break;
             case RollbackAffects m:
                 SaveIncident(state.Store!.Incident?.WithAffectedJobs(m.Jobs, m.Stream, m.LastEventAt));
@@ -525,8 +527,10 @@ internal sealed class SchedulerActor : JournaledActor
             return;
         }
 
+        unacknowledgedWrites++;
         PersistAsync(noted, e =>
         {
+            unacknowledgedWrites--;
             state.Apply(e);
             partitions.Route(noted.Job, asked);
             if (state.JobParents.IsSnapshotDue)
