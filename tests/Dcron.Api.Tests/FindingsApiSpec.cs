@@ -77,6 +77,11 @@ public sealed class FindingsApiSpec : ApiSpec
             0,
             "nodes +warning +downed after a failure and still missing: c. Run"
         ),
+        ["downed after a split"] = (
+            WithDownedNode(ListChange.SplitReason, hoursAgo: 1),
+            0,
+            "nodes +warning .*missing: c"
+        ),
         ["downed and retired"] = (
             WithDownedNode(ListChange.CrashedReason, hoursAgo: 1) + (client => client.NodeRecords = []),
             0,

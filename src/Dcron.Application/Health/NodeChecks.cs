@@ -99,7 +99,11 @@ internal static class NodeChecks
             .. from ofNode in changes.GroupBy(one => one.Name, one => one.Change)
             let last = ofNode.Last()
             where
-                last is { Kind: ListChangeKind.TakenOut, Why: ListChange.CrashedReason or ListChange.LostContactReason }
+                last
+                    is {
+                        Kind: ListChangeKind.TakenOut,
+                        Why: ListChange.CrashedReason or ListChange.LostContactReason or ListChange.SplitReason
+                    }
             where
                 now - last.At < TimeSpan.FromHours(DownedWarningHours) && !nodes.Exists(node => node.Name == ofNode.Key)
             where cluster?.OfflineNodes?.Any(node => node.Name == ofNode.Key && node.IsMissing) != false

@@ -36,9 +36,8 @@ public sealed record LinkedNode(
     public static int EstimateTagsSize(ImmutableSortedDictionary<string, string> tags) =>
         tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
 
-    /// <summary>Whether scheduler nodes from before the cluster was re-formed may still be running behind a network
-    /// partition and renewing its lease.</summary>
+    /// <summary>Whether former scheduler nodes may still be running behind a network partition and renewing its
+    /// lease.</summary>
     public bool MayHaveLeaseFromOldCluster(MemberList? list) =>
-        list is not null
-        && list.Changes.Any(c => c is { Kind: ListChangeKind.Founded, Free: false } && c.Number > ListNumber);
+        list is not null && list.Changes.Any(c => c.Number > ListNumber && c.MayLeaveLeaseConfirmer());
 }

@@ -14,7 +14,7 @@ internal sealed class GossipSplitDetector(ListedNode self)
     private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(30);
 
     private TimeSpan? splitFromOldestMemberSince;
-    private TimeSpan? membersMissingFromGossipSince;
+    private Dictionary<ListedNode, TimeSpan?> missingFromGossipSince = [];
     private TimeSpan? joiningSince;
 
     /// <summary>Why this node, which is in the membership table, must shut down. Null if it can stay.</summary>
@@ -39,24 +39,30 @@ internal sealed class GossipSplitDetector(ListedNode self)
             : null;
     }
 
-    /// <summary>The live nodes of the table that this node is to remove because gossip has never shown them. Call it
-    /// after <see cref="WhyMustStop"/>.</summary>
+    /// <summary>The nodes of the table that this node is to remove because gossip does not show them. Call it after
+    /// <see cref="WhyMustStop"/>.</summary>
+    /// <param name="isUnseen">Whether a node may be running although gossip has never shown it. It counts even without
+    /// heartbeats, because it may only have lost the store.</param>
     public ImmutableArray<ListedNode> FindNodesMissingFromGossip(
         MemberList list,
         GossipView gossip,
         HeartbeatMonitor beats,
+        Func<ListedNode, bool> isUnseen,
         bool isStable,
         TimeSpan now
     )
     {
         var unseen = list
-            .Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now))
+            .Members.Where(m => gossip.Find(m.Process) is null && (IsAlive(m, beats, now) || isUnseen(m)))
             .ToImmutableArray();
         // Only the side with the oldest member survives a split. The other side may also know the oldest member, and
         // would then not shut down by itself, so this side must remove it.
-        var isSplit = !unseen.IsEmpty && splitFromOldestMemberSince is null && isStable && gossip.Unreachable.IsEmpty;
-        membersMissingFromGossipSince = TrackConditionStart(membersMissingFromGossipSince, isSplit, beats, now);
-        return now - membersMissingFromGossipSince > MissingFromGossipTimeout ? unseen : [];
+        var isSplit = splitFromOldestMemberSince is null && isStable && gossip.Unreachable.IsEmpty;
+        missingFromGossipSince = unseen.ToDictionary(
+            node => node,
+            node => TrackConditionStart(missingFromGossipSince.GetValueOrDefault(node), isSplit, beats, now)
+        );
+        return [.. unseen.Where(node => now - missingFromGossipSince[node] > MissingFromGossipTimeout)];
     }
 
     private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) =>

@@ -61,15 +61,15 @@ public sealed record MemberList(
         return null;
     }
 
-    /// <summary>Whether a former member's armed attempts can move to another node, one lease period after a scheduler
-    /// reads this table. They can move only if no remaining node could have renewed the member's lease. Otherwise only
-    /// that process or its successor knows which attempts it started.</summary>
+    /// <summary>Whether a former member's armed attempts can move to another node after the
+    /// <see cref="OldLeaseWait"/>. They can move only if no remaining node could have renewed the member's lease.
+    /// Otherwise only that process or its successor knows which attempts it started.</summary>
     public bool CanReassignWork(Incarnation process)
     {
         if (FindDowningChange(process) is { } change)
             return change.Free;
         foreach (var earlier in Changes)
-            if (earlier is { Kind: ListChangeKind.Founded, Free: false })
+            if (earlier.MayLeaveLeaseConfirmer())
                 return false;
         return true;
     }
@@ -113,6 +113,7 @@ public sealed record ListChange(
     // not change.
     public const string CrashedReason = "it has crashed";
     public const string LostContactReason = "it lost contact with other nodes";
+    public const string SplitReason = "it joined through nodes that did not introduce it to the others";
 
     /// <summary>The table version that this change produced.</summary>
     public long Number { get; init; }
@@ -132,6 +133,11 @@ public sealed record ListChange(
             // A later release may add kinds that this release does not know.
             _ => kind.ToString(),
         };
+
+    /// <summary>Whether a scheduler node that this change dropped may still be running without the store, and renewing
+    /// the leases of executors that do not know the remaining nodes.</summary>
+    public bool MayLeaveLeaseConfirmer() =>
+        !Free && (Kind == ListChangeKind.Founded || (Kind == ListChangeKind.TakenOut && Why == SplitReason));
 
     public bool IncludesProcess(Incarnation process)
     {

@@ -281,18 +281,17 @@ public sealed class MembershipCoordinator(
             gossip.AllUseMembershipTable
             && downingPolicy.FindNodesToDown(list, self.Process, heartbeats, lastStoreRead!, now) is { } removal
         )
-            return WithDownedNodes(list, removal.Why, removal.Nodes, at);
-        // This change does not set ListChange.Free, so the removed nodes' attempts are not reassigned. Those nodes may
-        // not know this node, and so may start work without its lease confirmation.
-        var unseen = splitDetector.FindNodesMissingFromGossip(
-            list,
-            gossip,
-            heartbeats,
-            downingPolicy.AllReachable,
-            now
-        );
-        if (!unseen.IsEmpty && gossip.AllUseMembershipTable)
-            return list.WithChange(CreateChange(ListChangeKind.TakenOut, ListChange.LostContactReason, unseen, at));
+        {
+            // Unseen nodes go first and alone, so that the attempts of the others can still move.
+            return removal.Nodes.Where(IsUnseen).ToImmutableArray() is { IsEmpty: false } unseen
+                ? WithSplitNodes(list, unseen, at)
+                : WithDownedNodes(list, removal.Why, removal.Nodes, at);
+        }
+
+        var isStable = downingPolicy.AllReachable;
+        var missing = splitDetector.FindNodesMissingFromGossip(list, gossip, heartbeats, IsUnseen, isStable, now);
+        if (!missing.IsEmpty && gossip.AllUseMembershipTable)
+            return WithSplitNodes(list, missing, at);
 
         // When Akka's cluster stops on this node, it reports all members as removed, one at a time.
         var isStopping =
@@ -336,24 +335,31 @@ public sealed class MembershipCoordinator(
         return list.WithChange(change with { Free = isKnownToAll });
     }
 
+    // This change does not set ListChange.Free, so the removed nodes' attempts are not reassigned. Those nodes may not
+    // know this node, and so may start work without its lease confirmation.
+    private MemberList WithSplitNodes(MemberList list, ImmutableArray<ListedNode> nodes, DateTimeOffset at) =>
+        list.WithChange(CreateChange(ListChangeKind.TakenOut, ListChange.SplitReason, nodes, at));
+
     // Only a lease request proves that an executor knows this node. If its welcome was lost, it may have joined a former
     // scheduler node instead, which then renews its lease alone.
     private bool MayNotKnowThisNode(Incarnation member) =>
         gossip.Find(member) is { IsExecutor: true } && !leases.HasConfirmed(member);
 
-    // A member never seen in gossip may be on the other side of a split. It has left only if another process has its
-    // address, or if its heartbeat has stopped while the cluster is otherwise healthy.
+    // Beside a release without a table, this node downs nobody. An unseen member has then left if its heartbeat has
+    // stopped while the cluster is otherwise healthy.
     private bool HasLeft(ListedNode member)
     {
-        if (gossip.Find(member.Process) is not null)
-            return false;
-        if (seenInGossip.Contains(member.Process))
-            return true;
-        if (gossip.Nodes.Any(n => n.Node.Address == member.Address && n.Node.Process != member.Process))
-            return true;
-        return downingPolicy.AllReachable
+        if (!IsUnseen(member))
+            return gossip.Find(member.Process) is null;
+        return !gossip.AllUseMembershipTable
+            && downingPolicy.AllReachable
             && heartbeats.IsStalledFor(member.Process, memberSince ?? TimeSpan.Zero, NotInTableTimeout);
     }
+
+    // A member never seen in gossip may be on the other side of a split, unless another process has its address.
+    private bool IsUnseen(ListedNode member) =>
+        !seenInGossip.Contains(member.Process)
+        && !gossip.Nodes.Any(n => n.Node.Address == member.Address && n.Node.Process != member.Process);
 
     // Creates the first table of an upgraded cluster as soon as all its scheduler nodes support it.
     private MemberList? CreateTableAfterUpgrade(TimeSpan now, DateTimeOffset at)

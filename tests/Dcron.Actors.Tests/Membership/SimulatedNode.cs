@@ -60,8 +60,8 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
 
     public bool HasLease => lease.IsValid;
 
-    /// <summary>True if the node ever held a lease, so it may have been given work.</summary>
-    public bool HadLease { get; private set; }
+    /// <summary>Since when the node may have been given work. Null if it never held a lease.</summary>
+    public TimeSpan? FirstLeaseAt { get; private set; }
 
     /// <summary>The last tick at which the lease was valid, even if the node was frozen.</summary>
     public TimeSpan LastLeaseAt { get; set; }
@@ -183,7 +183,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
                     return () =>
                     {
                         lease.RecordConfirmation(GetAddress(scheduler), stamp, verdict);
-                        HadLease |= lease.IsValid;
+                        FirstLeaseAt ??= lease.IsValid ? world.Now : null;
                     };
                 }
 
@@ -276,7 +276,13 @@ internal enum SimulatedStatus
 }
 
 /// <summary>A scheduler's term, and when each lost executor's work may be reassigned.</summary>
-internal sealed record Term(long Number, TimeSpan Since)
+internal sealed record Term(long Number, TimeSpan Since, MemberList VerifiedTable)
 {
+    public OldLeaseWait OldLeases { get; } = new(SimulatedWorld.Lease);
+    public bool HasResolvedOldWork { get; set; }
+
+    /// <summary>The processes that the scheduler has connected to.</summary>
+    public HashSet<Incarnation> Executors { get; } = [];
+
     public Dictionary<Incarnation, TimeSpan> ReassignAt { get; } = [];
 }

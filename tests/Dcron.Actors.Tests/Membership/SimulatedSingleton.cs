@@ -146,18 +146,8 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
         void OnTermWritten(MemberList list, bool isWritten)
         {
             Finish();
-            if (!isWritten)
-                return;
-            node.Term = new Term(recovered + 1, world.Now);
-            // The new scheduler does not wait for downed members to be removed.
-            foreach (
-                var executor in world.Nodes.Where(p =>
-                    p.HadLease
-                    && node.View.GetValueOrDefault(p.Self.Process, SimulatedStatus.Down) == SimulatedStatus.Down
-                )
-            )
-                if (list.CanReassignWork(executor.Self.Process))
-                    node.Term.ReassignAt[executor.Self.Process] = world.Now + SimulatedWorld.Lease;
+            if (isWritten)
+                node.Term = new Term(recovered + 1, world.Now, list);
         }
 
         void Finish() => node.IsBeginningTerm = false;
@@ -168,6 +158,7 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
         // The journal rejects writes from an earlier term.
         if (nodeTerm.Number < latestTerm || world.IsCutOffFromStore(node.Host))
             return;
+        ReassignWorkOfEarlierTerms(node, nodeTerm);
         foreach (
             var member in node
                 .Members.Where(m => m.Value == SimulatedStatus.Removed)
@@ -185,5 +176,23 @@ internal sealed class SimulatedSingleton(SimulatedWorld world)
         foreach (var (member, at) in nodeTerm.ReassignAt)
             if (at <= world.Now)
                 reassignedNodes.Add((world.GetNode(member).Self.Name, member));
+    }
+
+    // The new scheduler does not wait for downed members to be removed.
+    private void ReassignWorkOfEarlierTerms(SimulatedNode node, Term nodeTerm)
+    {
+        if (nodeTerm.HasResolvedOldWork)
+            return;
+        var table = new[] { nodeTerm.VerifiedTable, node.Coordinator!.Table }
+            .OfType<MemberList>()
+            .MaxBy(t => t.Number)!;
+        nodeTerm.OldLeases.Update(table, node.View.Keys, world.UtcNow);
+        nodeTerm.Executors.UnionWith(node.View.Where(m => m.Value != SimulatedStatus.Down).Select(m => m.Key));
+        nodeTerm.HasResolvedOldWork = nodeTerm.OldLeases.EndsAt <= world.UtcNow;
+        if (!nodeTerm.HasResolvedOldWork)
+            return;
+        foreach (var executor in world.Nodes.Where(p => p.FirstLeaseAt <= nodeTerm.Since).Select(p => p.Self.Process))
+            if (!nodeTerm.Executors.Contains(executor) && table.CanReassignWork(executor))
+                nodeTerm.ReassignAt[executor] = world.Now;
     }
 }

@@ -116,4 +116,15 @@ public sealed class LinkAdmissionSpec
         );
         Assert.Equal(may, (Web with { ListNumber = admittedUnder }).MayHaveLeaseFromOldCluster(list));
     }
+
+    [Theory]
+    [InlineData(ListChange.SplitReason, true)]
+    [InlineData(ListChange.LostContactReason, false)]
+    [InlineData(ListChange.CrashedReason, false)]
+    public void An_executor_may_hold_a_lease_from_a_scheduler_that_was_downed_after_a_split(string why, bool may)
+    {
+        var downing = new ListChange("", ListChangeKind.TakenOut, "a", why, default, []);
+
+        Assert.Equal(may, Web.MayHaveLeaseFromOldCluster(MemberList.CreateInitial("c", "dcron", downing)));
+    }
 }

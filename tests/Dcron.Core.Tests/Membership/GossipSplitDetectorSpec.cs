@@ -7,22 +7,62 @@ namespace Dcron.Core.Tests.Membership;
 public sealed class GossipSplitDetectorSpec
 {
     private static readonly ListedNode A = Node("a"),
-        B = Node("b");
+        B = Node("b"),
+        C = Node("c"),
+        ExecutorOfB = Node("e");
 
-    [Fact]
-    public void The_first_listed_member_downs_a_node_missing_from_gossip_without_reassigning_its_work()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_first_listed_member_downs_a_node_missing_from_gossip_without_reassigning_its_work(bool hasStore)
     {
         var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A) }.SetHeartbeat(
             B,
-            moves: true
+            moves: hasStore
         );
 
         Assert.Null(story.RunUntilStep(10));
 
         var list = Assert.IsType<MembershipStep.Write>(story.RunUntilStep(2)?.Step).NextTable;
         Assert.Equal([A], list.Members);
-        Assert.Equal(ListChange.LostContactReason, list.FindDowningChange(B.Process)?.Why);
+        Assert.Equal(ListChange.SplitReason, list.FindDowningChange(B.Process)?.Why);
         Assert.False(list.CanReassignWork(B.Process));
+        Assert.False(list.CanReassignWork(ExecutorOfB.Process));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_crash_only_an_unseen_node_that_may_be_running_keeps_its_work(bool isReplaced)
+    {
+        var (d, f) = (Node("d"), Node("f"));
+        var gossip = isReplaced ? GossipWith(A, C, d, f, Node("b", 2)) : GossipWith(A, C, d, f);
+        var story = new MembershipStory(A) { Table = TableWith(A, B, C, d, f), Gossip = gossip };
+        story.RefuseConnections(C, isCertain: true);
+
+        story.RunUntilStep(0);
+        story.RunUntilStep(0);
+
+        Assert.False(story.Table.Contains(B.Process));
+        Assert.Equal(isReplaced, story.Table.CanReassignWork(B.Process));
+        Assert.Equal(isReplaced, story.Table.CanReassignWork(ExecutorOfB.Process));
+        Assert.True(story.Table.FindDowningChange(C.Process) is { Why: ListChange.CrashedReason, Free: true });
+    }
+
+    [Fact]
+    public void An_unseen_node_has_the_whole_timeout_from_when_it_is_listed_even_if_its_heartbeat_stops()
+    {
+        var story = new MembershipStory(A) { Table = TableWith(A), Gossip = GossipWith(A) };
+        Assert.Null(story.RunUntilStep(30));
+        story.Table = story.Table.WithChange(new ListChange("2", ListChangeKind.Joined, "c", "", default, [B]));
+
+        Assert.Null(story.SetHeartbeat(B, moves: false).RunUntilStep(2));
+        Assert.Null(story.SetHeartbeat(B, moves: true).RunUntilStep(2));
+        Assert.Null(story.SetHeartbeat(B, moves: false).RunUntilStep(5));
+        story.Table = story.Table.WithChange(new ListChange("3", ListChangeKind.Joined, "b", "", default, [C]));
+
+        var list = Assert.IsType<MembershipStep.Write>(story.RunUntilStep(2)?.Step).NextTable;
+        Assert.Equal([A, C], list.Members);
     }
 
     [Fact]
