@@ -90,9 +90,13 @@ internal abstract class JournaledActor(long? term, FindingCode failureCode, Time
             ?? (message as ClusterStateSnapshot)?.Term
             ?? (message as PartitionSnapshot)?.Term;
         if (writtenIn > term)
+        {
+            Guard?.ReportLaterTerm();
             throw new InvalidOperationException(
                 $"Stream {PersistenceId} belongs to term {writtenIn}; this scheduler's term {term} has ended."
             );
+        }
+
         if (message is RecoveryCompleted)
             EnterTerm();
         else if (

@@ -17,6 +17,7 @@ internal sealed class ExecutorLinks(
 )
 {
     private readonly ExecutorMembers memberExecutors = new();
+    private readonly OldLeaseWait oldLeases = new(settings.LeaseDuration);
     private readonly Dictionary<Incarnation, IActorRef> linkedExecutorLinks = [];
     private readonly HashSet<Incarnation> readyLinkedExecutors = [];
 
@@ -36,17 +37,22 @@ internal sealed class ExecutorLinks(
     public DateTimeOffset? NextLeaseExpiry =>
         Instants.Earliest(
             memberExecutors.NextLeaseExpiry,
-            hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt
+            hasSentNodesKnown || registry is null ? null : oldLeases.EndsAt
         );
 
-    // By this time, the execution leases of all executors that left before this term have expired, so those executors
-    // cannot start anything.
-    private DateTimeOffset OldLeasesExpireAt => state.RecentTerms[^1].At + settings.LeaseDuration;
+    /// <summary>Call it when the term has begun, and after each change to the membership table.</summary>
+    public void UpdateOldLeaseWait(params IEnumerable<Incarnation> schedulerNodes)
+    {
+        oldLeases.Update(MembershipTable, schedulerNodes, clock.Now());
+        setTimer();
+    }
 
     // Each member with role executor has a link, from when it is up until it is removed.
     public void HandleMemberEvent(ClusterEvent.IMemberEvent e)
     {
         var member = e.Member;
+        if (member.HasRole(NodeRoles.Scheduler))
+            UpdateOldLeaseWait(ClusterMembers.IncarnationOf(member));
         // Scheduler nodes serve the node list, so their node directories need the drains.
         if (e is ClusterEvent.MemberUp && member.HasRole(NodeRoles.Scheduler))
             context
@@ -112,7 +118,7 @@ internal sealed class ExecutorLinks(
 
     public void SendNodesKnownIfDue(IActorRef partition)
     {
-        if (OldLeasesExpireAt <= clock.Now() && registry is { } read)
+        if (oldLeases.EndsAt <= clock.Now() && registry is { } read)
             partition.Tell(BuildNodesKnown(read));
     }
 
@@ -120,7 +126,7 @@ internal sealed class ExecutorLinks(
     {
         foreach (var gone in memberExecutors.TakeMembersWithExpiredLeases(now, MembershipTable))
             partitions.TellAll(gone);
-        if (!hasSentNodesKnown && now >= OldLeasesExpireAt && registry is { } read)
+        if (!hasSentNodesKnown && now >= oldLeases.EndsAt && registry is { } read)
         {
             hasSentNodesKnown = true;
             partitions.TellAll(BuildNodesKnown(read));

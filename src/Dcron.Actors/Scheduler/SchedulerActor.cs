@@ -110,6 +110,8 @@ internal sealed class SchedulerActor : JournaledActor
     // term, which would fence that scheduler. The check also writes, so the reads after it come from a primary.
     protected override void OnRecovered()
     {
+        // Subscribe before the check, so that no later table is missed.
+        Context.System.EventStream.Subscribe(Self, typeof(MemberList));
         if (settings.UsesMembershipTable)
             Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership());
         else
@@ -192,11 +194,9 @@ internal sealed class SchedulerActor : JournaledActor
 
     // After a split in gossip, the side that stops may have begun the later term, and no remaining node may know of it.
     // The restart is safe only while the membership table decides who may begin a term.
-    private void RestartIfSuperseded(StreamEndRead stored)
+    private void RestartAfterLaterTerm()
     {
-        // The store may already show pending writes. DeferAsync would send an empty batch, which a SQL journal fails.
-        var isAhead = stored.SequenceNr > LastSequenceNr + unacknowledgedWrites;
-        if (isAhead && executors.MembershipTable is { MayBeRunningLegacyRelease: false })
+        if (executors.MembershipTable is { MayBeRunningLegacyRelease: false })
             RestartToCheckStore("another scheduler has begun a later term");
     }
 
@@ -225,7 +225,6 @@ internal sealed class SchedulerActor : JournaledActor
         var began = new Update.TermBegan(TermStartedAt, state.Term, settings.NodeName);
         mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([began])));
         Context.System.EventStream.Subscribe(Self, typeof(NodeDied));
-        Context.System.EventStream.Subscribe(Self, typeof(MemberList));
         Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}").Tell(new AskDead());
         cluster.Subscribe(
             Self,
@@ -233,7 +232,7 @@ internal sealed class SchedulerActor : JournaledActor
             typeof(ClusterEvent.IMemberEvent),
             typeof(ClusterEvent.IReachabilityEvent)
         );
-        SetTimer();
+        executors.UpdateOldLeaseWait();
     }
 
     private IActorRef StartPartition(int index)
@@ -423,8 +422,11 @@ internal sealed class SchedulerActor : JournaledActor
             case AcceptStore:
                 AcceptIncident(Sender);
                 break;
-            case StreamEndRead m:
-                RestartIfSuperseded(m);
+            // The store may already show pending writes. DeferAsync would send an empty batch, which SQL journals fail.
+            case StreamEndRead m when m.SequenceNr <= LastSequenceNr + unacknowledgedWrites:
+                break;
+            case StreamEndRead or LaterTermFound:
+                RestartAfterLaterTerm();
                 break;
             case RollbackAffects m:
                 SaveIncident(state.Store!.Incident?.WithAffectedJobs(m.Jobs, m.Stream, m.LastEventAt));
@@ -466,6 +468,7 @@ internal sealed class SchedulerActor : JournaledActor
                 break;
             case MemberList m:
                 executors.MembershipTable = m;
+                executors.UpdateOldLeaseWait();
                 featureRouter.Publish(FactsForFeatures);
                 break;
             case NodesShown m:

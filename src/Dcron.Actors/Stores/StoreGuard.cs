@@ -6,6 +6,10 @@ internal sealed record StoreInDoubt(string Why) : INoSerializationVerificationNe
 /// <summary>To the scheduler: this store is new, but a node of the cluster has used an earlier one.</summary>
 internal sealed record EarlierStoreReported : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
+/// <summary>To the scheduler: the stream of one of its actors belongs to a later term. Its own stream need not be
+/// ahead, because the later term may have replaced an entry that the store lost.</summary>
+internal sealed record LaterTermFound : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
 /// <summary>Records the writes of one term, and stops planning at the first sign that the store lacks an acknowledged
 /// entry. The scheduler's actors share it, so that the stop needs no message. Thread-safe.</summary>
 /// <param name="term">The store and the term, without positions.</param>
@@ -39,6 +43,8 @@ internal sealed class StoreGuard(StoreMemory memory, StoreWitness term, Action<o
     public string LastWrittenStream { get; private set; } = "";
 
     public void StopWaitingForNodes() => haveNodesReported = true;
+
+    public void ReportLaterTerm() => tellScheduler(new LaterTermFound());
 
     /// <summary>Call it before acting on the entry.</summary>
     public void RecordWrite(

@@ -190,6 +190,8 @@ internal sealed class HeldJournal : MemoryJournal
     )
     {
         var writes = messages.ToList();
+        if (writes.Count == 0)
+            throw new InvalidOperationException("The batch is empty, which the SQL journal does not accept either.");
         var refused = await store.WriteAsync([
             .. writes.SelectMany(w => (IEnumerable<IPersistentRepresentation>)w.Payload),
         ]);
