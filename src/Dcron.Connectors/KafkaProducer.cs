@@ -50,13 +50,19 @@ internal sealed class KafkaProducer(ProducerConfig config) : IDisposable
             });
             return await delivered.Task.WaitAsync(stop);
         }
+        catch (ProduceException<byte[]?, byte[]> refused)
+        {
+            // The client refuses a record at once, without a report, if it already knows of the topic's error.
+            throw NotConfirmed(refused.Error.Reason);
+        }
         finally
         {
             reportError = null;
         }
 
-        void Fail(string why) =>
-            delivered.TrySetException(new ConnectorException($"not confirmed for the topic '{topic}': {why}"));
+        void Fail(string why) => delivered.TrySetException(NotConfirmed(why));
+
+        ConnectorException NotConfirmed(string why) => new($"not confirmed for the topic '{topic}': {why}");
     }
 
     public void Dispose() => client?.Dispose();

@@ -1,5 +1,6 @@
 using Confluent.Kafka;
 using Dcron.Connectors.Tests.Servers;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Primitives;
 using Microsoft.Extensions.Time.Testing;
@@ -104,6 +105,24 @@ public sealed class KafkaSpec(KafkaCluster cluster)
             },
             "'closed': Broker: Topic authorization failed"
         );
+    }
+
+    [Fact]
+    public async Task Names_the_topic_also_when_the_client_already_knows_of_its_error()
+    {
+        cluster.SetTopicError("known", ErrorCode.TopicAuthorizationFailed);
+        using var producer = new KafkaProducer(
+            new ProducerConfig { BootstrapServers = cluster.Url.Replace("kafka://", "", StringComparison.Ordinal) }
+        );
+
+        // The first record makes the client learn of the error.
+        for (var record = 0; record < 2; record++)
+        {
+            var failure = await Assert.ThrowsAsync<ConnectorException>(() =>
+                producer.ProduceAsync("known", new() { Value = [] }, _ => { }, TestContext.Current.CancellationToken)
+            );
+            Assert.Equal("not confirmed for the topic 'known': Broker: Topic authorization failed", failure.Message);
+        }
     }
 
     [Fact]
