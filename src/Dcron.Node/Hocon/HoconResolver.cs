@@ -4,11 +4,16 @@ namespace Dcron.Node.Hocon;
 /// another key, the earlier value of its own key, and the lower layers.</summary>
 internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Settings lowerLayers)
 {
+    public const int MaxSettingsRead = 125_000;
+
     private const int MaxDepth = 32;
 
     // Limits the characters copied and assignments searched. Otherwise a few lines that each double a value would
     // exhaust memory.
     private const int MaxSubstitutionCost = 8_000_000;
+
+    // A copy takes memory however short its path and value are.
+    private const int MinCostPerSetting = MaxSubstitutionCost / MaxSettingsRead;
 
     private readonly Dictionary<int, List<Setting>> resolvedByIndex = [];
     private readonly HashSet<int> indexesBeingResolved = [];
@@ -123,7 +128,8 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
         foreach (var setting in lowerLayers.GetSelfOrDescendants(target).Concat(related.SelectMany(ResolveAssignment)))
         {
             var size = (setting.Text?.Length ?? 0) + (setting.List?.Sum(entry => entry.Length + IntPtr.Size) ?? 0);
-            AddSubstitutionCost(index, size + setting.Path.Length + assignments[index].Path.Length);
+            var cost = size + setting.Path.Length + assignments[index].Path.Length;
+            AddSubstitutionCost(index, Math.Max(cost, MinCostPerSetting));
             values.Set(setting);
         }
 

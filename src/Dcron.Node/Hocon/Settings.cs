@@ -1,3 +1,5 @@
+using System.Collections.Frozen;
+
 namespace Dcron.Node.Hocon;
 
 /// <summary>One value of the configuration and where it was written.</summary>
@@ -32,13 +34,13 @@ internal sealed class Settings
 {
     // Maps each alias to the original key, under which the value is kept, because nodes of different releases exchange
     // and compare keys.
-    public static readonly IReadOnlyDictionary<string, string> Aliases = new Dictionary<string, string>()
+    public static readonly FrozenDictionary<string, string> Aliases = new Dictionary<string, string>()
     {
         ["dcron.alerts.digests"] = "dcron.alerts.letters",
         ["dcron.cluster.allow-rollback"] = "dcron.cluster.keep-way-back",
         ["dcron.cluster.fast-crash-detection"] = "dcron.cluster.death-certificate",
         ["dcron.executor.lease"] = "dcron.executor.warrant",
-    };
+    }.ToFrozenDictionary();
 
     private readonly SortedSet<string> paths = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Setting> byPath = new();
@@ -71,9 +73,14 @@ internal sealed class Settings
         // Messages show the original key, so the origin keeps the name that the user can search for.
         if (ResolveAlias(setting.Path) is var original && original != setting.Path)
             setting = setting with { Path = original, Origin = $"{setting.Origin}, written as {setting.Path}" };
-        var replaced = sections.Contains(setting.Path) ? GetDescendantPaths(setting.Path).ToList() : [];
-        if (setting.IsEmptySection && replaced.Count > 0)
-            return;
+        if (sections.Contains(setting.Path))
+        {
+            var descendants = GetDescendantPaths(setting.Path).ToList();
+            if (setting.IsEmptySection && descendants.Count > 0)
+                return;
+            foreach (var descendant in descendants)
+                Remove(descendant);
+        }
 
         // Substitutions can make paths deep, so look the sections up without copying each of them.
         var bySpan = byPath.GetAlternateLookup<ReadOnlySpan<char>>();
@@ -82,11 +89,9 @@ internal sealed class Settings
             var section = setting.Path.AsSpan(..dot);
             sections.GetAlternateLookup<ReadOnlySpan<char>>().Add(section);
             if (bySpan.TryGetValue(section, out var value))
-                replaced.Add(value.Path);
+                Remove(value.Path);
         }
 
-        foreach (var path in replaced.Where(byPath.Remove))
-            paths.Remove(path);
         paths.Add(setting.Path);
         byPath[setting.Path] = setting;
     }
@@ -115,6 +120,12 @@ internal sealed class Settings
         return text.ToString();
 
         void Line(int depth, string line) => text.Append(' ', depth * 2).Append(line).Append('\n');
+    }
+
+    private void Remove(string path)
+    {
+        byPath.Remove(path);
+        paths.Remove(path);
     }
 
     private static string ResolveAlias(string path)

@@ -63,6 +63,29 @@ public sealed class ConfigFuzzSpec : IDisposable
     }
 
     [Theory]
+    [InlineData("dcron.executor { allow = 1MiB, allow.kinds += shell }")]
+    [InlineData("a = 1, a.b += c")]
+    [InlineData("a.b = 1, c = ${a}")]
+    [InlineData("a.b.c = 1, a.b = 1, d = ${a}")]
+    [InlineData("a.b {}, a.b.c = 1, d = ${a}")]
+    [InlineData("a.k# = 1, b = ${a}")]
+    [InlineData("a.k# = 1, b# = ${a}")]
+    [InlineData("a += b")]
+    public void Many_substitutions_of_small_settings_are_refused_within_the_memory_bound(string line)
+    {
+        var text = string.Join(
+            '\n',
+            Enumerable.Range(0, 1024).Select(number => line.Replace("#", $"{number}", StringComparison.Ordinal))
+        );
+        var before = GC.GetAllocatedBytesForCurrentThread();
+
+        var refusal = Assert.Throws<ConfigException>(() => HoconFile.ParseText(text, "node.conf"));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, Fuzzer.MaxAllocatedBytes);
+        Assert.Contains("too many or too large", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("99999999d")]
     [InlineData("9999999d")]
     [InlineData("99999999999999999999999999999999s")]
