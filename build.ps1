@@ -24,7 +24,7 @@ function Restore-Variables($To) {
 # Without analyzers. Of these verbs, only "test all" runs them and fails on warnings.
 $BuildOptions = '--configuration', 'Release', '-p:Checks=false'
 
-$Node = 'src/Dcron.Node/bin/Release/net10.0/dcrond.dll'
+$Node = 'src/Dcron.Node/bin/Release/net11.0/dcrond.dll'
 
 # A timestamp check, because a no-op MSBuild run takes five seconds.
 function Test-Built {

@@ -39,7 +39,7 @@ tune_runtime() {
 # Without analyzers. Of these verbs, only "test all" runs them and fails on warnings.
 build_options=(--configuration Release -p:Checks=false)
 
-node=src/Dcron.Node/bin/Release/net10.0/dcrond.dll
+node=src/Dcron.Node/bin/Release/net11.0/dcrond.dll
 
 # A timestamp check, because a no-op MSBuild run takes five seconds.
 is_built() {
@@ -58,7 +58,7 @@ build_programs() {
 
 do_cluster() {
   build_programs
-  exec bash docs/examples/local-cluster.sh artifacts/cluster "$PWD/$node" "$PWD/src/Dcron.Cli/bin/Release/net10.0/dcron.dll"
+  exec bash docs/examples/local-cluster.sh artifacts/cluster "$PWD/$node" "$PWD/src/Dcron.Cli/bin/Release/net11.0/dcron.dll"
 }
 
 do_run() {
@@ -91,7 +91,7 @@ do_chaos() {
   do_deps chaos
   publish_node
   dotnet build tests/Dcron.Chaos "${build_options[@]}" --verbosity quiet
-  exec tests/Dcron.Chaos/bin/Release/net10.0/Dcron.Chaos "$@"
+  exec tests/Dcron.Chaos/bin/Release/net11.0/Dcron.Chaos "$@"
 }
 
 do_takeover() {

@@ -155,7 +155,10 @@ fetch_postfix() {
 
 # For build.ps1, and for jobs under wine.
 fetch_powershell() {
-  [[ -x $cache/powershell/pwsh ]] || dotnet tool install --tool-path "$cache/powershell" PowerShell --version 7.6.10 >/dev/null ||
+  local folder=$cache/powershell version=7.6.11
+  if [[ -d $folder/.store/powershell/$version ]]; then return 0; fi
+  rm -rf "$folder"
+  dotnet tool install --tool-path "$folder" PowerShell --version $version >/dev/null ||
     echo "build.sh deps: PowerShell could not be fetched; the tests that need it will fail" >&2
 }
 

@@ -33,7 +33,7 @@ jobs:
         run: |
           ${{ matrix.build }} run &
           curl --fail --silent --show-error --retry 300 --retry-delay 2 --retry-all-errors http://127.0.0.1:8080/api/jobs/hello
-          dotnet src/Dcron.Cli/bin/Release/net10.0/dcron.dll run hello --follow
+          dotnet src/Dcron.Cli/bin/Release/net11.0/dcron.dll run hello --follow
           curl --fail --silent --show-error --request POST http://127.0.0.1:8080/v1/leave
           wait
       - name: Run the quick tests

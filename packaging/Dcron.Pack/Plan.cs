@@ -69,6 +69,6 @@ internal sealed record Plan(string[] Platforms, string OutputDirectory, bool IsF
 
     public string GetBuildDirectory(string project) =>
         IsForTests
-            ? $"src/{project}/bin/{PrebuiltConfiguration}/net10.0"
+            ? $"src/{project}/bin/{PrebuiltConfiguration}/net11.0"
             : Path.Combine(WorkDirectory, "compiled", "bin", project, "release");
 }

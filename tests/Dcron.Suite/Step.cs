@@ -24,7 +24,7 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
             [Path.Combine(GetOutputDirectory(project), Path.GetFileName(project) + ".dll"), .. arguments]
         );
 
-    public static string GetOutputDirectory(string project) => Path.Combine(project, "bin", "Release", "net10.0");
+    public static string GetOutputDirectory(string project) => Path.Combine(project, "bin", "Release", "net11.0");
 
     /// <summary>Runs the step and counts it as one test, which passes on exit code 0.</summary>
     public async Task<Result> RunAsync()

@@ -20,7 +20,7 @@ using Dcron.SystemTests.Ui;
 using Xunit.Sdk;
 using Xunit.v3;
 
-[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+[assembly: Parallelization(MaxThreads = 3)]
 [assembly: TestFramework(typeof(AdaptiveTestFramework))]
 
 namespace Dcron.SystemTests;
@@ -74,7 +74,7 @@ public sealed class AdaptiveTestFramework : XunitTestFramework
     ];
 
     protected override ITestFrameworkExecutor CreateExecutor(Assembly assembly) =>
-        new Executor(new XunitTestAssembly(assembly));
+        new Executor(new XunitTestAssembly(assembly, configFilePath: null));
 
     private sealed class Executor(IXunitTestAssembly assembly) : XunitTestFrameworkExecutor(assembly)
     {
@@ -93,7 +93,7 @@ public sealed class AdaptiveTestFramework : XunitTestFramework
             Exception? exception
         )
         {
-            if (exception is not null || ctxt.DisableParallelization || ctxt.MaxParallelThreads < 1)
+            if (exception is not null || ctxt.ParallelMode == ParallelMode.None || ctxt.MaxParallelThreads < 1)
                 return await base.RunTestCollections(ctxt, exception);
             var started = new List<Task<RunSummary>>();
             foreach (var (collection, cases) in OrderTestCollections(ctxt).OrderBy(one => RankOf(one.Collection)))

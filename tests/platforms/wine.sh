@@ -9,7 +9,7 @@ cache=${DCRON_TEST_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/dcron-tests}
 rm -rf "$work"
 mkdir -p "$work"/{prefix,pwsh}
 
-newest() { printf '%s\n' "$packages/$1.win-x64"/10.* | sort -V | tail -n 1; }
+newest() { printf '%s\n' "$packages/$1.win-x64"/11.* | sort -V | tail -n 1; }
 
 # Restoring the node for win-x64 fetches the runtime.
 install_runtime() {
@@ -20,7 +20,7 @@ install_runtime() {
     mkdir -p "$work/dotnet/shared/$framework/${pack##*/}"
     find "$pack/runtimes" -type f -exec ln -s -t "$work/dotnet/shared/$framework/${pack##*/}" {} +
   done
-  install -D -t "$work/dotnet/host/fxr/10.0.0" "$work"/dotnet/shared/Microsoft.NETCore.App/*/hostfxr.dll
+  install -D -t "$work/dotnet/host/fxr/11.0.0" "$work"/dotnet/shared/Microsoft.NETCore.App/*/hostfxr.dll
   # Wine is slow and unreliable when an exception crosses the native frames of reflection. Emitted invocation has no such frames.
   config=$(echo "$work"/dotnet/shared/Microsoft.NETCore.App/*)/Microsoft.NETCore.App.runtimeconfig.json
   rm -f "$config"
@@ -42,14 +42,14 @@ install_powershell() {
   for source in "$own"/{runtimes/win-x64/{native,lib/netstandard1.6},runtimes/win/lib/net10.0,.,../unix/runtimes/win/lib/net10.0,../unix}; do
     find "$source" -mindepth 1 -maxdepth 1 ! -name '*.json' -exec ln -s -t "$work/pwsh" {} + 2>/dev/null || true
   done
-  cp src/Dcron.Cli/bin/Release/net10.0/dcron.runtimeconfig.json "$work/pwsh/pwsh.runtimeconfig.json"
+  cp src/Dcron.Cli/bin/Release/net11.0/dcron.runtimeconfig.json "$work/pwsh/pwsh.runtimeconfig.json"
 }
 
 has_succeeded() { curl -s --noproxy '*' "http://127.0.0.1:8080/api/executions?job=$1&outcome=Succeeded" | grep '"outcome":"Succeeded"'; }
 
 runs_the_examples() {
   local job deadline=$((SECONDS + 120))
-  add_apphost src/Dcron.Node/bin/Release/net10.0/dcrond.dll
+  add_apphost src/Dcron.Node/bin/Release/net11.0/dcrond.dll
   touch artifacts/built
   printf '%s\n' 'function dotnet { $dll, $more = $args; & (Join-Path $PWD ($dll -replace "dll$", "exe")) @more }' \
     './build.ps1 run --data-dir artifacts/platforms/wine/data' >"$work/run.ps1"
@@ -67,7 +67,7 @@ runs_the_examples() {
 
 # Wine cannot create elliptic-curve keys. Test failures for that reason are tolerated; any other fails the check.
 passes() {
-  local program=tests/$1/bin/Release/net10.0/$1 results=$work/$1.xml failures keyless
+  local program=tests/$1/bin/Release/net11.0/$1 results=$work/$1.xml failures keyless
   add_apphost "$program.dll"
   # The excluded specs need a key too, but see only a status 500, or hang in Wine's exception handling.
   timeout --kill-after 5 400 wine "$program.exe" -noLogo -noColor -longRunning 30 -trait- tier=system \

@@ -116,7 +116,7 @@ internal sealed class PeerContender(string name, string kind, bool usesPostgres)
         return npm.ExitCode == 0
             ? Path.Combine(folder, "graphile.mjs")
             : throw new BenchException(
-                $"npm could not install Graphile Worker in {folder}; it needs Node.js 20 or later"
+                $"npm could not install Graphile Worker in {folder}; it needs Node.js 26 or later"
             );
     }
 

@@ -17,6 +17,7 @@ internal static class ReferencePage
         page.DefaultFonts = false;
         page.Telemetry = false;
         page.HideClientButton = true;
+        page.HideOpenInAiLinks = true;
         page.ShowDeveloperTools = DeveloperToolsVisibility.Never;
         page.Agent = new ScalarAgentOptions { Disabled = true };
         page.Mcp = new ScalarMcpOptions { Disabled = true };

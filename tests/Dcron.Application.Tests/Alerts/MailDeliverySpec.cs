@@ -41,6 +41,36 @@ public sealed class MailDeliverySpec : IDisposable
     }
 
     [Theory]
+    [InlineData("email.to += \"jörg@example.org\"", DeliveryState.Delivered, 2, "accepted by the mail server")]
+    [InlineData("email.to += \"ops@bücher.example\"", DeliveryState.Delivered, 2, "accepted by the mail server")]
+    [InlineData("email.to += \"pasted\u200b@example.org\"", DeliveryState.Delivered, 1, "skipped 1 invalid address")]
+    [InlineData(
+        "email.to = [\"a\u200b@example.org\", \"b\u200b@example.org\"]",
+        DeliveryState.Failed,
+        0,
+        "skipped 2 invalid addresses"
+    )]
+    [InlineData("smtp.from = \"d\u200b@example.org\"", DeliveryState.Sending, 0, "check dcron.alerts.smtp.from")]
+    public async Task A_malformed_international_address_is_reported_and_blocks_no_other_recipient(
+        string setting,
+        DeliveryState state,
+        int recipients,
+        string detail
+    )
+    {
+        smtp.ServeSmtp(line =>
+            line.StartsWith("EHLO", StringComparison.Ordinal) ? "250-test\r\n250-8BITMIME\r\n250 SMTPUTF8" : null
+        );
+        using var channel = CreateChannel(setting);
+
+        var receipt = await channel.SendAsync(Failed);
+
+        Assert.Contains(detail, receipt.Detail);
+        Assert.Equal(state, receipt.State);
+        Assert.Equal(recipients, smtp.Received.Count(line => line.StartsWith("RCPT", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("534 5.7.9 Application-specific password required")]
     [InlineData("535 5.7.139 SmtpClientAuthentication is disabled")]
     [InlineData("550 5.7.30 Basic authentication is not supported")]

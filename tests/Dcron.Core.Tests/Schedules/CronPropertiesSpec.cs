@@ -105,11 +105,13 @@ public sealed class CronPropertiesSpec
                     var next = new DateTimeOffset(DateTime.SpecifyKind(from, DateTimeKind.Utc));
                     for (var i = 0; i < 20; i++)
                     {
-                        var expected = cronos.GetNextOccurrence(next, zone);
-                        Assert.Equal(expected, schedule!.GetNextDueTime(next));
-                        if (expected is null)
+                        var due = schedule!.GetNextDueTime(next);
+                        // Cronos uses TimeZoneInfo, which has wrong southern offsets where a zone file's transitions end.
+                        if (!(zoneId.StartsWith("Australia/", StringComparison.Ordinal) && due?.Year is 2037 or 2038))
+                            Assert.Equal(cronos.GetNextOccurrence(next, zone), due);
+                        if (due is null)
                             return;
-                        next = expected.Value;
+                        next = due.Value;
                     }
                 },
                 iter: 200

@@ -6,7 +6,7 @@ using Microsoft.Playwright;
 namespace Dcron.SystemTests.Changes;
 
 /// <summary>Times bulk changes of 20,000 jobs on three nodes. Runs only on request, because it is slow and leaves its
-/// jobs in the cluster. After a Release build, run <c>tests/Dcron.System.Tests/bin/Release/net10.0/Dcron.System.Tests
+/// jobs in the cluster. After a Release build, run <c>tests/Dcron.System.Tests/bin/Release/net11.0/Dcron.System.Tests
 /// -class '*ManyJobsMeasure' -explicit only -showLiveOutput</c>.</summary>
 [Collection(UiCollection.Name)]
 public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)

@@ -22,7 +22,7 @@ internal static class BuiltPackages
         if (Environment.GetEnvironmentVariable("DCRON_PACKED") is { } packed)
             return Repository.PathOf(packed);
         var program =
-            $"packaging/Dcron.Pack/bin/{new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name}/net10.0/Dcron.Pack.dll";
+            $"packaging/Dcron.Pack/bin/{new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name}/net11.0/Dcron.Pack.dll";
         var output = new Scratch(inMemory: true);
         AppDomain.CurrentDomain.ProcessExit += (_, _) => output.Dispose();
         await new Command("dotnet", program, "--for-tests", output.Folder)

@@ -14,5 +14,5 @@ trap 'git worktree remove --force "$work/source"; rm -rf "$work"' EXIT
 git worktree add --detach "$work/source" "$revision"
 dotnet publish "$work/source/src/Dcron.Node" --configuration Release --use-current-runtime --no-self-contained --verbosity quiet --output "$work/dcrond"
 dotnet build tests/Dcron.System.Tests --configuration Debug --verbosity quiet
-DCRON_PUBLISHED=$work DCRON_STORED_FORMAT=$format tests/Dcron.System.Tests/bin/Debug/net10.0/Dcron.System.Tests -explicit only -class '*StoredDataMaker' -class '*StoredFolderMaker'
+DCRON_PUBLISHED=$work DCRON_STORED_FORMAT=$format tests/Dcron.System.Tests/bin/Debug/net11.0/Dcron.System.Tests -explicit only -class '*StoredDataMaker' -class '*StoredFolderMaker'
 ls -l "tests/Dcron.System.Tests/StoredData/$format"

@@ -9,7 +9,7 @@ internal sealed class MailRecipients
     // Maps an address to its configured text, which is how a deferred recipient is reported.
     private readonly Dictionary<string, string> configuredTextByAddress = new(StringComparer.OrdinalIgnoreCase);
     private readonly List<(string Address, bool IsPermanent, string Reply)> rejections = [];
-    private readonly int invalidAddressCount;
+    private int invalidAddressCount;
 
     public MailRecipients(IEnumerable<string> to)
     {
@@ -23,6 +23,12 @@ internal sealed class MailRecipients
     }
 
     public List<MailboxAddress> ValidAddresses { get; } = [];
+
+    public void MarkInvalid(MailboxAddress mailbox)
+    {
+        ValidAddresses.Remove(mailbox);
+        invalidAddressCount++;
+    }
 
     public void RecordRejection(MailboxAddress mailbox, SmtpStatusCode status, string text) =>
         rejections.Add((mailbox.Address, SmtpReplyRecorder.IsPermanentFailure(status), $"{(int)status} {text}"));

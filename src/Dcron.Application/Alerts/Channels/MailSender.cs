@@ -103,6 +103,8 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokenProvider oauthTokens
                 $"the mail server returned 530 {replies.Sanitize(e.Message)}; check {smtp.ConfigSection}.user and security",
             SslHandshakeException =>
                 $"the mail server does not support TLS on this port, or its certificate is not trusted; check {smtp.ConfigSection}.security and ca-file",
+            SmtpUtf8AddressException =>
+                $"the sender is not a valid international address; check {smtp.ConfigSection}.from",
             NotSupportedException => $"{e.Message} Check {smtp.ConfigSection}.security and user",
             SocketException or IOException or ProtocolException =>
                 $"cannot reach the mail server: {replies.Sanitize(e.Message)}",
@@ -123,7 +125,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokenProvider oauthTokens
         // Connect the socket here, because EHLO may need its local address.
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(smtp.Host, smtp.Port, deadline.Token);
-        using var client = new Client(recipients, replies)
+        using var client = new SmtpClient(replies)
         {
             LocalDomain = GetHeloName(smtp.HeloName, Dns.GetHostName(), ((IPEndPoint)socket.LocalEndPoint!).Address),
             // Raise MailKit's default timeout of two minutes per read, which would cut short the wait for the server to
@@ -136,9 +138,35 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokenProvider oauthTokens
         await client.ConnectAsync(socket, smtp.Host, smtp.Port, smtp.Security, deadline.Token);
         if (smtp.User.Length > 0)
             await AuthenticateAsync(client, token, replies, deadline.Token);
-        await client.SendAsync(mail, deadline.Token, deadline);
+        await TransferAsync(client, mail, recipients, replies, deadline);
         deadline.Restart(QuitTimeout);
         await client.DisconnectAsync(quit: true, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    // MailKit refuses the whole message, before it sends anything, if one international address is malformed.
+    private async Task TransferAsync(
+        SmtpClient client,
+        MimeMessage mail,
+        MailRecipients recipients,
+        SmtpReplyRecorder replies,
+        Deadline deadline
+    )
+    {
+        while (recipients.ValidAddresses.Count > 0)
+        {
+            try
+            {
+                var request = new Request(mail, smtp.From, recipients, replies) { TransferProgress = deadline };
+                await client.SendAsync(request, deadline.Token);
+                return;
+            }
+            catch (SmtpUtf8AddressException e) when (recipients.ValidAddresses.Contains(e.Mailbox))
+            {
+                recipients.MarkInvalid(e.Mailbox);
+            }
+        }
+
+        throw new NoRecipientException();
     }
 
     private async Task AuthenticateAsync(
@@ -186,15 +214,17 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokenProvider oauthTokens
     }
 
     /// <summary>Continues after a refused recipient, where MailKit would abort the message for everyone.</summary>
-    private sealed class Client(MailRecipients recipients, SmtpReplyRecorder replies) : SmtpClient(replies)
+    private sealed class Request(
+        MimeMessage mail,
+        MailboxAddress from,
+        MailRecipients recipients,
+        SmtpReplyRecorder replies
+    ) : SmtpSendRequest(mail, from, recipients.ValidAddresses)
     {
-        protected override void OnRecipientNotAccepted(
-            MimeMessage message,
-            MailboxAddress mailbox,
-            SmtpResponse response
-        ) => recipients.RecordRejection(mailbox, response.StatusCode, replies.Sanitize(response.Response));
+        public override void OnRecipientNotAccepted(MailboxAddress recipient, SmtpResponse response) =>
+            recipients.RecordRejection(recipient, response.StatusCode, replies.Sanitize(response.ResponseText));
 
-        protected override void OnNoRecipientsAccepted(MimeMessage message) => throw new NoRecipientException();
+        public override void OnNoRecipientsAccepted() => throw new NoRecipientException();
     }
 
     private sealed class NoRecipientException()

@@ -12,7 +12,7 @@ public sealed partial class PluginSpec
 
     [Theory]
     [InlineData("net8.0")]
-    [InlineData("net10.0")]
+    [InlineData("net11.0")]
     public async Task The_package_has_the_assembly_XML_docs_and_symbols_for_each_framework(string framework)
     {
         await using var package = await ZipFile.OpenReadAsync(await BuiltPackages.FindPackageAsync($"{Name}.*.nupkg"));

@@ -35,8 +35,12 @@ internal sealed class OldRelease
 
     private string Commit { get; }
 
-    /// <summary>Returns the directory with a framework-dependent dcrond. If the clone lacks the commit, the test is
-    /// skipped, or fails in the release tier.</summary>
+    // The first release had no packages, and used the machine's runtime. Later ones bring the runtime that they target.
+    private string[] RuntimeOptions =>
+        this == First ? ["-p:RollForward=Major"] : ["--use-current-runtime", "--self-contained"];
+
+    /// <summary>Returns the directory with dcrond. If the clone lacks the commit, the test is skipped, or fails in the
+    /// release tier.</summary>
     public async Task<string> GetDirectoryAsync()
     {
         var folder = await built.Value;
@@ -49,7 +53,7 @@ internal sealed class OldRelease
 
     private async Task<string?> BuildAsync()
     {
-        var kept = TestCache.PathOf($"releases/{Commit}/dcrond");
+        var kept = TestCache.PathOf($"releases/{Version}/dcrond");
         if (Directory.Exists(kept))
             return kept;
         if ((await new Command("sh", "-c", $"git cat-file -e '{Commit}^{{commit}}'").RunAsync()).ExitCode != 0)
@@ -58,6 +62,8 @@ internal sealed class OldRelease
         using var source = new Scratch();
         await new Command("git", "archive", "--output", source.PathOf("source.tar"), Commit).OutputAsync();
         await new Command("tar", "-xf", "source.tar") { Folder = source.Folder }.OutputAsync();
+        // It asks for the SDK of its time, which the machine may no longer have.
+        File.Delete(source.PathOf("global.json"));
         var part = $"{kept}.{Guid.NewGuid():n}.part";
         try
         {
@@ -73,12 +79,11 @@ internal sealed class OldRelease
                     "--verbosity",
                     "quiet",
                     "-m:1",
+                    .. RuntimeOptions,
                     .. BuildOptions,
                 ]
             );
             await (publish with { Folder = source.Folder, ExitTimeout = TimeSpan.FromMinutes(20) }).OutputAsync();
-            if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published)
-                Suite.Precompiled.CopyInto(part, published);
             Directory.Move(part, kept);
         }
         catch (IOException) when (Directory.Exists(kept))

@@ -80,7 +80,7 @@ public sealed class BuildScriptSpec : IDisposable
     public async Task The_run_verb_rebuilds_only_after_a_source_change_or_a_failed_build(bool inPowerShell)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the stubs are shell scripts");
-        const string node = "src/Dcron.Node/bin/Release/net10.0/dcrond.dll";
+        const string node = "src/Dcron.Node/bin/Release/net11.0/dcrond.dll";
         CreateStubRepository();
         foreach (
             var file in new[]
@@ -129,7 +129,7 @@ public sealed class BuildScriptSpec : IDisposable
             "tests/cron/run.sh",
             "artifacts/dcrond/dcrond",
             "artifacts/dcron/dcron",
-            "tests/Dcron.Chaos/bin/Release/net10.0/Dcron.Chaos",
+            "tests/Dcron.Chaos/bin/Release/net11.0/Dcron.Chaos",
         ];
         foreach (var program in programs)
             WriteExecutable(program, LoggingStub);
@@ -146,7 +146,7 @@ public sealed class BuildScriptSpec : IDisposable
     private async Task<string[]> RunAndReadCallLogAsync(string shell, IEnumerable<string> lines)
     {
         var notes = scratch.PathOf(Path.GetFileName(shell));
-        var variables = PowerShell.OfflineVariables;
+        var variables = PowerShell.Variables;
         // Clear inherited variables, which would hide that one of the scripts fails to set them.
         foreach (var name in Environment.GetEnvironmentVariables().Keys.Cast<string>())
             if (name.Split('_') is ["DCRON", ..] or ["DOTNET", not "ROOT", ..])

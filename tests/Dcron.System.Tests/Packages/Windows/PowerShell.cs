@@ -7,8 +7,14 @@ internal static class PowerShell
 
     public static string Executable => Path.Combine(Folder, "pwsh");
 
-    public static Dictionary<string, string?> OfflineVariables =>
-        new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
+    /// <summary>Keeps PowerShell offline, and lets it use a later runtime than it targets.</summary>
+    public static Dictionary<string, string?> Variables =>
+        new()
+        {
+            ["POWERSHELL_TELEMETRY_OPTOUT"] = "1",
+            ["POWERSHELL_UPDATECHECK"] = "Off",
+            ["DOTNET_ROLL_FORWARD"] = "Major",
+        };
 
     /// <summary>Installs PowerShell under Wine. The PowerShell package has no .NET runtime, so the runtime bundled with
     /// Dcron is used.</summary>
@@ -39,8 +45,8 @@ internal static class PowerShell
         File.Copy(Path.Combine(dcron, "dcron.runtimeconfig.json"), Path.Combine(folder, "pwsh.runtimeconfig.json"));
         File.Copy(
             $"{dcron}/hostfxr.dll",
-            $"{Directory.CreateDirectory($"{folder}/host/fxr/10.0.0").FullName}/hostfxr.dll"
+            $"{Directory.CreateDirectory($"{folder}/host/fxr/11.0.0").FullName}/hostfxr.dll"
         );
-        return new(OfflineVariables) { ["Path"] = to, ["DOTNET_ROOT_X64"] = to };
+        return new(Variables) { ["Path"] = to, ["DOTNET_ROOT_X64"] = to };
     }
 }
