@@ -40,6 +40,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [InlineData("backup")]
     [InlineData("backup.2026-11-24")]
     [InlineData("Backup.20261124T070000Z")]
+    [InlineData("backup.20261124T240000Z")]
     [InlineData("backup.20261324T070000Z")]
     [InlineData("backup.20261124T070000Z.")]
     [InlineData("..%2F..%2Fetc")]

@@ -40,8 +40,12 @@ public sealed record RunLength(TimeSpan? Fixed)
 /// <summary>A time of day, written <c>06:00</c>.</summary>
 public static class DayTime
 {
-    public static bool TryParse(string text, out TimeOnly time) =>
-        TimeOnly.TryParseExact(text, "H:mm", CultureInfo.InvariantCulture, DateTimeStyles.None, out time);
+    public static bool TryParse(string text, out TimeOnly time) => TryParse(text, ["H:mm"], out time);
+
+    /// <summary>Refuses <c>24:00</c>, the end of a day, which .NET would read as its start.</summary>
+    public static bool TryParse(string text, string[] formats, out TimeOnly time) =>
+        TimeOnly.TryParseExact(text, formats, CultureInfo.InvariantCulture, DateTimeStyles.None, out time)
+        && !text.StartsWith("24", StringComparison.Ordinal);
 
     public static string Format(TimeOnly time) => time.ToString("HH:mm", CultureInfo.InvariantCulture);
 

@@ -33,6 +33,9 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
         const DateTimeStyles Utc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
         if (!DateTimeOffset.TryParseExact(parts[1], DueTimeFormat, CultureInfo.InvariantCulture, Utc, out var due))
             return false;
+        // .NET accepts 24:00, which would give an execution at midnight a second ID.
+        if (parts[1].Contains("T24", StringComparison.Ordinal))
+            return false;
         if (parts.Length == 3 && (parts[2].Length is 0 or > 40 || !parts[2].All(char.IsAsciiLetterOrDigit)))
             return false;
         id = new ExecutionId(job, due, parts.Length == 3 ? parts[2] : "");

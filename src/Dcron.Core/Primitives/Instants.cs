@@ -26,6 +26,9 @@ public static partial class Instants
         at = default;
         if (text is null || TimestampRegex().Match(text) is not { Success: true } shape)
             return false;
+        // .NET accepts 24:00, but RFC 3339 does not, and earlier releases could not read a schedule that contains it.
+        if (shape.Groups["time"].ValueSpan.StartsWith("24"))
+            return false;
         var fraction = shape.Groups["fraction"].Value;
         var offset = shape.Groups["offset"].Value is "Z" or "z" ? "+00:00" : shape.Groups["offset"].Value;
         return DateTimeOffset.TryParseExact(

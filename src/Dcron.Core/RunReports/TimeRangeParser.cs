@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 using Stretch = (System.DateTimeOffset From, System.DateTimeOffset To);
 
@@ -134,8 +135,7 @@ internal sealed class TimeRangeParser(DateTimeOffset now, ZoneClock zone)
             return TimeOnly.MinValue;
         if (text == "noon")
             return new TimeOnly(12, 0);
-        var invariant = CultureInfo.InvariantCulture;
-        return TimeOnly.TryParseExact(text, TimeFormats, invariant, DateTimeStyles.None, out var time) ? time : null;
+        return DayTime.TryParse(text, TimeFormats, out var time) ? time : null;
     }
 
     // Caps the duration at twice the longest report window. An excessive duration is then still rejected, but cannot

@@ -37,6 +37,7 @@ public sealed class InstantsSpec
     [InlineData("2026-12-24T07:00:00")]
     [InlineData("2026-12-24T07:00Z")]
     [InlineData("2026-02-30T07:00:00Z")]
+    [InlineData("2026-12-24T24:00:00Z")]
     [InlineData("2026-12-24T25:00:00Z")]
     [InlineData("2026-12-24T07:00:00 Z")]
     [InlineData("2026-12-24T07:00:00.Z")]

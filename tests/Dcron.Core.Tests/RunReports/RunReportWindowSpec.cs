@@ -45,6 +45,7 @@ public sealed class RunReportWindowSpec
     [InlineData("10", "10 has no unit; use 10m, 10h or 10d")]
     [InlineData("since fryday", "is not a valid time range")]
     [InlineData("to to to", "is not a valid time range")]
+    [InlineData("since yesterday 24:00", "is not a valid time range")]
     [InlineData("0001-01-01", "is not a valid time range")]
     [InlineData("2026-12-24", "is in the future")]
     [InlineData("2026-10-20 to 2026-10-10", "ends before")]
