@@ -395,7 +395,8 @@ internal sealed class NodeLifecycle(
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
         var drainTimeout = isDowned ? RequestDrainTimeoutWhenDowned : Timeout.InfiniteTimeSpan;
         using var stopTimeout = new CancellationTokenSource(drainTimeout, TimeProvider.System);
-        await host.StopAsync(stopTimeout.Token);
+        var hasReason = isStoppingHostOnRequest || shutdown.ShutdownReason is not null;
+        await host.StopAsync(throwBackgroundFaults: !hasReason, stopTimeout.Token);
         return (shutdown.ShutdownReason, cause.Reason, await revocation);
 
         // The API stays up during the wait, so that an operator can kill a job that never ends.

@@ -53,7 +53,7 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
         if (webApp is not null)
             await webApp.DisposeAsync();
         if (alertsHost is not null)
-            await alertsHost.StopAsync();
+            await alertsHost.StopAsync(throwBackgroundFaults: false);
         alertsHost?.Dispose();
         reloadSubscription = null;
         webApp = null;
