@@ -191,7 +191,7 @@ internal static class DkronConnectors
         {
             if (work.Text("body") is not null)
                 throw new FormatException($"{Base64BodyKey} is given beside message.body; keep one of them");
-            if (!ConnectorWork.IsBase64(bytes))
+            if (Base64Text.Decode(bytes) is null)
                 throw new FormatException($"{Base64BodyKey} is not base64");
             work = work.With("body", bytes).With("base64", true);
         }

@@ -120,7 +120,7 @@ internal static partial class DkronShell
             return null;
         try
         {
-            return StrictUtf8.GetString(Convert.FromBase64String(payload));
+            return StrictUtf8.GetString(Base64Text.Decode(payload) ?? throw new FormatException());
         }
         catch (Exception e) when (e is FormatException or DecoderFallbackException)
         {

@@ -32,7 +32,7 @@ internal sealed class JsonToProtobuf(TypeRegistry typeRegistry)
     public static byte[]? FromBase64(string text)
     {
         var padded = text.Replace('-', '+').Replace('_', '/').PadRight((text.Length + 3) / 4 * 4, '=');
-        return ConnectorWork.IsBase64(padded) ? Convert.FromBase64String(padded) : null;
+        return Base64Text.Decode(padded);
     }
 
     private static byte[] EncodeWellKnownType(MessageDescriptor type, JsonElement json, string path)

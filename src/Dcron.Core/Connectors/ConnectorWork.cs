@@ -93,12 +93,8 @@ public sealed record ConnectorWork : WorkSpec
         var body = Text("body") ?? "";
         if (!Flag("base64"))
             return Encoding.UTF8.GetBytes(body);
-        return IsBase64(body)
-            ? Convert.FromBase64String(body)
-            : throw new ConnectorException("not sent: work.body is not base64");
+        return Base64Text.Decode(body) ?? throw new ConnectorException("not sent: work.body is not base64");
     }
-
-    public static bool IsBase64(string text) => Convert.TryFromBase64String(text, new byte[text.Length], out _);
 
     public ForeignWork ToForeign() =>
         new()

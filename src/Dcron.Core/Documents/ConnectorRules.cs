@@ -100,7 +100,7 @@ public static class ConnectorRules
                 when value == SecretNames.Mask || value.Contains(SecretReferences.Prefix, StringComparison.Ordinal) =>
                 null,
             "body" when kind.Name == ConnectorKind.Grpc => WhyInvalidJson(value),
-            "body" when work.Flag("base64") && !ConnectorWork.IsBase64(value) => "is not base64",
+            "body" when work.Flag("base64") && Base64Text.Decode(value) is null => "is not base64",
             _ => null,
         };
 
