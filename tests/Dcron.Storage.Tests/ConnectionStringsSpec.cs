@@ -24,6 +24,10 @@ public sealed class ConnectionStringsSpec
     [InlineData("password=p host=a port=1", "Host=a;Port=1;Password=p")]
     [InlineData("options=-c search_path=s;host=a", "Host=a;Options=-c search_path=s")]
     [InlineData("Server=a:1;Target Session Attributes=primary", "Host=a:1")]
+    [InlineData(
+        "Host=a;multiplexing=false;Password='x;y';Write Coalescing Buffer Threshold Bytes=9",
+        "Host=a;Password=\"x;y\""
+    )]
     public void Translates_each_form(string text, string expected) => AssertMeans(text, expected);
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.RegularExpressions;
 using Npgsql;
@@ -9,6 +10,14 @@ namespace Dcron.Storage.Options;
 public static partial class ConnectionStrings
 {
     private static readonly string[] PasswordKeywords = ["Password", "SSL Password"];
+
+    // Earlier releases accepted these, but Npgsql has dropped multiplexing.
+    private static readonly string[] ObsoleteKeywords =
+    [
+        "Multiplexing",
+        "Write Coalescing Buffer Threshold Bytes",
+        "WriteCoalescingBufferThresholdBytes",
+    ];
 
     /// <summary>Accepts a PostgreSQL connection string in URL, keyword or Npgsql form.</summary>
     /// <param name="npgsql">The Npgsql form, or empty if the text is invalid.</param>
@@ -70,7 +79,9 @@ public static partial class ConnectionStrings
     {
         try
         {
-            return new NpgsqlConnectionStringBuilder(text);
+            var settings = new DbConnectionStringBuilder { ConnectionString = text };
+            var hadObsolete = ObsoleteKeywords.Count(settings.Remove) > 0;
+            return new NpgsqlConnectionStringBuilder(hadObsolete ? settings.ConnectionString : text);
         }
         catch (Exception e) when (e is ArgumentException or FormatException or KeyNotFoundException)
         {
