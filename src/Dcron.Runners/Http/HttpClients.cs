@@ -70,7 +70,9 @@ internal sealed class HttpClients
             new SocketsHttpHandler
             {
                 AllowAutoRedirect = false, // see Redirects
-                AutomaticDecompression = DecompressionMethods.All,
+                // Not All, with which a new runtime would change the requests of existing jobs.
+                AutomaticDecompression =
+                    DecompressionMethods.GZip | DecompressionMethods.Deflate | DecompressionMethods.Brotli,
                 UseCookies = false, // jobs share the client and must not share a session
                 ConnectCallback = ConnectAsync,
                 RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // job names may contain any Unicode characters

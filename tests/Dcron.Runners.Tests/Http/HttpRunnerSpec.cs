@@ -104,6 +104,7 @@ public sealed class HttpRunnerSpec
         Assert.Equal("2", request.Headers["X-Dcron-Attempt"]);
         Assert.Equal("2026-11-24T07:00:00Z", request.Headers["X-Dcron-Due-Time"]);
         Assert.Equal("dcron", request.Headers["User-Agent"]);
+        Assert.Equal("gzip, deflate, br", request.Headers["Accept-Encoding"]);
     }
 
     [Fact]
