@@ -27,7 +27,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
         [
             Entry.FromText("conffiles", string.Concat(settings.Select(entry => $"/{entry.Name}\n"))),
             Entry.FromText("triggers", $"interest-noawait /{InstallStagingDirectory}/connectors\n"),
-            .. CreateMaintainerScriptEntries("", "postinst", "prerm", "postrm"),
+            .. CreateMaintainerScriptEntries("", "preinst", "postinst", "prerm", "postrm"),
         ];
         Write(
             "dcron",

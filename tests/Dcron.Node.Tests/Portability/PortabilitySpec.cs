@@ -1,4 +1,5 @@
 using Dcron.Pack;
+using Dcron.Testing.Processes;
 
 namespace Dcron.Node.Tests.Portability;
 
@@ -17,6 +18,34 @@ public sealed class PortabilitySpec
         Assert.All(File.ReadLines(Repository.PathOf(script)).Where(line => !line.TrimStart().StartsWith('#')), line =>
             Assert.DoesNotMatch(NotOnMacOs, line)
         );
+
+    [Theory]
+    [InlineData("flags\t: fpu sse4_2 popcnt", "upgrade", 0)]
+    [InlineData("flags\t: fpu sse2 pni", "upgrade", 1)]
+    [InlineData("flags\t: fpu sse4_2", "install", 1)]
+    [InlineData("flags\t: fpu sse2 pni", "abort-upgrade", 0)]
+    [InlineData("Features\t: fp asimd", "install", 0)]
+    public async Task The_deb_refuses_a_processor_that_the_runtime_does_not_support(
+        string line,
+        string action,
+        int code
+    )
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The script is for Debian.");
+        using var loading = new TestConfigLoader().Write("cpuinfo", $"processor\t: 0\n{line}\n");
+        var script = (await File.ReadAllTextAsync(Repository.PathOf("packaging/debian/preinst"))).Replace(
+            "/proc/",
+            "",
+            StringComparison.Ordinal
+        );
+
+        var result = await new Command("sh", "-c", script, "preinst", action) { Folder = loading.Folder }.RunAsync();
+
+        Assert.Equal(
+            (code, code == 1),
+            (result.ExitCode, result.Errors.Contains("x86-64-v2", StringComparison.Ordinal))
+        );
+    }
 
     [Theory]
     [InlineData("2.34", false)]
