@@ -82,7 +82,10 @@ public static class DcronUi
         app.MapStaticAssets().WithoutAuthentication().ExcludeFromDescription();
         // The Routes component checks any further rights that a page requires.
         app.MapRazorComponents<App>()
-            .AddInteractiveServerRenderMode()
+            // A circuit keeps the caller that opened it, and ends with that session.
+            .AddInteractiveServerRenderMode(options =>
+                options.ConfigureConnection = connection => connection.EnableAuthenticationRefresh = false
+            )
             .Needs(Right.See)
             .ExcludeFromDescription()
             .Add(endpoint =>
