@@ -27,7 +27,8 @@ boot() {
   # These runtime settings avoid remapping and recompiling code, which is very slow under emulation.
   local spare=(EnableWriteXorExecute=0 TieredPGO=0 ThreadPool_UnfairSemaphoreSpinLimit=0 TC_CallCountingDelayMs=FFFFF)
   local deadline=$((SECONDS + 1800))
-  qemu-system-x86_64 -accel tcg,thread=multi -cpu Nehalem -smp 2 -m 2048 -nodefaults -nic none -display none -no-reboot \
+  # On an older processor, the runtime would ignore the precompiled code.
+  qemu-system-x86_64 -accel tcg,thread=multi -cpu Haswell,check=off -smp 2 -m 2048 -nodefaults -nic none -display none -no-reboot \
     -kernel "$vm/vmlinuz" -initrd "$vm/initrd.img" -drive "file=$vm/disk.img,format=raw,if=virtio" \
     -append "root=/dev/vda rw console=ttyS0 quiet panic=-1 mitigations=off ${spare[*]/#/systemd.setenv=DOTNET_} dcron_phase=$1" \
     -virtfs "local,path=$share,mount_tag=share,security_model=none" -serial "file:$vm/console.log" &

@@ -10,7 +10,7 @@ namespace Dcron.SystemTests.Packages.Windows;
 
 /// <summary>Tests the win-x64 programs under Wine. All tests share one node, because it is slow to start
 /// there.</summary>
-[TestCaseOrderer(typeof(ShutdownTestLastOrderer))]
+[TestMethodOrderer<ShutdownTestLastOrderer>]
 public sealed class WindowsSpec : IClassFixture<WindowsNode>
 {
     private readonly WindowsNode node;
@@ -317,13 +317,13 @@ public sealed class WindowsSpec : IClassFixture<WindowsNode>
     }
 
     /// <summary>Runs the crash and stop test last, because it leaves no running node.</summary>
-    public sealed class ShutdownTestLastOrderer : ITestCaseOrderer
+    public sealed class ShutdownTestLastOrderer : ITestMethodOrderer
     {
-        public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases)
-            where T : notnull, ITestCase =>
+        public IReadOnlyCollection<T?> OrderTestMethods<T>(IReadOnlyCollection<T?> testMethods)
+            where T : notnull, ITestMethod =>
             [
-                .. testCases.OrderBy(test =>
-                    test.TestMethodName == nameof(Survives_a_crash_and_drains_on_Ctrl_C_and_service_stop)
+                .. testMethods.OrderBy(method =>
+                    method?.MethodName == nameof(Survives_a_crash_and_drains_on_Ctrl_C_and_service_stop)
                 ),
             ];
     }
