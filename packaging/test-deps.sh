@@ -77,6 +77,7 @@ missing_packages() {
     command -v qemu-aarch64-static >/dev/null || echo qemu-user-static
     command -v ip >/dev/null || echo iproute2
     command -v curl >/dev/null || echo curl
+    command -v patchelf >/dev/null || echo patchelf
     command -v jq >/dev/null || echo jq
   fi
 }

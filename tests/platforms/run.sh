@@ -26,11 +26,12 @@ unpack() {
   rm -r "$state"
 }
 
-# The library takes the name of glibc's loader, which Debian's libstdc++ depends on.
+# The library takes the name of glibc's loader, which Debian's libstdc++ depends on. OpenSSL gets the same dependency.
 adapt_to_musl() {
   local root=$work/linux-musl-x64 library=$work/linux-musl-x64/lib/for-musl/ld-linux-x86-64.so.2
   mkdir -p "${library%/*}"
   musl-gcc -shared -fPIC -fno-builtin -o "$library" tests/platforms/glibc-symbols.c
+  patchelf --add-needed "${library##*/}" "$root/usr/lib/x86_64-linux-gnu/libcrypto.so.3"
   echo /lib/for-musl:/lib/x86_64-linux-gnu:/usr/lib/x86_64-linux-gnu >"$root/etc/ld-musl-x86_64.path"
   # The library must not hide a symbol that the build itself would miss on Alpine.
   ! nm --dynamic --undefined-only --just-symbols "$layouts"/linux-musl-x64/{dcrond,*.so} |
