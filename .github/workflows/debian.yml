@@ -26,6 +26,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - if: contains(inputs.command, 'kubernetes')
         uses: mamba-org/setup-micromamba@v2
         with:
