@@ -50,7 +50,7 @@ internal static class NodeProcess
         var reloader = new Reloader(config, load, levels, log);
         // Under systemd, a restart is never refused, because systemd cannot cancel it. It would wait for its stop
         // timeout, and then kill the node together with its jobs.
-        var mayRestart = () => ServiceManager.Systemd.IsEnabled || reloader.ValidateConfigForRestart(start);
+        var mayRestart = () => new SystemdNotifier().IsEnabled || reloader.ValidateConfigForRestart(start);
         using var signals = new StopSignals(log, mayRestart, service?.StopToken ?? default);
         hangUps?.SetReloadHandler(reloader.Reload, log);
         if (!OperatingSystem.IsWindows())

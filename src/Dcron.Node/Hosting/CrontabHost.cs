@@ -76,7 +76,7 @@ internal sealed class CrontabHost : IAsyncDisposable
             .OfType<string>();
         log.Information("Watching crontabs: {Paths:l}", string.Join(", ", paths));
         // Report readiness without waiting for the cluster, which may only become reachable through an @reboot line.
-        ServiceManager.Systemd.Notify(ServiceState.Ready);
+        new SystemdNotifier().Notify(ServiceState.Ready);
         return started;
 
         CrontabWatcher CreateWatcher() => new(config.Crontabs, config.Name, folder, clock);

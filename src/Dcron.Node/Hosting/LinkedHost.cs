@@ -55,7 +55,7 @@ internal static class LinkedHost
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         var settings = config.ActorSettings;
-        var systemd = ServiceManager.Systemd;
+        var systemd = new SystemdNotifier();
         var port = new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort);
         var readiness = new Readiness();
         builder

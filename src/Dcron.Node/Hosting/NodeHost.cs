@@ -142,7 +142,7 @@ internal static class NodeHost
             .AddSingleton(TimeProvider.System)
             // AddSystemd is not used, because it reports READY as soon as the host has started. A node is ready only
             // once it is a member of its cluster.
-            .AddSingleton(ServiceManager.Systemd)
+            .AddSingleton<ISystemdNotifier, SystemdNotifier>()
             .AddSingleton(_ => config.ActorSettings)
             .AddAkka("dcron", (akka, services) =>
             {

@@ -98,7 +98,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
 
         await StopDisposableNodeDuringRunAsync(x);
         // systemd cannot cancel a restart, so the node must not refuse one, even with an invalid configuration.
-        await File.WriteAllTextAsync(Path.Combine(folder, "a", "node.conf"), "dcron {");
+        await File.WriteAllTextAsync(GetConfigPath("a"), "dcron.http.prot = 1");
         await Scheduler.SignalAsync("USR2");
         Assert.Equal(0, await Scheduler.ExitCodeAsync());
         // A startup retry also stops the cluster's .NET host. The node must not report that as STOPPING=1, or systemd
@@ -212,6 +212,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
     private TestNode StartNode(string name, int port, int httpPort, string conf, params string[] settings)
     {
         DeployCrontab(name, "v1");
+        File.WriteAllText(GetConfigPath(name), $"include \"{TestNode.ConfigPath(conf)}\"");
         string[] all = [$"dcron.crontabs.system={GetCrontabPath(name)}", "dcron.executor.orphans=adopt", .. settings];
         Dictionary<string, string> variables =
             nodes.Count > 0 ? [] : new() { ["NOTIFY_SOCKET"] = Path.Combine(folder, "a.notify") };
@@ -224,11 +225,13 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
                 Path.Combine(folder, name),
                 all,
                 variables,
-                TestNode.ConfigPath(conf)
+                GetConfigPath(name)
             )
         );
         return nodes[^1];
     }
+
+    private string GetConfigPath(string node) => Path.Combine(folder, $"{node}.conf");
 
     private string GetCrontabPath(string node) => Path.Combine(folder, $"{node}.d", "app");
 
