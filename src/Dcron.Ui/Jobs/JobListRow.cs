@@ -6,9 +6,6 @@ namespace Dcron.Ui.Jobs;
 /// <param name="Key">Unique in the list, and independent of the sort order.</param>
 public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
 {
-    public static IEqualityComparer<JobListRow> KeyComparer { get; } =
-        EqualityComparer<JobListRow>.Create(row => row?.Key);
-
     /// <summary>The row is listed under an expanded group.</summary>
     public bool IsGroupMember { get; private init; }
 

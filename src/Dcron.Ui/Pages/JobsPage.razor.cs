@@ -11,6 +11,12 @@ namespace Dcron.Ui.Pages;
 /// <summary>The job list, with search, filters and bulk actions.</summary>
 public sealed partial class JobsPage
 {
+    // Virtualize moves its window when it detects that rows were inserted above. That leaves a gap after the initial
+    // rows, which it does not know of, so this comparer turns the detection off.
+    private static readonly EqualityComparer<JobListRow> AllRowsEqual = EqualityComparer<JobListRow>.Create(
+        (_, _) => true
+    );
+
     private readonly HashSet<JobId> selectedJobIds = [];
     private readonly Queue<string> pendingUrls = new();
     private JobListViewModel jobList = null!;

@@ -207,6 +207,12 @@
     }
   }).observe(html, { childList: true, subtree: true });
 
+  // Blazor's Virtualize listens on the document for these keys, even in a text field, and then holds the page at its top or
+  // bottom. The browser's own handling is enough.
+  html.addEventListener('keydown', (e) => {
+    if (e.key === 'Home' || e.key === 'End') e.stopPropagation();
+  });
+
   const daysOfKey = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7, PageUp: -28, PageDown: 28 };
   document.addEventListener('keydown', (e) => {
     if (!daysOfKey[e.key] || e.altKey || e.ctrlKey || e.metaKey || !e.target.matches('.year button')) return;

@@ -82,6 +82,43 @@ public sealed class JobsPageSpec(UiCluster ui)
         );
     }
 
+    /// <summary>Only the rows after the first forty are virtualized.</summary>
+    [Fact]
+    public async Task A_long_list_scrolls_to_its_end_and_keeps_its_position_when_a_job_is_added()
+    {
+        string[] names = [.. Enumerable.Range(0, 150).Select(number => $"long-{number:000}")];
+        try
+        {
+            await PutAsync(names[2..]);
+            await using var page = await ui.OpenAsync("jobs?q=long-");
+            await page.Page.SetViewportSizeAsync(1440, 800);
+            ILocator FindRow(int number) => page.FindByRole(AriaRole.Link, names[number]);
+
+            // These keys must move only the caret.
+            await page.Page.GetByLabel("Search by name").PressAsync("Home");
+            await page.Page.Keyboard.PressAsync("End");
+
+            await page.Page.Mouse.WheelAsync(0, 800);
+            await Assertions.Expect(FindRow(43)).ToBeInViewportAsync();
+            await PutAsync(names[1]);
+            await Assertions.Expect(FindRow(1)).ToBeAttachedAsync();
+            await Assertions.Expect(FindRow(41)).ToBeInViewportAsync();
+            await Assertions.Expect(FindRow(30)).ToBeInViewportAsync();
+
+            await page.Page.Mouse.WheelAsync(0, 10_000);
+            await Assertions.Expect(FindRow(149)).ToBeInViewportAsync();
+            await Assertions.Expect(FindRow(60)).Not.ToBeAttachedAsync();
+            await PutAsync(names[0]);
+            await Assertions.Expect(FindRow(0)).ToBeAttachedAsync();
+            await Assertions.Expect(FindRow(140)).ToBeInViewportAsync();
+        }
+        finally
+        {
+            foreach (var name in names)
+                (await ui.Cluster.Nodes[0].Http.DeleteAsync($"/api/jobs/{name}")).Dispose();
+        }
+    }
+
     [Theory]
     [InlineData(1440)]
     [InlineData(1200)]
