@@ -37,10 +37,12 @@ public sealed partial class PluginSpec
         Assert.All((string[])["description", "authors", "tags"], name => Assert.NotEqual("", fields[name].Single()));
     }
 
-    /// <summary>Targets .NET 8, because no other test runs that build of the library. It rolls forward to the installed
-    /// runtime.</summary>
-    [Fact]
-    public async Task The_readme_examples_work_in_a_new_project()
+    /// <summary>Both frameworks get the library's .NET 8 build, which no other test runs, but different builds of its
+    /// dependencies. The program rolls forward to the installed runtime.</summary>
+    [Theory]
+    [InlineData("net8.0")]
+    [InlineData("net10.0")]
+    public async Task The_readme_examples_work_in_a_new_project(string framework)
     {
         using var scratch = new Scratch(inMemory: true);
         var package = await BuiltPackages.FindPackageAsync($"{Name}.*.nupkg");
@@ -66,7 +68,7 @@ public sealed partial class PluginSpec
             scratch.PathOf("project/Program.cs"),
             string.Concat(around.Zip(snippets.Append(""), (own, theirs) => own + theirs))
         );
-        await File.WriteAllTextAsync(scratch.PathOf("project/Orders.csproj"), CreateProjectFile(package));
+        await File.WriteAllTextAsync(scratch.PathOf("project/Orders.csproj"), CreateProjectFile(package, framework));
         await ConsumerProject.DotnetAsync(scratch, "build", "--output", "out");
 
         await Task.WhenAll(
@@ -108,11 +110,11 @@ public sealed partial class PluginSpec
         ).Start();
 
     // The plugin's dependencies come from the machine's NuGet cache where possible.
-    private static string CreateProjectFile(string package) =>
+    private static string CreateProjectFile(string package, string framework) =>
         $"""
             <Project Sdk="Microsoft.NET.Sdk.Worker">
               <PropertyGroup>
-                <TargetFramework>net8.0</TargetFramework>
+                <TargetFramework>{framework}</TargetFramework>
                 <RollForward>Major</RollForward>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <UseAppHost>false</UseAppHost>

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Runtime.InteropServices;
+using System.Xml.Linq;
 using Dcron.Testing.Processes;
 
 namespace Dcron.SystemTests.Packages.NuGet;
@@ -73,6 +74,9 @@ public sealed class ToolSpec
         var package = await BuiltPackages.FindPackageAsync($"{name}.*.nupkg");
         await ZipFile.ExtractToDirectoryAsync(package, scratch.PathOf("client"));
         Assert.True(File.Exists(scratch.PathOf($"client/lib/net10.0/{name}.xml")));
+        Assert.DoesNotContain(XDocument.Load(scratch.PathOf($"client/{name}.nuspec")).Descendants(), element =>
+            element.Name.LocalName == "dependency"
+        );
         var example = Assert.Single(Manual.ReadCodeBlocks(scratch.PathOf("client/README.md"), "csharp"));
         await File.WriteAllTextAsync(
             scratch.PathOf("project/Program.cs"),
@@ -84,7 +88,9 @@ public sealed class ToolSpec
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net11.0</TargetFramework>
+                <TargetFramework>net10.0</TargetFramework>
+                <RollForward>Major</RollForward>
+                <RestoreAdditionalProjectSources>{Path.GetDirectoryName(package)}</RestoreAdditionalProjectSources>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <UseAppHost>false</UseAppHost>
                 <RunAnalyzers>false</RunAnalyzers>
@@ -98,16 +104,7 @@ public sealed class ToolSpec
             </Project>
             """
         );
-        // The built packages are the only NuGet source, so the restore also proves that the package has no
-        // dependencies.
-        await ConsumerProject.DotnetAsync(
-            scratch,
-            "build",
-            "--output",
-            "out",
-            "--source",
-            await BuiltPackages.GetPackagesDirectoryAsync()
-        );
+        await ConsumerProject.DotnetAsync(scratch, "build", "--output", "out");
         return await ConsumerProject.DotnetAsync(scratch, "out/Example.dll");
     }
 }
